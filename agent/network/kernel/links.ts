@@ -61,7 +61,9 @@ export function vxlanState(plan: OverlayPlan, links: readonly LinkView[]): Devic
   const seen = link.linkinfo?.info_data;
   const local = seen?.local ?? seen?.local6 ?? "";
   if (seen?.id !== plan.vni || seen.port !== plan.port || local !== plan.local) return "other";
-  if (link.mtu !== plan.mtu || seen.port_range?.low !== SOURCE_PORTS.low) return "other";
+  if (link.mtu !== plan.mtu) return "other";
+  const ports = seen.port_range;
+  if (ports?.low !== SOURCE_PORTS.low || ports.high !== SOURCE_PORTS.high) return "other";
   // An encrypted overlay's device must not send in the clear.
   if ((link.link_netnsid !== undefined) !== plan.encrypted) return "other";
   const up = link.flags?.includes("UP") === true;

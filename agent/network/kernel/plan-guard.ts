@@ -58,7 +58,7 @@ const FORGED = cmd`meta iifkind { "bridge", "veth" } fib saddr . iif oif missing
 function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, NftChain> {
   const vxlan = cmd`udp dport ${setOf(overlays.map(({ port }) => port))}`;
   const ours = cmd`${NUMBER} ${setOf(overlays.map(({ vni }) => vni))}`;
-  const unprivileged = cmd`udp sport >= ${SOURCE_PORTS.high}`;
+  const unprivileged = cmd`udp sport > ${SOURCE_PORTS.high}`;
   return named<NftChain>({
     frames: {
       rules: [

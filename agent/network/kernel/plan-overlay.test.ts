@@ -130,10 +130,10 @@ describe("an encrypted overlay", () => {
       addVxlan(plan(topology([], []), overlay), filePath("/proc/7/ns/net"));
     expect(add(secret)).toBe(
       "link add skxfront netns /proc/7/ns/net mtu 1370 type vxlan id 4097 dstport 4789 " +
-        "srcport 860 1024 remote fd00:: nolearning",
+        "srcport 860 1023 remote fd00:: nolearning",
     );
     expect(add(OVERLAY)).toBe(
-      "link add skxfront mtu 1450 type vxlan id 4097 dstport 4789 srcport 860 1024 " +
+      "link add skxfront mtu 1450 type vxlan id 4097 dstport 4789 srcport 860 1023 " +
         "local 192.0.2.1 nolearning",
     );
   });
@@ -148,12 +148,18 @@ describe("an encrypted overlay", () => {
       { link_netnsid: 0, local: HERE.address },
       "other",
     ],
+    [
+      "may send from a port that the guard drops",
+      OVERLAY,
+      { local: HERE.address, port_range: { low: 860, high: 1024 } },
+      "other",
+    ],
   ])("checks the VXLAN device: %s", (_, overlay, seen, expected) => {
     const planned = plan(topology([], []), overlay);
-    const { local, ...more } = { local: "", ...seen };
+    const { local, port_range, ...more } = { local: "", port_range: SOURCE_PORTS, ...seen };
     const link = {
       ...{ ifname: "skxfront", master: "skbfront", mtu: planned.mtu, flags: ["UP"], ...more },
-      linkinfo: { info_data: { id: 4097, port: 4789, port_range: SOURCE_PORTS, local } },
+      linkinfo: { info_data: { id: 4097, port: 4789, port_range, local } },
     };
     expect(vxlanState(planned, [link])).toBe(expected);
   });

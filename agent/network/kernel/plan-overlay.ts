@@ -213,10 +213,10 @@ export function rightBridge({ bridge, mac, subnets }: OverlayPlan): readonly Com
 }
 
 /**
- * Only root may send from these ports (`high` excluded), so that programs can't forge VXLAN
- * packets: see plan-guard.ts.
+ * Only root may send from these ports, so that programs can't forge VXLAN packets: see
+ * plan-guard.ts. Newer kernels use `high` itself, older ones stay below it.
  */
-export const SOURCE_PORTS = { low: 860, high: 1024 } as const;
+export const SOURCE_PORTS = { low: 860, high: 1023 } as const;
 
 /** Tells the device that peers' addresses are IPv6. */
 const NOBODY = cmd` remote fd00::`;

@@ -19,6 +19,8 @@ import { type Answer, ask, serve } from "./traffic.ts";
 /** nftables 1.0.6, 1.1.3 and (when written) 1.1.7. */
 const RELEASES = [BOOKWORM, TRIXIE, FORKY];
 const ASKED = 9;
+/** Enough for the kernel to choose each of its source ports for VXLAN. */
+const FLOWS = 1_000;
 const SETTLE_MS = 100;
 /** The kernel's source port for VXLAN, which needs root. */
 const ROOTS_PORT = { port: 900 };
@@ -104,6 +106,11 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
     const answers = await ask(asker, "tcp", WEB.virtual, 80, ASKED);
     const each = ALL.map((name) => answers.filter((one) => one.name === name).length);
     expect(each).toEqual([3, 3, 3]);
+  });
+
+  test("every flow reaches another node, whichever source port its frames get", async () => {
+    const answers = await ask(asker, "udp", "10.0.1.12", 80, FLOWS);
+    expect(answers.length).toBe(FLOWS);
   });
 
   test("a sticky service sends a client's connections and datagrams to one task", async () => {
