@@ -1,25 +1,39 @@
 /** Controls a process full of agents (fleet.ts). */
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { buildSync } from "esbuild";
 import type { FromFleet, RunningTask, ToFleet } from "./protocol.ts";
 
-const FLEET = fileURLToPath(new URL("./fleet.ts", import.meta.url));
+const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
+/** One process holds the short-lived objects of thousands of agents. */
+const YOUNG_GENERATION = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
+
+let program: string | undefined;
+
+/** Bundled as skepd is, because a loader for TypeScript slows every closure and every error. */
+function buildFleet(): string {
+  const outfile = pathOf("../../../node_modules/.cache/skep/fleet.mjs");
+  buildSync({
+    ...{ entryPoints: [pathOf("./fleet.ts")], outfile, bundle: true },
+    ...{ format: "esm", platform: "node", packages: "external" },
+  });
+  return outfile;
+}
 
 export class Fleet {
   /** Tasks whose RUNNING the leader has acknowledged. */
   running = 0;
   lost = 0;
+  connected = 0;
   lateMs = 0;
   readonly #child: ChildProcess;
   readonly #waiters: ((message: FromFleet) => void)[] = [];
   #ended = "";
 
-  constructor(profileFolder: string | undefined) {
-    const profile = ["--cpu-prof", "--cpu-prof-dir", profileFolder ?? ""];
-    const execArgv = ["--import", "tsx", "--import", PROBE];
-    if (profileFolder !== undefined) execArgv.push(...profile);
-    this.#child = fork(FLEET, [], { execArgv });
+  constructor() {
+    program ??= buildFleet();
+    this.#child = fork(program, [], { execArgv: [...YOUNG_GENERATION, "--import", PROBE] });
     this.#child.on("message", (message: FromFleet) => this.#hear(message));
     this.#child.once("exit", (code, signal) => {
       this.#ended = `a process of agents ended: ${signal ?? code}`;
@@ -44,6 +58,7 @@ export class Fleet {
     else if (message.kind === "count") {
       this.running = message.running;
       this.lost = message.lost;
+      this.connected = message.connected;
     } else for (const waiter of this.#waiters.splice(0)) waiter(message);
   }
 
@@ -77,6 +92,10 @@ export class Fleet {
     const said = await answer;
     this.mustLive();
     return said;
+  }
+
+  kill(): void {
+    this.#child.kill("SIGKILL");
   }
 
   stop(): void {

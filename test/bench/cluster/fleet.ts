@@ -69,6 +69,7 @@ interface Member {
 
 let members: readonly Member[] = [];
 let managers: readonly ManagerAddr[] = [];
+let opened = 0;
 let lost = 0;
 const running = new Map<string, RunningTask>();
 const sessions: AgentSession[] = [];
@@ -130,7 +131,13 @@ async function joinOne(
 }
 
 async function connect(): Promise<void> {
-  await eachOf(members, CONNECTS, startAgent);
+  const rootPem = members[0]?.identity.rootPem ?? "";
+  const tls = {
+    trustRootPem: rootPem,
+    certIssuerSubject: readCertificate(rootPem).issuerSubject,
+    certIssuerPublicKey: publicKeyOf(rootPem),
+  };
+  await eachOf(members, CONNECTS, (member) => startAgent(member, tls));
   tell({ kind: "connected" });
 }
 
@@ -163,28 +170,38 @@ async function* endlessLog(signal: AbortSignal): AsyncIterable<LogChunk> {
   }
 }
 
-async function startAgent({ nodeId, hostname, identity }: Member): Promise<void> {
+async function startAgent(
+  { nodeId, hostname, identity }: Member,
+  tls: NonNullable<NodeDescription["tls"]>,
+): Promise<void> {
   const runtime = new FakeRuntime({ clock, rng, hostname });
-  const rootPem = identity.rootPem ?? "";
   const description: NodeDescription = {
     ...(await runtime.describe()),
-    tls: {
-      trustRootPem: rootPem,
-      certIssuerSubject: readCertificate(rootPem).issuerSubject,
-      certIssuerPublicKey: publicKeyOf(rootPem),
-    },
+    tls,
     skepVersion: SKEP_VERSION,
   };
   const worker = new TaskWorker({ nodeId, node: description, runtime, clock, rng, logger });
+  const acceptedAt = new Map<string, number>();
+  worker.onStatus((id, { state, timestampMs }) => {
+    if (state === "accepted") acceptedAt.set(id, timestampMs);
+  });
   const noteRunning = (taskIds: readonly string[]): void => {
     const runningAt = Date.now();
     for (const id of taskIds) {
-      const serviceId = worker.assigned(id as TaskId)?.task.serviceId ?? "";
-      if (!running.has(id)) running.set(id, { serviceId, runningAt });
+      const task = worker.assigned(id as TaskId)?.task;
+      if (task === undefined || running.has(id)) continue;
+      const assignedAt = acceptedAt.get(id) ?? runningAt;
+      running.set(id, { serviceId: task.serviceId, assignedAt, runningAt });
     }
   };
+  let known = managers;
   const session = new AgentSession({
-    membership: { nodeAddr: "", managers: () => managers, learn: () => {}, refused: refuse },
+    membership: {
+      ...{ nodeAddr: "", managers: () => known, refused: refuse },
+      learn: (update) => {
+        known = update.managers ?? known;
+      },
+    },
     connect: (addr, signal) => {
       const connection = observed(connectOverGrpc(identity), noteRunning)(addr, signal);
       connections.add(connection);
@@ -206,7 +223,8 @@ async function startAgent({ nodeId, hostname, identity }: Member): Promise<void>
   await worker.start(over.signal);
   await new Promise<void>((resolve) => {
     session.onConnected((connected) => {
-      if (!connected) lost++;
+      if (connected) opened++;
+      else lost++;
       resolve();
     });
     void session.run(over.signal);
@@ -220,9 +238,9 @@ function refuse(reason: string): never {
 function watchCounts(): void {
   let told = 0;
   setInterval(() => {
-    if (running.size + lost === told) return;
-    told = running.size + lost;
-    tell({ kind: "count", running: running.size, lost });
+    if (running.size + opened + lost === told) return;
+    told = running.size + opened + lost;
+    tell({ kind: "count", running: running.size, lost, connected: opened - lost });
   }, COUNT_MS).unref();
 }
 

@@ -31,15 +31,22 @@ export class BenchManager {
   readonly apiSocket: string;
   lateMs = 0;
   leaderChanges = 0;
+  readonly #start: ManagerStart;
   readonly #process: ManagerProcess;
   #status: Extract<FromManager, { kind: "status" }> | undefined;
   #exit: ManagerExit | undefined;
 
   constructor(start: ManagerStart, profileFolder: string | undefined) {
+    this.#start = start;
     this.addr = start.advertiseAddr;
     this.apiSocket = start.apiSocket;
     this.api = new ApiClient(targetFrom(`unix://${start.apiSocket}`));
-    const profile = ["--cpu-prof", "--cpu-prof-dir", profileFolder ?? ""];
+    const profile = [
+      "--cpu-prof",
+      "--cpu-prof-interval=4000",
+      "--cpu-prof-dir",
+      profileFolder ?? "",
+    ];
     this.#process = new ManagerProcess({
       modulePath: MANAGER,
       execArgv: ["--import", PROBE, ...(profileFolder === undefined ? [] : profile)],
@@ -57,7 +64,7 @@ export class BenchManager {
   }
 
   get leads(): boolean {
-    return this.#status?.leader === true;
+    return this.#exit === undefined && this.#status?.leader === true;
   }
 
   get managersKnown(): number {
@@ -91,6 +98,12 @@ export class BenchManager {
     throw new Error(
       `the manager at ${this.addr} ended: ${this.#exit.reason}${this.#exit.removed ? ", removed from Raft" : ""}`,
     );
+  }
+
+  /** Another process on the state of this stopped one. */
+  restarted(): BenchManager {
+    const how = { kind: "restart", forceNewCluster: false } as const;
+    return new BenchManager({ ...this.#start, how }, undefined);
   }
 
   async stop(): Promise<void> {

@@ -6,19 +6,16 @@
 import { isMainThread } from "node:worker_threads";
 
 const TICK_MS = 10;
-const REPORT_TICKS = 25;
+const REPORTED_MS = 10;
 
 if (isMainThread && process.send !== undefined) {
   let due = performance.now() + TICK_MS;
-  let lateMs = 0;
-  let ticks = 0;
   const timer = setInterval(() => {
     const now = performance.now();
-    lateMs = Math.max(lateMs, now - due);
+    const lateMs = now - due;
     due = now + TICK_MS;
-    if (++ticks % REPORT_TICKS !== 0) return;
-    if (process.connected) process.send?.({ kind: "probed", lateMs }, () => {});
-    lateMs = 0;
+    if (lateMs < REPORTED_MS || !process.connected) return;
+    process.send?.({ kind: "probed", lateMs }, () => {});
   }, TICK_MS);
   timer.unref();
 }

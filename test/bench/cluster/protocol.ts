@@ -19,12 +19,19 @@ export type ToFleet =
 export type FromFleet =
   | { readonly kind: "joined" }
   | { readonly kind: "connected" }
-  | { readonly kind: "count"; readonly running: number; readonly lost: number }
+  | {
+      readonly kind: "count";
+      readonly running: number;
+      readonly lost: number;
+      readonly connected: number;
+    }
   | { readonly kind: "times"; readonly tasks: readonly RunningTask[] }
   | Probed;
 
 export interface RunningTask {
   readonly serviceId: string;
+  /** Wall-clock milliseconds of its arrival at the agent. */
+  readonly assignedAt: number;
   /** Wall-clock milliseconds of the leader's acknowledgement. */
   readonly runningAt: number;
 }

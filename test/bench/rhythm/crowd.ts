@@ -48,7 +48,7 @@ export async function besiege(leader: BenchManager, forMs: number): Promise<stri
 /** Many agents, a few of them with verbose logs that are always read. */
 export class Crowd {
   readonly #leader: BenchManager;
-  readonly #fleet = new Fleet(undefined);
+  readonly #fleet = new Fleet();
   #talking: Fleet | undefined;
   #readers: { destroy(): void }[] = [];
   /** Log bytes that all readers received. */
@@ -70,7 +70,7 @@ export class Crowd {
 
   /** Call before `connect`: `reconnect` must not break these agents' connections. */
   async readLogs(): Promise<void> {
-    const talking = new Fleet(undefined);
+    const talking = new Fleet();
     this.#talking = talking;
     await this.#connect(talking, TALKING_AGENTS, 0);
     const { ID } = await this.#leader.api.call<{ ID: string }>("/services/create", {

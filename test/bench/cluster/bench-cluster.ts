@@ -1,0 +1,131 @@
+/** A cluster of real managers and fake agents, and what its processes use during a phase. */
+import { setTimeout as pause } from "node:timers/promises";
+import { Fleet } from "./fleet-process.ts";
+import type { BenchManager } from "./managers.ts";
+import { usageOf } from "./process-usage.ts";
+import type { RunningTask } from "./protocol.ts";
+
+/** The agents of one process wait for each other, which real ones do not. */
+const AGENTS_A_PROCESS = 2_500;
+/** A process reports a pause when it is over. */
+const REPORT_MS = 30;
+
+export interface ProcessUse {
+  readonly name: "leader" | "follower" | "agents";
+  /** Of all threads. */
+  readonly cpuMs: number;
+  readonly rssMiB: number;
+  /** The event loop's worst delay, waits for a processor included. */
+  readonly pauseMs: number;
+}
+
+export interface Phase {
+  readonly name: string;
+  /** On the monotonic clock, as in CPU profiles. */
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly wallMs: number;
+  readonly leader: ProcessUse;
+  readonly others: readonly ProcessUse[];
+  readonly lostSessions: number;
+  readonly leaderChanges: number;
+}
+
+export interface CreatedService {
+  readonly id: string;
+  readonly requestedAt: number;
+}
+
+export class BenchCluster {
+  managers: readonly BenchManager[];
+  /** The last one has a single agent, which can be killed alone. */
+  fleets: readonly Fleet[];
+  readonly phases: Phase[] = [];
+
+  constructor(managers: readonly BenchManager[], agents: number) {
+    this.managers = managers;
+    const processes = Math.ceil((agents - 1) / AGENTS_A_PROCESS) + 1;
+    this.fleets = Array.from({ length: processes }, () => new Fleet());
+  }
+
+  get leader(): BenchManager {
+    const leader = this.managers.find((one) => one.leads);
+    if (leader === undefined) throw new Error("no manager leads");
+    return leader;
+  }
+
+  count(what: "running" | "lost" | "connected"): number {
+    return this.fleets.reduce((sum, fleet) => sum + fleet[what], 0);
+  }
+
+  async join(agents: number, token: string): Promise<void> {
+    const { addr } = this.leader;
+    const joins = this.fleets.map((fleet, at) => {
+      if (at === this.fleets.length - 1) return fleet.join(1, agents - 1, [addr], token);
+      const first = at * AGENTS_A_PROCESS;
+      return fleet.join(Math.min(AGENTS_A_PROCESS, agents - 1 - first), first, [addr], token);
+    });
+    await Promise.all(joins);
+  }
+
+  async runningTasks(): Promise<readonly RunningTask[]> {
+    return (await Promise.all(this.fleets.map((fleet) => fleet.times()))).flat();
+  }
+
+  async createService(name: string, replicas: number): Promise<CreatedService> {
+    const requestedAt = Date.now();
+    const { ID } = await this.leader.api.call<{ ID: string }>("/services/create", {
+      method: "POST",
+      body: {
+        Name: name,
+        TaskTemplate: {
+          ContainerSpec: { Image: "fake/fast:1", Env: ["GREETING=hello"] },
+          Resources: { Reservations: { NanoCPUs: 1_000_000, MemoryBytes: 4 << 20 } },
+        },
+        Mode: { Replicated: { Replicas: replicas } },
+      },
+    });
+    return { id: ID, requestedAt };
+  }
+
+  async measure(name: string, work: () => Promise<unknown>): Promise<Phase> {
+    const { leader, managers, fleets } = this;
+    const leaderUse = meter("leader", leader);
+    const otherUses = [
+      ...managers.filter((one) => one !== leader).map((one) => meter("follower", one)),
+      ...fleets.slice(0, -1).map((one) => meter("agents", one)),
+    ];
+    const lostBefore = this.count("lost");
+    const fromUs = nowUs();
+    await work();
+    const toUs = nowUs();
+    await pause(REPORT_MS);
+    const phase = {
+      ...{ name, fromUs, toUs, wallMs: (toUs - fromUs) / 1_000 },
+      leader: leaderUse(),
+      others: otherUses.map((use) => use()),
+      lostSessions: this.count("lost") - lostBefore,
+      leaderChanges: Math.max(...managers.map((one) => one.leaderChanges)),
+    };
+    this.phases.push(phase);
+    return phase;
+  }
+
+  async stop(): Promise<void> {
+    for (const fleet of this.fleets) fleet.stop();
+    await Promise.all(this.managers.map((one) => one.stop()));
+  }
+}
+
+/** Returns a function that tells what the process has used since. */
+function meter(name: ProcessUse["name"], process: BenchManager | Fleet): () => ProcessUse {
+  process.forgetDelays();
+  const before = usageOf(process.pid);
+  return () => {
+    process.mustLive();
+    const { cpuMs, rssMiB } = usageOf(process.pid);
+    return { name, cpuMs: cpuMs - before.cpuMs, rssMiB, pauseMs: process.lateMs };
+  };
+}
+
+const nowUs = (): number => Number(process.hrtime.bigint() / 1_000n);

@@ -1,0 +1,168 @@
+/** The phases of the cluster benchmark. Each prints what it measured. */
+import { setTimeout as pause } from "node:timers/promises";
+import { table } from "../../../cli/output.ts";
+import { eventually } from "../../lib/wait.ts";
+import type { BenchCluster, CreatedService, Phase } from "./bench-cluster.ts";
+import { joinTokens } from "./managers.ts";
+import { quantile, usageOf } from "./process-usage.ts";
+
+const BOUND_MS = 60_000;
+const QUIET_SERVICES = 100;
+/** Between the single services that are created during the burst. */
+const SINGLE_EVERY_MS = 200;
+
+const seconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`;
+
+function costOf({ wallMs, leader }: Phase): string {
+  const pauseMs = leader.pauseMs.toFixed(0);
+  return `${seconds(wallMs)}; the leader: ${seconds(leader.cpuMs)} of CPU, longest pause ${pauseMs} ms`;
+}
+
+function spread(sorted: readonly number[]): string {
+  return `p50 ${quantile(sorted, 0.5)} ms, p99 ${quantile(sorted, 0.99)} ms (${sorted.length})`;
+}
+
+/** Milliseconds from a service's request to each of its tasks' RUNNING, sorted. */
+async function timesOf(
+  cluster: BenchCluster,
+  services: readonly CreatedService[],
+): Promise<readonly number[]> {
+  const requestedAt = new Map(services.map((one) => [one.id, one.requestedAt]));
+  return (await cluster.runningTasks())
+    .flatMap(({ serviceId, runningAt }) => {
+      const since = requestedAt.get(serviceId);
+      return since === undefined ? [] : runningAt - since;
+    })
+    .sort((a, b) => a - b);
+}
+
+async function untilRunning(cluster: BenchCluster, tasks: number): Promise<void> {
+  await eventually(`${tasks} tasks run`, BOUND_MS, () => cluster.count("running") >= tasks);
+}
+
+/** @returns the leader's CPU time in milliseconds */
+export async function joinNodes(cluster: BenchCluster, agents: number): Promise<number> {
+  const { Worker: token } = await joinTokens(cluster.leader);
+  const joined = await cluster.measure("certificates", () => cluster.join(agents, token));
+  console.log(`${agents} nodes get certificates: ${costOf(joined)}`);
+  const connected = await cluster.measure("sessions", () =>
+    Promise.all(cluster.fleets.map((fleet) => fleet.connect())),
+  );
+  console.log(`${agents} agents connect: ${costOf(connected)}`);
+  await eventually("all nodes are ready", BOUND_MS, async () => {
+    const nodes = await cluster.leader.api.call<{ Status: { State: string } }[]>("/nodes");
+    return nodes.filter(({ Status }) => Status.State === "ready").length >= agents;
+  });
+  return joined.leader.cpuMs + connected.leader.cpuMs;
+}
+
+export interface Burst {
+  readonly tasksPerSecond: number;
+  readonly leaderMsPerTask: number;
+  readonly leaderMiB: number;
+}
+
+/** The clock stops when the leader acknowledges that the last RUNNING is committed. */
+export async function startTasks(
+  cluster: BenchCluster,
+  tasks: number,
+  services: number,
+): Promise<Burst> {
+  const replicas = Math.ceil(tasks / services);
+  const names = Array.from({ length: services }, (_, at) => `burst-${at}`);
+  const large: CreatedService[] = [];
+  const singles: CreatedService[] = [];
+  const phase = await cluster.measure("tasks", async () => {
+    large.push(...(await Promise.all(names.map((name) => cluster.createService(name, replicas)))));
+    const done = untilRunning(cluster, replicas * services).then(() => true);
+    do singles.push(await cluster.createService(`single-${singles.length}`, 1));
+    while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
+    await untilRunning(cluster, replicas * services + singles.length);
+  });
+  const times = await timesOf(cluster, large);
+  const tookMs = quantile(times, 1);
+  const tasksPerSecond = Math.round((1_000 * times.length) / tookMs);
+  console.log(`\n${times.length} tasks RUNNING in ${seconds(tookMs)}: ${tasksPerSecond}/s`);
+  console.log(`changes of the leader ${phase.leaderChanges}, sessions lost ${phase.lostSessions}`);
+  console.log(useTable(phase, times.length));
+  console.log(`create to RUNNING, all at once:   ${spread(times)}`);
+  console.log(`a single service among them:      ${spread(await timesOf(cluster, singles))}`);
+  const { cpuMs, rssMiB } = phase.leader;
+  return { tasksPerSecond, leaderMsPerTask: cpuMs / times.length, leaderMiB: rssMiB };
+}
+
+function useTable({ leader, others }: Phase, tasks: number): string {
+  return table(
+    [leader, ...others].map(({ name, cpuMs, rssMiB, pauseMs }) => ({
+      name,
+      cpu: seconds(cpuMs),
+      each: `${(cpuMs / tasks).toFixed(3)} ms`,
+      memory: `${rssMiB} MiB`,
+      pause: `${pauseMs.toFixed(0)} ms`,
+    })),
+    { name: "", cpu: "CPU", each: "A TASK", memory: "MEMORY", pause: "LONGEST PAUSE" },
+  );
+}
+
+export async function startOneAtATime(cluster: BenchCluster): Promise<void> {
+  const created: CreatedService[] = [];
+  await cluster.measure("single services", async () => {
+    while (created.length < QUIET_SERVICES) {
+      const before = cluster.count("running");
+      created.push(await cluster.createService(`quiet-${created.length}`, 1));
+      await untilRunning(cluster, before + 1);
+    }
+  });
+  console.log(`one at a time on a quiet cluster: ${spread(await timesOf(cluster, created))}`);
+}
+
+export async function listTasks(cluster: BenchCluster): Promise<void> {
+  let bytes = 0;
+  const phase = await cluster.measure("list", async () => {
+    for await (const chunk of await cluster.leader.api.stream("/tasks")) bytes += chunk.length;
+  });
+  console.log(`\nGET /tasks, ${(bytes / 1e6).toFixed(1)} MB: ${costOf(phase)}`);
+}
+
+/** Replacements wait for the restart delay after they are placed, so placing is timed. */
+export async function killAgent(cluster: BenchCluster): Promise<void> {
+  const victim = cluster.fleets.at(-1);
+  if (victim === undefined) return;
+  cluster.fleets = cluster.fleets.slice(0, -1);
+  const before = cluster.count("running");
+  const killedAt = Date.now();
+  victim.kill();
+  await untilRunning(cluster, before + victim.running);
+  const tasks = await cluster.runningTasks();
+  const placedAt = tasks.reduce((last, one) => Math.max(last, one.assignedAt), killedAt);
+  const took = seconds(placedAt - killedAt);
+  console.log(`an agent is killed: its ${victim.running} tasks are on other nodes after ${took}`);
+}
+
+/** All agents come to the next leader at once, and none may be taken for dead meanwhile. */
+export async function stopLeader(cluster: BenchCluster): Promise<void> {
+  const { leader } = cluster;
+  const taskCount = async (): Promise<number> =>
+    (await cluster.leader.api.call<unknown[]>("/tasks")).length;
+  const [tasks, agents] = [await taskCount(), cluster.count("connected")];
+  const lost = cluster.count("lost");
+  const since = performance.now();
+  await leader.stop();
+  await eventually("all agents have a new session", BOUND_MS, () => {
+    return cluster.count("lost") >= lost + agents && cluster.count("connected") >= agents;
+  });
+  const took = seconds(performance.now() - since);
+  const replaced = (await taskCount()) - tasks;
+  console.log(`the leader stops: all agents are back after ${took}, ${replaced} tasks replaced`);
+}
+
+/** Without agents: the managers alone share the processors. */
+export async function restartManagers(cluster: BenchCluster): Promise<void> {
+  await cluster.stop();
+  const since = performance.now();
+  cluster.managers = cluster.managers.map((one) => one.restarted());
+  await eventually("a write is accepted", BOUND_MS, () => cluster.createService("restarted", 0));
+  const took = seconds(performance.now() - since);
+  const { rssMiB } = usageOf(cluster.leader.pid);
+  console.log(`all managers restart: a write is accepted after ${took}, at ${rssMiB} MiB`);
+}
