@@ -284,3 +284,21 @@ test("allows traffic between the segments of one network", () => {
   expect(forward).toContain('oifname "skbin" iifname != { "skbin", "skbin-2" } drop');
   expect(forward).toContain('iifname "skbfr-2" oifname "skb*" oifname != { "skbfr", "skbfr-2" }');
 });
+
+test("a service's thousand ports need as many maps and chains as two", () => {
+  const sizeFor = (count: number): number => {
+    const ports = Array.from({ length: count }, (_, at) => port("udp", 8080 + at));
+    const { table } = plan(topology(ports, [member(5)]));
+    expect(table.sets.get(raw("ports"))?.elements.size).toBe(count);
+    return table.sets.size + table.chains.size;
+  };
+  expect(sizeFor(1_000)).toBe(sizeFor(2));
+});
+
+test("each port has its own backends once a process is among them", () => {
+  const ports = [port("tcp"), { ...port("tcp", 8081), targetPort: 81 }];
+  const hostPorts = ports.map((one) => ({ ...one, publishedPort: 30_000 + one.targetPort }));
+  const process = member(6, { hostAddr: ip("192.0.2.2"), hostPorts });
+  const planned = plan(topology(ports, [member(5), process]));
+  expect(targets(planned, "b_v4_tcp_8081")).toEqual(["10.0.0.5 . 81", "192.0.2.2 . 30081"]);
+});

@@ -57,15 +57,11 @@ export const portKey = (port: PublishedPort): CommandText =>
   cmd`${port.protocol} . ${port.publishedPort}`;
 
 export function meshPorts(topology: Topology): readonly CommandText[] {
-  return [...new Set(published(topology).map(({ port }) => portKey(port)))].toSorted();
+  return [...new Set(topology.services.flatMap(publishedBy).map(portKey))].toSorted();
 }
 
-function published(topology: Topology) {
-  return topology.services.flatMap((service) =>
-    service.ports
-      .filter((port) => port.publishMode === "ingress" && port.publishedPort > 0)
-      .map((port) => ({ service, port })),
-  );
+function publishedBy({ ports }: TopologyService): readonly PublishedPort[] {
+  return ports.filter((port) => port.publishMode === "ingress" && port.publishedPort > 0);
 }
 
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
@@ -92,12 +88,15 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   };
 }
 
-/** A published port with a ready task. */
-interface OpenPort {
-  readonly port: PublishedPort;
+/** Ports of one service and protocol. */
+type PortGroup = readonly [PublishedPort, ...PublishedPort[]];
+
+/** Published ports that have a ready task and share a chain. */
+interface OpenPorts {
+  readonly ports: PortGroup;
   /** Empty: all addresses of the host. */
   readonly at: IpAddress | "";
-  /** Such as `tcp_80`. */
+  /** Such as `tcp_80`, or `tcp_80_etc` for several. */
   readonly name: CommandText;
   readonly rules: readonly CommandText[];
   /** Give each backend of datagrams a conntrack zone. */
@@ -108,42 +107,61 @@ function openPorts(
   { topology, taken }: DesiredMesh,
   { id }: OverlayPlan,
   balancer: Balancer,
-): readonly OpenPort[] {
+): readonly OpenPorts[] {
   const ready = topology.members.filter((one) => one.ready && one.networkId === id);
   const backends = groupBy(ready, ({ serviceId }) => serviceId);
-  return published(topology)
-    .filter(({ port }) => !taken.has(portKey(port)))
-    .flatMap(({ service, port }) => {
-      const at = addressOf(service);
-      // Not an address: publish nowhere rather than everywhere.
-      if (at === undefined) return [];
-      const open = openPort(service, port, backends.get(service.id) ?? [], balancer);
+  return topology.services.flatMap((service) => {
+    const at = addressOf(service);
+    // Not an address: publish nowhere rather than everywhere.
+    if (at === undefined) return [];
+    const members = backends.get(service.id) ?? [];
+    const free = publishedBy(service).filter((port) => !taken.has(portKey(port)));
+    return groupsOf(free, members).flatMap((ports) => {
+      const open = planGroup(service, ports, members, balancer);
       // Without a ready task, the host itself refuses at once.
-      return open.rules.length === 0 ? [] : [{ port, at, ...open }];
+      return open.rules.length === 0 ? [] : [{ ports, at, ...open }];
     });
+  });
 }
 
-function openPort(
+/**
+ * The kernel finds a map by walking a list, so 10,000 ports with a map each take a minute to load.
+ * Only processes need one for each port, because each process listens on other ports.
+ */
+function groupsOf(
+  ports: readonly PublishedPort[],
+  members: readonly Member[],
+): readonly PortGroup[] {
+  if (members.some(({ hostAddr }) => hostAddr !== "")) return ports.map((port) => [port]);
+  const byProtocol = [...groupBy(ports, ({ protocol }) => protocol).values()];
+  return byProtocol.flatMap(([first, ...rest]) => (first ? [[first, ...rest] as const] : []));
+}
+
+function planGroup(
   service: TopologyService,
-  port: PublishedPort,
+  ports: PortGroup,
   members: readonly Member[],
   balancer: Balancer,
-): Pick<OpenPort, "name" | "rules" | "zones"> {
-  const name = cmd`${port.protocol}_${port.publishedPort}`;
+): Pick<OpenPorts, "name" | "rules" | "zones"> {
+  const [port] = ports;
+  const isShared = ports.length > 1;
+  const name = cmd`${port.protocol}_${port.publishedPort}${isShared ? cmd`_etc` : cmd``}`;
+  if (isShared) balancer.sets.set(cmd`t_${name}`, targetPorts(ports));
   const masked = ["off", "false", "0", "no"].includes(service.labels[CLIENT_IP_LABEL] ?? "");
   const mark = masked ? MARK_MASQUERADED : MARK_FORWARDED;
   const rules: CommandText[] = [];
   const zones: CommandText[] = [];
   for (const family of FAMILIES) {
-    const targets = targetsOf(members, port, family);
+    const targets = isShared ? addressesOf(members, family) : targetsOf(members, port, family);
     if (targets.length === 0) continue;
     const { nft, protocol, suffix } = WORDS[family];
     const map = cmd`b_${suffix}_${name}`;
-    const type = cmd`${nft} daddr . ${port.protocol} dport`;
+    const type = isShared ? cmd`${nft} daddr` : cmd`${nft} daddr . ${port.protocol} dport`;
     const stick = stickTo(port, isSticky(service), family);
     const { by, pick } = balancer.add(map, family, type, targets, stick);
     const match = cmd`meta nfproto ${protocol} meta l4proto ${port.protocol}`;
-    rules.push(cmd`${match} ct mark set ${mark} dnat ${nft} to ${pick}`);
+    const to = isShared ? cmd`${pick} : ${port.protocol} dport map @t_${name}` : pick;
+    rules.push(cmd`${match} ct mark set ${mark} dnat ${nft} to ${to}`);
     if (port.protocol !== "udp") continue;
     // Conntrack keeps sending datagrams to their first destination, even after that has gone. A
     // zone per backend ends this.
@@ -155,11 +173,21 @@ function openPort(
   return { name, rules, zones };
 }
 
+function targetPorts(ports: PortGroup): NftSet {
+  return nftMap(
+    cmd`type inet_service : inet_service`,
+    ports.map(({ publishedPort, targetPort }) => [cmd`${publishedPort}`, cmd`${targetPort}`]),
+  );
+}
+
 function hostSets(
-  open: readonly OpenPort[],
+  groups: readonly OpenPorts[],
   overlays: readonly OverlayPlan[],
   { marks }: ReturnRoutes,
 ): ReadonlyMap<CommandText, NftSet> {
+  const open = groups.flatMap(({ ports, at, name, zones }) =>
+    ports.map((port) => ({ port, at, name, zones })),
+  );
   const gateways = overlays.flatMap(({ subnets }) => subnets.map(({ gateway }) => gateway));
   const portsAt = (family: Family): NftSet =>
     nftMap(
@@ -275,6 +303,11 @@ function stickTo(port: PublishedPort, sticky: boolean, family: Family): CommandT
   const client = cmd`${WORDS[family].nft} saddr`;
   if (sticky) return client;
   return port.protocol === "udp" ? cmd`${client} . udp sport` : undefined;
+}
+
+function addressesOf(members: readonly Member[], family: Family): readonly CommandText[] {
+  const all = members.flatMap(({ addresses }) => addresses);
+  return all.filter((address) => familyOf(address) === family).map((address) => cmd`${address}`);
 }
 
 function targetsOf(

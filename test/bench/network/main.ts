@@ -131,7 +131,7 @@ async function byPorts(hosts: Hosts): Promise<void> {
   console.log("\nconnecting through a node of the mesh, by the number of published ports");
   let there = 0;
   for (const count of counts) {
-    const tookMs = await publishMany(hosts.first, { from: there, to: count });
+    const tookMs = await publishMany(hosts, { from: there, to: count });
     there = Math.max(there, count);
     const ms = await firstPackets(hosts);
     console.log(
@@ -165,25 +165,26 @@ const ASK = `
   ask();
 `;
 
-async function healthToRequest(hosts: Hosts): Promise<void> {
+async function healthToRequest(hosts: Hosts, port: number): Promise<void> {
   if (starts === 0) return;
   const { first, client } = hosts;
-  const options = ["--replicas", "0", "-p", `${STARTED_PORT}:8080`, ...ON_SECOND, ...HTTP_HEALTH];
-  await first.dockerOk(...CREATE, "--name", "started", ...options, HTTP_IMAGE);
+  const name = `started-${port}`;
+  const options = ["--replicas", "0", "-p", `${port}:8080`, ...ON_SECOND, ...HTTP_HEALTH];
+  await first.dockerOk(...CREATE, "--name", name, ...options, HTTP_IMAGE);
   let healthyMs = 0;
   const end = onHealthy(hosts.node(1).engineAddress, (atMs) => {
     healthyMs = atMs;
   });
-  const url = `http://${first.address}:${STARTED_PORT}/`;
+  const url = `http://${first.address}:${port}/`;
   const took: number[] = [];
   for (let start = 0; start < starts; start++) {
     healthyMs = 0;
     const answered = client.runOk(process.execPath, "-e", ASK, url);
-    await first.dockerOk("service", "scale", "-d", "started=1");
+    await first.dockerOk("service", "scale", "-d", `${name}=1`);
     const answeredMs = Number(await answered);
     await eventually("the engine tells of it", BOUND_MS, () => healthyMs > 0);
     took.push(answeredMs - healthyMs);
-    await first.dockerOk("service", "scale", "-d", "started=0");
+    await first.dockerOk("service", "scale", "-d", `${name}=0`);
     await eventually("it is gone", BOUND_MS, async () => {
       return (await client.run("curl", "-s", "--noproxy", "*", "--max-time", "1", url)).code !== 0;
     });
@@ -219,8 +220,9 @@ try {
     return (await hosts.first.engine("ps", "-q", "--filter", "name=client")) !== "";
   });
   await throughputAndLatency(hosts);
-  await healthToRequest(hosts);
+  await healthToRequest(hosts, STARTED_PORT);
   await byPorts(hosts);
+  await healthToRequest(hosts, STARTED_PORT + 1);
 } finally {
   hosts.stop();
 }

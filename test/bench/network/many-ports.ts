@@ -1,6 +1,6 @@
 /** Publishes many ports, each leading to a running task. */
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
-import type { Host } from "../../lib/hosts.ts";
+import type { Hosts } from "../../lib/hosts.ts";
 import { HTTP_IMAGE } from "../../lib/http-image/image.ts";
 import { eventually } from "../../lib/wait.ts";
 
@@ -9,22 +9,25 @@ const FIRST_PORT = 10_001;
 const PORTS_A_SERVICE = 1_000;
 const BOUND_MS = 300_000;
 
-/** @returns milliseconds until all ports are in force */
+/** @returns milliseconds until the last port of each service answers on every node */
 export async function publishMany(
-  host: Host,
+  { first: manager, nodes, client }: Hosts,
   { from, to }: { readonly from: number; readonly to: number },
 ): Promise<number> {
   const since = performance.now();
-  const api = new ApiClient(targetFrom(host.host));
+  const api = new ApiClient(targetFrom(manager.host));
+  const lastPorts: number[] = [];
   for (let first = from; first < to; first += PORTS_A_SERVICE) {
-    const body = serviceOf(first, Math.min(to, first + PORTS_A_SERVICE));
-    await api.call("/services/create", { method: "POST", body });
+    const end = Math.min(to, first + PORTS_A_SERVICE);
+    await api.call("/services/create", { method: "POST", body: serviceOf(first, end) });
+    lastPorts.push(FIRST_PORT + end - 1);
   }
-  await eventually(`${to} ports are in force`, BOUND_MS, async () => {
-    const { stdout } = await host.run("nft", "list", "map", "inet", "skep", "ports");
-    const numbers = [...stdout.matchAll(/tcp \. (\d+) : goto/g)].map((match) => Number(match[1]));
-    return numbers.filter((port) => port >= FIRST_PORT && port < FIRST_PORT + to).length === to;
-  });
+  for (const port of lastPorts) {
+    for (const { address } of nodes) {
+      const url = `http://${address}:${port}/`;
+      await eventually(`${url} answers`, BOUND_MS, () => client.curl(url));
+    }
+  }
   return performance.now() - since;
 }
 

@@ -18,13 +18,20 @@ export type Tasks = ReadonlyMap<number, string>;
 /** A container without a service, on the first node. */
 export const ASKER = 21;
 
-const PORTS = ["tcp", "udp"].map((protocol) => ({
-  ...{ protocol, targetPort: 80, publishMode: "ingress" },
-}));
-const service = (id: string, virtual: number, port: number, labels = {}) => ({
+/** Published port → target port. */
+export type Ports = ReadonlyMap<number, number>;
+
+const service = (id: string, virtual: number, ports: Ports, labels = {}) => ({
   ...{ id, name: id, labels, networkIds: ["front", "ingress"] },
   virtualIps: [{ networkId: "front", addr: `10.0.1.${virtual}/24` }],
-  ports: PORTS.map((one) => ({ ...one, publishedPort: port })),
+  ports: [...ports].flatMap(([publishedPort, targetPort]) =>
+    ["tcp", "udp"].map((protocol) => ({
+      protocol,
+      publishedPort,
+      targetPort,
+      publishMode: "ingress",
+    })),
+  ),
 });
 
 export const WEB = { virtual: "10.0.1.100", port: 8080 };
@@ -35,6 +42,7 @@ export function stateFor(
   nodes: readonly ClusterNode[],
   tasks: Tasks,
   shared: readonly string[],
+  moreWebPorts: Ports,
 ): skep.v1.NetworkState.$Properties {
   const asker: Tasks = new Map([[ASKER, "n1"]]);
   const members = ["web", "sticky", ""].flatMap((serviceId) =>
@@ -69,8 +77,8 @@ export function stateFor(
       ({ networkId, nodeId }) => nodeId === node.id || shared.includes(networkId),
     ),
     services: [
-      service("web", 100, WEB.port),
-      service("sticky", 101, STICKY.port, { "skep.lb.sticky": "on" }),
+      service("web", 100, new Map([[WEB.port, 80], ...moreWebPorts])),
+      service("sticky", 101, new Map([[STICKY.port, 80]]), { "skep.lb.sticky": "on" }),
     ],
   };
 }

@@ -12,7 +12,15 @@ import { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { ips } from "../../lib/network-values.ts";
 import { datagramsIn, type ForgedFrame, type ForgedSource, sendFrame } from "../../lib/vxlan.ts";
-import { ASKER, type ClusterNode, STICKY, stateFor, type Tasks, WEB } from "./cluster.ts";
+import {
+  ASKER,
+  type ClusterNode,
+  type Ports,
+  STICKY,
+  stateFor,
+  type Tasks,
+  WEB,
+} from "./cluster.ts";
 import { Container, folderOf, Machine } from "./machine.ts";
 import { type Answer, ask, serve } from "./traffic.ts";
 
@@ -29,6 +37,7 @@ const TASKS: Tasks = new Map([
   [12, "n2"],
   [13, "n2"],
 ]);
+const NO_PORTS: Ports = new Map();
 const ALL = ["task-11", "task-12", "task-13"];
 
 const isSkipped = unavailable("ip", "nft", "mmdebstrap");
@@ -40,7 +49,10 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
   let first: Machine;
   let second: Machine;
 
-  const tell = async (tasks: Tasks, shared = ["ingress", "front"]): Promise<void> => {
+  const tell = async (
+    tasks: Tasks,
+    { shared = ["ingress", "front"], ports = NO_PORTS } = {},
+  ): Promise<void> => {
     const machines = [first, second];
     const nodes = machines.map(
       ({ station, networkHost }, at): ClusterNode => ({
@@ -49,7 +61,7 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
     );
     for (const [at, machine] of machines.entries()) {
       const node = nodes[at];
-      if (node !== undefined) await machine.apply(stateFor(node, nodes, tasks, shared));
+      if (node !== undefined) await machine.apply(stateFor(node, nodes, tasks, shared, ports));
     }
     await first.virtual(asker, "front");
   };
@@ -133,6 +145,31 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
     expect(names(datagrams).length).toBeGreaterThan(1);
   });
 
+  test("each of a service's several ports leads to its own target port", async () => {
+    for (const container of containers) await serve(container, 81, sandbox.folder);
+    const ports: Ports = new Map([[9000, 81]]);
+    const reached = async (): Promise<readonly string[]> => {
+      const all: Answer[] = [];
+      for (const family of ["address", "address6"] as const) {
+        for (const protocol of ["tcp", "udp"] as const) {
+          for (const [port, target] of new Map([[WEB.port, 80], ...ports])) {
+            const answers = await ask(client, protocol, first.station[family], port, ASKED);
+            const expected = { port: String(target), client: client[family] };
+            expect(answers).toMatchObject(Array.from({ length: ASKED }, () => expected));
+            all.push(...answers);
+          }
+        }
+      }
+      return names(all);
+    };
+    await tell(TASKS, { ports });
+    expect(await reached()).toEqual(ALL);
+    await tell(new Map([[12, "n2"]]), { ports });
+    expect(await reached()).toEqual(["task-12"]);
+    await tell(TASKS);
+    expect(await ask(client, "tcp", first.station.address, 9000, 1)).toEqual([]);
+  });
+
   test("traffic follows tasks that are added and removed", async () => {
     await tell(new Map([[12, "n2"]]));
     expect(names(await ask(asker, "tcp", WEB.virtual, 80, ASKED))).toEqual(["task-12"]);
@@ -160,7 +197,7 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
   });
 
   test("a node sends no frames into a network that it is not on", async () => {
-    await tell(TASKS, ["ingress"]);
+    await tell(TASKS, { shared: ["ingress"] });
     expect(await arrives(second.station, {}, ROOTS_PORT)).toBe(false);
     await tell(TASKS);
     expect(await arrives(second.station, {}, ROOTS_PORT)).toBe(true);

@@ -6,11 +6,13 @@ import type { Station } from "../../lib/hosts/lan.ts";
 export interface Answer {
   readonly name: string;
   readonly client: string;
+  readonly port: string;
 }
 
 const SERVER = `
   const [port, name] = process.argv.slice(1);
-  const answer = (address) => JSON.stringify({ name, client: address.replace("::ffff:", "") });
+  const answer = (address) =>
+    JSON.stringify({ name, port, client: address.replace("::ffff:", "") });
   const tcp = require("net").createServer((socket) => {
     socket.on("error", () => {});
     socket.end(answer(socket.remoteAddress ?? ""));
