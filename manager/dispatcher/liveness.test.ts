@@ -104,12 +104,19 @@ describe("the brake on mass failures", () => {
     expect(brakes).toEqual([]);
   });
 
-  test("marks the missing nodes down once the others are back", () => {
+  test("marks the missing nodes down 3 s after the others are back", () => {
     const liveness = live(10);
     expect(run(liveness, 0, 4_000, []).down).toEqual([]);
-    const after = run(liveness, 4_250, 6_000, ids(10).slice(1));
+    const after = run(liveness, 4_250, 9_000, ids(10).slice(1));
     expect(after.brakes).toEqual(["released"]);
-    expect(after.down).toEqual([[n0, 5_000]]);
+    expect(after.down).toEqual([[n0, 8_000]]);
+  });
+
+  test("keeps the nodes that are heard again a little later than most", () => {
+    const liveness = live(10);
+    run(liveness, 0, 4_000, []);
+    expect(run(liveness, 4_250, 6_000, ids(6)).down).toEqual([]);
+    expect(run(liveness, 6_250, 20_000, ids(10)).down).toEqual([]);
   });
 
   test("delays the failure of most nodes by 6 s", () => {
@@ -140,12 +147,37 @@ describe("the brake on mass failures", () => {
   });
 });
 
+describe("when all nodes come to a new leader", () => {
+  /** Connects `arriving(second)` each second. Returns which nodes went down, and when. */
+  function lead(count: number, arriving: (second: number) => readonly NodeId[]) {
+    const liveness = new Liveness(timingOf(undefined, count));
+    liveness.lead(ids(count), 0);
+    return Array.from({ length: 40 }).flatMap((_, second) => {
+      const at = 1_000 * second;
+      for (const id of arriving(second)) liveness.connect(id, `s-${id}`, at);
+      return run(liveness, at, at + 750, ids(count)).down;
+    });
+  }
+
+  test("none goes down while it waits for its turn; a dead one 3 s after the last", () => {
+    const alive = ids(1_000).slice(1);
+    const down = lead(1_000, (second) => alive.slice(50 * second, 50 * (second + 1)));
+    expect(down).toEqual([[n0, 22_000]]);
+  });
+
+  test("a node that reconnects again and again does not hide a dead one", () => {
+    const down = lead(10, (second) => (second === 1 ? ids(10).slice(1) : [n1]));
+    expect(down).toEqual([[n0, 6_000]]);
+  });
+});
+
 describe("heartbeat timing", () => {
   test.each([
     ["the default period of 5 s gives one each second", undefined, 10, 1_000],
     ["a longer period is divided by five", 30e9, 10, 6_000],
     ["a very short period gives 100 ms", 1e6, 10, 100],
     ["a large cluster has fewer heartbeats", undefined, 5_000, 2_000],
+    ["one more node rarely changes the period", undefined, 5_100, 2_000],
   ])("%s", (_, periodNs, nodes, periodMs) => {
     const timing = timingOf(periodNs, nodes);
     expect(timing).toMatchObject({ periodMs, timeoutMs: 3 * periodMs });

@@ -5,7 +5,9 @@
  * - an agent that reports a hang of its event loop gets that much longer;
  * - after a broken stream the agent has `reconnectMs` to come back;
  * - an agent that stops and leaves its tasks running has `restartMs`;
- * - when most nodes vanish at once, the brake waits, because our own network is the likely cause.
+ * - when most nodes vanish at once, the brake waits, because our own network is the likely cause;
+ * - while those nodes come back, none goes down: the rest may wait for a handshake, or for TCP to
+ *   send again.
  *
  * All instants are RunningTime's.
  */
@@ -71,10 +73,19 @@ const FAILURES: Readonly<Record<Presence["kind"], string>> = {
   unknown: UNKNOWN_FAILURE,
 };
 
+/** Most nodes were missing at once, as after a change of leader. */
+interface MassReturn {
+  /** Each node counts once, so that one that reconnects again and again hides no dead ones. */
+  readonly back: Set<NodeId>;
+  /** Unless another node is back by then. */
+  overAt: Instant;
+}
+
 export class Liveness {
   #timing: Timing;
   readonly #nodes = new Map<NodeId, Presence>();
   #brakeSince: Instant | undefined;
+  #massReturn: MassReturn | undefined;
 
   constructor(timing: Timing) {
     this.#timing = timing;
@@ -93,12 +104,24 @@ export class Liveness {
   }
 
   connect(nodeId: NodeId, session: string, now: Instant): void {
+    this.#noteReturn(nodeId, now);
     this.#nodes.set(nodeId, { kind: "connected", session, heardAt: now, allowanceMs: 0 });
   }
 
   heard(nodeId: NodeId, session: string, now: Instant): void {
     const presence = this.#nodes.get(nodeId);
-    if (presence?.kind === "connected" && presence.session === session) presence.heardAt = now;
+    if (presence?.kind !== "connected" || presence.session !== session) return;
+    this.#noteReturn(nodeId, now);
+    presence.heardAt = now;
+  }
+
+  #noteReturn(nodeId: NodeId, now: Instant): void {
+    const mass = this.#massReturn;
+    if (mass === undefined || mass.back.has(nodeId)) return;
+    const presence = this.#nodes.get(nodeId);
+    if (presence === undefined || !this.#suspect(presence, now)) return;
+    mass.back.add(nodeId);
+    mass.overAt = now + this.#timing.timeoutMs;
   }
 
   /** The next heartbeat may be as late as the agent's longest pause. */
@@ -144,13 +167,25 @@ export class Liveness {
         unknown.push(nodeId);
       }
     }
-    const brake = this.#applyBrake(overdue.length, suspects, now);
-    const held = this.#brakeSince !== undefined && brake !== "gave-up";
+    const most = this.#nodes.size >= BRAKE_MIN_NODES && suspects * 2 > this.#nodes.size;
+    const brake = this.#applyBrake(overdue.length, most, now);
+    const isBraking = this.#brakeSince !== undefined && brake !== "gave-up";
+    const held = this.#areReturning(most, now) || isBraking;
     const down = held ? [] : overdue.sort().map((nodeId) => this.#bury(nodeId));
     return { down, unknown: unknown.sort(), brake, suspects };
   }
 
+  /** A thousand handshakes take longer than any fixed timeout that a small cluster would accept. */
+  #areReturning(most: boolean, now: Instant): boolean {
+    if (most) this.#massReturn ??= { back: new Set(), overAt: now };
+    const returning = now < (this.#massReturn?.overAt ?? now);
+    if (!most && !returning) this.#massReturn = undefined;
+    return returning;
+  }
+
   /**
+   * No node goes down during a mass return, whatever the row.
+   *
    * | | most are suspects | brake | any overdue | outcome |
    * |-|-------------------|-------|-------------|---------|
    * | a | no  | off           | -   | overdue go down |
@@ -160,8 +195,7 @@ export class Liveness {
    * | e | yes | on, not spent | -   | no node goes down |
    * | f | yes | on, spent     | -   | gave up; overdue go down until the release |
    */
-  #applyBrake(overdue: number, suspects: number, now: Instant): Sweep["brake"] {
-    const most = this.#nodes.size >= BRAKE_MIN_NODES && suspects * 2 > this.#nodes.size;
+  #applyBrake(overdue: number, most: boolean, now: Instant): Sweep["brake"] {
     if (!most) {
       if (this.#brakeSince === undefined) return undefined;
       this.#brakeSince = undefined;

@@ -25,10 +25,12 @@ const RESTART_MS = 120_000;
 const MIN_PERIOD_MS = 100;
 /** Beyond this, the period grows. */
 const MAX_HEARTBEATS_PER_SECOND = 2_500;
+/** Every agent is told of a new period, so it must not change with each node that joins. */
+const NODES_A_STEP = 250;
 
 export function timingOf(heartbeatPeriodNs: number | undefined, nodes: number): Timing {
   const wishedMs = (heartbeatPeriodNs || DEFAULT_HEARTBEAT_NS) / 5e6;
-  const affordableMs = (nodes / MAX_HEARTBEATS_PER_SECOND) * 1_000;
+  const affordableMs = ((nodes - (nodes % NODES_A_STEP)) / MAX_HEARTBEATS_PER_SECOND) * 1_000;
   const periodMs = Math.round(Math.max(MIN_PERIOD_MS, wishedMs, affordableMs));
   const timeoutMs = 3 * periodMs;
   return {
