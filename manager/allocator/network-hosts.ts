@@ -75,10 +75,8 @@ export class NetworkHosts {
   }
 
   #touch(networkHost: string): void {
-    if (
-      networkHost !== NO_HOST ||
-      this.nodesOf(networkHost).some((node) => attachmentsOf(node).length > 0)
-    ) {
+    const isAttached = (hosts: ReadonlyMap<string, number>): boolean => hosts.has(networkHost);
+    if (networkHost !== NO_HOST || [...this.#attached.values()].some(isAttached)) {
       this.dirty.add(networkHost);
     }
   }

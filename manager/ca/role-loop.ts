@@ -3,7 +3,7 @@
  * whose certificates have expired.
  */
 import type { Clock } from "../../shared/clock.ts";
-import type { Cluster } from "../../shared/domain/objects.ts";
+import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
@@ -42,7 +42,8 @@ export function startRoleLoop(options: RoleLoopOptions, signal: AbortSignal): vo
 
 function planNow({ store, consensus, clock }: RoleLoopOptions): RolePlan {
   const { members, raftId } = consensus.status();
-  const nodes = store.view((tx) => [...tx.all("node")]);
+  const nodes: Node[] = [];
+  store.view((tx) => tx.each("node", (node) => void nodes.push(node)));
   const canRemove = (id: number): boolean => consensus.canRemoveMember(id);
   return planRoles({ nodes, members, selfRaftId: raftId, canRemove }, clock.now());
 }
@@ -88,10 +89,12 @@ async function forgetExpired(
   }, signal);
 }
 
-/** Ignores the frequent changes of a node's state and description. */
+/** Ignores what is frequent: a worker that joins, a node's state and its description. */
 export function concernsRoles(change: Change): boolean {
   if (change.table !== "node") return false;
-  if (change.kind !== "update") return true;
+  if (change.kind === "remove") return true;
+  if (change.kind === "create")
+    return [change.after.role, change.after.spec.Role].includes("manager");
   const { before, after } = change;
   return (
     before.role !== after.role ||

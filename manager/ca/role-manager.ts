@@ -59,7 +59,11 @@ export function planRoles(view: RoleView, now: Instant): RolePlan {
   const actions: RoleAction[] = [];
   const waitingOn: RoleWait[] = [];
   const leaving: RaftMember[] = [];
-  for (const node of [...view.nodes].sort((a, b) => (a.id < b.id ? -1 : 1))) {
+  // Row A, which is nearly every node of a large cluster.
+  const isPlainWorker = ({ id, spec, role, manager }: RoleNode): boolean =>
+    spec.Role !== "manager" && role === "worker" && manager === undefined && !memberOf.has(id);
+  const concerned = view.nodes.filter((node) => !isPlainWorker(node));
+  for (const node of concerned.sort((a, b) => (a.id < b.id ? -1 : 1))) {
     const member = memberOf.get(node.id);
     memberOf.delete(node.id);
     if (node.spec.Role !== "manager") {

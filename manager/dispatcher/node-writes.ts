@@ -121,6 +121,7 @@ function sameDescription(a: NodeDescription, b: NodeDescription | undefined): bo
 function canonical(value: unknown): string {
   return JSON.stringify(value, (_, inner: unknown) => {
     if (inner === null || typeof inner !== "object" || Array.isArray(inner)) return inner;
+    if (inner instanceof Uint8Array) return inner.join();
     const entries = Object.entries(inner).filter(([, field]) => field !== undefined);
     return Object.fromEntries(entries.sort(([x], [y]) => (x < y ? -1 : 1)));
   });

@@ -42,7 +42,8 @@ export class LiveCluster {
     this.index = index;
     this.atMs = atMs;
     applyChanges(this.#maps, changes);
-    return changes.set?.nodes === undefined ? NONE : this.#update(this.#newReachability());
+    const nodes = (changes.set?.nodes ?? []).flatMap(({ id }) => this.#maps.nodes.get(id) ?? []);
+    return this.#update(this.#newReachability(nodes));
   }
 
   see(seen: ManagersSeen, atMs: Instant): LiveChanges {
@@ -59,17 +60,18 @@ export class LiveCluster {
 
   /** Of all managers. */
   reachability(): LiveChanges {
-    return this.#patchNodes(({ role, reachability }) => role === "manager" || !!reachability);
+    const all = [...this.#maps.nodes.values()];
+    return this.#patch(all.filter(({ role, reachability }) => role === "manager" || reachability));
   }
 
-  #newReachability(): LiveChanges {
-    return this.#patchNodes(
-      ({ id, reachability }) => reachability !== reachabilityOf(id, this.#seen),
+  #newReachability(among: Iterable<LiveNode> = this.#maps.nodes.values()): LiveChanges {
+    return this.#patch(
+      [...among].filter(({ id, reachability }) => reachability !== reachabilityOf(id, this.#seen)),
     );
   }
 
-  #patchNodes(isMeant: (node: LiveNode) => boolean): LiveChanges {
-    const nodes = [...this.#maps.nodes.values()].filter(isMeant).map(({ id }): Patch<LiveNode> => {
+  #patch(meant: readonly LiveNode[]): LiveChanges {
+    const nodes = meant.map(({ id }): Patch<LiveNode> => {
       return { id, reachability: reachabilityOf(id, this.#seen) ?? null };
     });
     return nodes.length === 0 ? NONE : { set: { nodes } };
