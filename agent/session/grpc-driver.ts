@@ -5,6 +5,9 @@ import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { Connect } from "./session-loop.ts";
 
+/** Heartbeats find a dead manager sooner, and pings cost a leader as much as they do. */
+const KEEPALIVE_MS = 120_000;
+
 export function connectOverGrpc(identity: TlsIdentity): Connect {
   return (address, signal) => {
     const channel = new GrpcChannel({
@@ -12,6 +15,7 @@ export function connectOverGrpc(identity: TlsIdentity): Connect {
       // Read for each connection, since certificates are renewed.
       credentials: identity.channelCredentials(),
       serverName: SERVER_NAMES.manager,
+      keepaliveMs: KEEPALIVE_MS,
     });
     return {
       session: channel.open(dispatcherService.session, { signal }),

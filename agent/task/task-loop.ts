@@ -64,6 +64,8 @@ export class TaskLoop {
   /** Undefined until this agent has attached the task. */
   #attached: ContainerNetworking | undefined;
   #operation: { readonly kind: EngineStep["kind"]; readonly abort: AbortController } | undefined;
+  /** For all steps that only the agent's stop ends, since a new signal costs more than a step. */
+  readonly #untilClosed = new AbortController();
   #retry: Timer | undefined;
 
   constructor(host: TaskHost, id: TaskId, status: TaskStatus, desired: DesiredState) {
@@ -211,7 +213,8 @@ export class TaskLoop {
   }
 
   #operate(step: EngineStep): void {
-    const abort = new AbortController();
+    const isCancellable = step.kind === "prepare" || step.kind === "connect";
+    const abort = isCancellable ? new AbortController() : this.#untilClosed;
     this.#operation = { kind: step.kind, abort };
     this.#run(step, abort.signal)
       .then(

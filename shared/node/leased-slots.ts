@@ -4,7 +4,6 @@
  * one slow registry must not block all tasks, nor one slow node the images of the others.
  */
 import type { Clock } from "../clock.ts";
-import { sleep } from "./sleep.ts";
 import { Slots } from "./slots.ts";
 
 export class LeasedSlots {
@@ -21,13 +20,17 @@ export class LeasedSlots {
   /** Rejects with the signal's reason if it aborts before the start. */
   run<T>(operation: () => Promise<T>, signal: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {
-      const leased = async (): Promise<void> => {
-        const ended = new AbortController();
-        operation()
-          .finally(() => ended.abort())
-          .then(resolve, reject);
-        await sleep(this.#clock, this.#leaseMs, ended.signal);
-      };
+      // Without sleep(): aborting a signal costs more than the rest of a task's step.
+      const leased = (): Promise<void> =>
+        new Promise((release) => {
+          const running = operation();
+          const lease = this.#clock.after(this.#leaseMs, release);
+          const end = (): void => {
+            lease.cancel();
+            release();
+          };
+          running.finally(end).then(resolve, reject);
+        });
       this.#slots.run(signal, leased).catch(reject);
     });
   }

@@ -129,6 +129,7 @@ function clientOptions(options: ChannelOptions): ClientOptions {
     "grpc.use_local_subchannel_pool": 1,
     // Callers decide what is safe to retry.
     "grpc.enable_retries": 0,
+    "grpc.enable_channelz": 0,
     "grpc.service_config_disable_resolution": 1,
   };
 }
