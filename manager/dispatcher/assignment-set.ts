@@ -71,12 +71,17 @@ export class AssignmentSet {
   #seq = 0;
   #complete = true;
 
-  note(id: TaskId, task: Task | undefined): void {
+  /** Returns whether the agent must be told. Most changes are its own reports. */
+  note(id: TaskId, task: Task | undefined): boolean {
     const concerns =
       task !== undefined &&
       !isNetworkAttachment(task) &&
       compareTaskStates(task.status.state, "assigned") >= 0;
-    this.#dirty.set(id, concerns ? task : undefined);
+    const sent = this.#sent.get(id);
+    const isKnown = concerns ? sent !== undefined && isCurrent(sent, task) : sent === undefined;
+    if (isKnown) this.#dirty.delete(id);
+    else this.#dirty.set(id, concerns ? task : undefined);
+    return !isKnown;
   }
 
   noteSecret(secret: Secret): boolean {
@@ -133,8 +138,7 @@ export class AssignmentSet {
       this.#sent.delete(id);
       removedTasks.push(id);
     } else if (before !== undefined && same(before.task, task)) {
-      // Only its status changed. An ended task needs no secrets.
-      if (needsFiles(task)) return;
+      // It has ended, and needs its secrets no longer.
       this.#sent.set(id, { ...before, secrets: [], configs: [] });
       this.#releaseFiles(before);
       return;
@@ -242,6 +246,10 @@ function encoded<Value, Wire>(
   value: Value | undefined,
 ): Wire | undefined {
   return value && codec.encode(value);
+}
+
+function isCurrent({ task: sent, secrets, configs }: SentTask, task: Task): boolean {
+  return same(sent, task) && (needsFiles(task) || secrets.length + configs.length === 0);
 }
 
 function same(sent: Task, task: Task): boolean {

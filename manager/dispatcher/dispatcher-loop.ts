@@ -6,7 +6,7 @@ import type { skep } from "../../proto/messages.ts";
 import type { Clock, Timer } from "../../shared/clock.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId, ServiceId } from "../../shared/ids.ts";
 import { newId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { Rng } from "../../shared/rng.ts";
@@ -15,10 +15,12 @@ import { theCluster } from "../ca/issuance.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
 import { ClusterViews, managerPeers, type ViewOptions } from "./agent-view.ts";
+import { DispatchWindow } from "./dispatch-window.ts";
 import { Incoming, type IncomingOptions } from "./incoming-loop.ts";
 import { Liveness, RunningTime } from "./liveness.ts";
 import { NetworkView } from "./network-view.ts";
 import { restarting, shutDown } from "./node-writes.ts";
+import { Outgoing } from "./outgoing-loop.ts";
 import { ReportLoop } from "./report-loop.ts";
 import {
   AgentSession,
@@ -43,6 +45,7 @@ export interface DispatcherOptions extends ViewOptions {
 type ConnectionListener = (nodeId: NodeId, connected: boolean) => void;
 
 const SWEEP_MS = 250;
+const ANSWER_MS = 1_000;
 const ORPHAN_CHECK_MS = 60_000;
 const UNKNOWN_MESSAGE = 'Node moved to "unknown" state due to leadership change in cluster';
 
@@ -52,7 +55,10 @@ export class LeaderLoop {
   readonly #sessions = new Map<NodeId, AgentSession>();
   readonly #bySession = new Map<string, AgentSession>();
   readonly #stopping = new Map<NodeId, AgentSession>();
-  readonly #awake = new Set<AgentSession>();
+  readonly #outgoing: Outgoing;
+  readonly #window = new DispatchWindow<AgentSession>((session) => this.#wake(session));
+  /** The sessions that the current log entry gives new assignments. */
+  readonly #assigned = new Map<ServiceId, Set<AgentSession>>();
   readonly #reports: ReportLoop;
   readonly #incoming: Incoming;
   readonly #specs: SpecSource;
@@ -62,7 +68,6 @@ export class LeaderLoop {
   readonly #liveness: Liveness;
   #timing: Timing;
   readonly #views: ClusterViews;
-  #flushTimer: Timer | undefined;
   readonly #timers = new Set<Timer>();
 
   constructor(options: DispatcherOptions, lead: AbortSignal) {
@@ -72,6 +77,7 @@ export class LeaderLoop {
     this.#timing = options.store.view((tx) => timingIn(tx));
     this.#liveness = new Liveness(this.#timing);
     this.#views = new ClusterViews(options, () => this.#timing.periodMs);
+    this.#outgoing = new Outgoing(options.clock, (sessions) => this.#flush(sessions));
     this.#specs = new SpecSource(options.logger);
     this.#reports = new ReportLoop(
       {
@@ -116,6 +122,7 @@ export class LeaderLoop {
       if (this.#views.refresh()) this.#allViewsChanged();
     });
     this.#every(SWEEP_MS, () => this.#sweep());
+    this.#every(ANSWER_MS, () => this.#window.expire());
     this.#every(ORPHAN_CHECK_MS, () => {
       this.#reports.orphans();
       this.#reports.settleAgain(this.#networks.cutOff);
@@ -212,6 +219,7 @@ export class LeaderLoop {
         return;
       case "assignments-ack":
         session.setTaken();
+        this.#window.answered(session);
         return;
       case "network-ack":
         session.networks?.ack(report.version);
@@ -246,7 +254,8 @@ export class LeaderLoop {
   #drop(session: AgentSession): void {
     this.#sessions.delete(session.nodeId);
     this.#bySession.delete(session.id);
-    this.#awake.delete(session);
+    this.#outgoing.forget(session);
+    this.#window.closed(session);
     if (session.networks !== undefined) this.#networks.close(session.networks);
     for (const listener of this.#listeners) listener(session.nodeId, false);
   }
@@ -287,6 +296,8 @@ export class LeaderLoop {
       this.#networks.note(change);
       this.#noteChange(change);
     }
+    this.#window.add(this.#assigned.values());
+    this.#assigned.clear();
   }
 
   #noteChange(change: Change): void {
@@ -327,11 +338,11 @@ export class LeaderLoop {
   }
 
   /** @param task undefined when it has left the node */
-  #noteFor({ id, nodeId }: Task, task: Task | undefined): void {
+  #noteFor({ id, nodeId, serviceId }: Task, task: Task | undefined): void {
     const session = this.#sessions.get(nodeId);
-    if (session === undefined) return;
-    session.assignments.note(id, task);
-    this.#wake(session);
+    if (!session?.assignments.note(id, task)) return;
+    const sessions = this.#assigned.get(serviceId) ?? new Set();
+    this.#assigned.set(serviceId, sessions.add(session));
   }
 
   #noteNode(change: Extract<Change, { table: "node" }>): void {
@@ -373,18 +384,15 @@ export class LeaderLoop {
     for (const session of this.#sessions.values()) session.viewChanged();
   }
 
-  /** Flushes all sessions that wake in this turn together. */
   #wake(session: AgentSession): void {
     if (this.#lead.aborted || this.#sessions.get(session.nodeId) !== session) return;
-    this.#awake.add(session);
-    this.#flushTimer ??= this.#options.clock.after(0, () => {
-      this.#flushTimer = undefined;
-      const awake = [...this.#awake];
-      this.#awake.clear();
-      this.#options.store.view((tx) => {
-        const source = this.#source(tx);
-        for (const one of awake) one.flush(source);
-      });
+    this.#outgoing.wake(session);
+  }
+
+  #flush(sessions: readonly AgentSession[]): void {
+    this.#options.store.view((tx) => {
+      const source = this.#source(tx);
+      for (const session of sessions) session.flush(source);
     });
   }
 
@@ -395,6 +403,7 @@ export class LeaderLoop {
       spec: (id) => this.#specs.get(tx, id),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),
+      holdsBack: (session) => this.#window.holds(session),
       clusterView: (nodeId) => {
         const node = tx.get("node", nodeId);
         return node && this.#views.of(node);
@@ -443,7 +452,7 @@ export class LeaderLoop {
   }
 
   #stop(): void {
-    this.#flushTimer?.cancel();
+    this.#outgoing.close();
     for (const timer of this.#timers) timer.cancel();
     const redirect = redirectTo(this.#options.consensus, "this manager no longer leads");
     for (const session of [...this.#sessions.values()]) {

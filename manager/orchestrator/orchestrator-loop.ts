@@ -60,9 +60,14 @@ export class OrchestratorLoop {
   }
 
   async #round(signal: AbortSignal): Promise<void> {
-    const planned = [...this.#view.dirty].slice(0, SERVICES_A_ROUND);
+    const planned: ServiceId[] = [];
     const groups = [...this.#planNodes()];
-    for (const id of planned) groups.push(...this.#planService(id));
+    for (const id of [...this.#view.dirty].slice(0, SERVICES_A_ROUND)) {
+      planned.push(id);
+      for (const group of this.#planService(id)) groups.push(group);
+      // The other services stay marked. Planning them now would only pause the leader.
+      if (groups.length >= GROUPS_A_WRITE) break;
+    }
     try {
       for (let at = 0; at < groups.length; at += GROUPS_A_WRITE) {
         await this.#write(groups.slice(at, at + GROUPS_A_WRITE), signal);

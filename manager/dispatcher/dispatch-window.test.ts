@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { DispatchWindow, WINDOW } from "./dispatch-window.ts";
+
+const range = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
+
+function afterLargeChange() {
+  const woken: number[] = [];
+  const window = new DispatchWindow<number>((session) => woken.push(session));
+  window.add([new Set(range(3 * WINDOW))]);
+  expect(woken.splice(0)).toEqual(range(WINDOW));
+  return { window, woken };
+}
+
+test("an answer releases the next node, and a repeated answer does not", () => {
+  const { window, woken } = afterLargeChange();
+  window.answered(3);
+  window.answered(3);
+  expect(woken).toEqual([WINDOW]);
+  expect([window.holds(WINDOW), window.holds(WINDOW + 1)]).toEqual([false, true]);
+});
+
+test("a small service overtakes a large one, also of the same entry", () => {
+  const { window, woken } = afterLargeChange();
+  window.add([new Set(range(3 * WINDOW)), new Set([2 * WINDOW])]);
+  expect(woken).toEqual([2 * WINDOW]);
+  expect(window.holds(2 * WINDOW)).toBe(false);
+});
+
+test("every node gets its turn although none answers and more changes come", () => {
+  const { window, woken } = afterLargeChange();
+  window.add([new Set(range(3 * WINDOW))]);
+  window.expire();
+  window.expire();
+  expect(woken).toEqual(range(3 * WINDOW).slice(WINDOW));
+});
+
+test("a closed session gives up its place", () => {
+  const { window, woken } = afterLargeChange();
+  window.closed(WINDOW);
+  window.closed(0);
+  expect(woken).toEqual([WINDOW + 1]);
+});
