@@ -19,6 +19,7 @@ import { registerPlan } from "./commands/plan.ts";
 import { registerRebalance } from "./commands/rebalance.ts";
 import { registerService } from "./commands/service.ts";
 import { registerStack } from "./commands/stack.ts";
+import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
 import type { CliContext } from "./context.ts";
@@ -44,7 +45,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerService, registerUpdate, registerCron, registerRebalance, registerStack],
     ...[registerExec, registerFiles, registerImages],
   ],
-  "Questions:": [registerPlan, registerObserve, registerUi],
+  "Questions:": [registerPlan, registerTrace, registerObserve, registerUi],
   "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup],
   "Other:": [registerLocal],
 };

@@ -7,6 +7,7 @@ import type { Clock, Instant, Timer } from "../../shared/clock.ts";
 import { encodeTaskStatus } from "../../shared/domain/codec.ts";
 import { NODE_DESCRIPTION } from "../../shared/domain/codec-objects.ts";
 import type { NodeDescription, TaskStatus } from "../../shared/domain/objects.ts";
+import { taskStateNumber } from "../../shared/domain/task-state.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
@@ -58,8 +59,6 @@ export interface AgentSessionOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
-  /** Returns the event loop's longest delay since the last call. */
-  readonly loopLagMs?: () => number;
 }
 
 const WELCOME_TIMEOUT_MS = 3_000;
@@ -99,6 +98,8 @@ export class AgentSession {
   #description: NodeDescription | undefined;
   #flush: Timer | undefined;
   #heartbeatSeq = 0;
+  /** Grows with the heartbeat timeout: in a large cluster, a new leader has many handshakes to do. */
+  #welcomeTimeoutMs = WELCOME_TIMEOUT_MS;
   #stop: { readonly tasksRunOn: boolean; readonly heard: AbortController } | undefined;
   #over = false;
 
@@ -187,11 +188,11 @@ export class AgentSession {
     const { clock } = this.#options;
     let dueAt: Instant;
     do {
-      dueAt = clock.now() + WELCOME_TIMEOUT_MS;
-      if (!(await this.#lasts(live, WELCOME_TIMEOUT_MS)) || live.welcomed) return;
+      dueAt = clock.now() + this.#welcomeTimeoutMs;
+      if (!(await this.#lasts(live, this.#welcomeTimeoutMs)) || live.welcomed) return;
       // If this process was paused, the welcome may still be unread.
     } while (clock.now() - dueAt > OWN_PAUSE_MS);
-    this.#giveUp(live, `no welcome within ${WELCOME_TIMEOUT_MS} ms`);
+    this.#giveUp(live, `no welcome within ${this.#welcomeTimeoutMs} ms`);
   }
 
   #begin(connection: ManagerConnection): Live {
@@ -228,7 +229,9 @@ export class AgentSession {
     this.#options.logs?.reset();
     this.#options.networks?.reset();
     live.connection.close();
-    if (live.welcomed) for (const listener of this.#listeners) listener(false);
+    if (!live.welcomed) return;
+    this.#welcomeTimeoutMs = Math.max(WELCOME_TIMEOUT_MS, live.timeoutMs);
+    for (const listener of this.#listeners) listener(false);
   }
 
   #conclude(live: Live, error: ClusterError | undefined): void {
@@ -343,9 +346,13 @@ export class AgentSession {
       if (live === undefined || !live.welcomed || live.blocked) return;
       const report = this.#reporter.next();
       if (report === undefined) return;
-      const updates = report.updates.map(([taskId, status]) => ({
+      const updates = report.updates.map(([taskId, status, skipped]) => ({
         taskId,
         status: encodeTaskStatus(status),
+        skipped: skipped.map(({ state, timestampMs }) => ({
+          state: taskStateNumber(state),
+          timestampMs,
+        })),
       }));
       this.#send(live, { statuses: { seq: report.seq, updates } });
     });
@@ -376,12 +383,13 @@ export class AgentSession {
    * time in which this process was paused.
    */
   async #beat(live: Live): Promise<void> {
-    const { clock, loopLagMs } = this.#options;
+    const { clock } = this.#options;
     for (;;) {
       const dueAt = clock.now() + live.periodMs;
       if (!(await this.#lasts(live, live.periodMs))) return;
       const lateMs = Math.max(0, clock.now() - dueAt);
       if (lateMs > live.periodMs) live.heardAt = clock.now() - live.periodMs;
+      else live.heardAt = Math.min(clock.now(), live.heardAt + lateMs);
       const silentMs = clock.now() - live.heardAt;
       if (silentMs >= live.timeoutMs) {
         this.#giveUp(live, `manager silent for ${silentMs} ms`);
@@ -391,8 +399,7 @@ export class AgentSession {
       const needed = quiet || !live.heard || lateMs > live.periodMs / 2;
       live.heard = false;
       if (needed && !live.blocked) {
-        const lag = loopLagMs?.() ?? lateMs;
-        this.#send(live, { heartbeat: { seq: ++this.#heartbeatSeq, loopLagMs: lag } });
+        this.#send(live, { heartbeat: { seq: ++this.#heartbeatSeq, loopLagMs: lateMs } });
       }
     }
   }

@@ -72,17 +72,29 @@ describe("the status reporter", () => {
   test("sends one batch at a time, and merges newer updates", () => {
     const reporter = new StatusReporter();
     reporter.note(id("a"), status(1));
-    expect(reporter.next()).toEqual({ seq: 1, updates: [["a", status(1)]] });
+    expect(reporter.next()).toEqual({ seq: 1, updates: [["a", status(1), []]] });
     reporter.note(id("a"), status(2));
     reporter.note(id("b"), status(3));
     reporter.note(id("a"), status(4));
     expect(reporter.next()).toBeUndefined();
     reporter.acknowledge(1);
     const updates = [
-      ["a", status(4)],
-      ["b", status(3)],
+      ["a", status(4), []],
+      ["b", status(3), []],
     ];
     expect(reporter.next()).toEqual({ seq: 2, updates });
+  });
+
+  test("keeps the time of each skipped state, once", () => {
+    const reporter = new StatusReporter();
+    const [preparing, ready] = [
+      { ...status(1), state: "preparing" },
+      { ...status(5), state: "ready" },
+    ] as const;
+    for (const one of [preparing, preparing, ready, status(9)]) reporter.note(id("a"), one);
+    reporter.next();
+    reporter.reconnect([[id("a"), status(9)]]);
+    expect(reporter.next()?.updates).toEqual([["a", status(9), [preparing, ready]]]);
   });
 
   test("ignores an acknowledgement from an earlier session", () => {

@@ -1,35 +1,41 @@
 /**
  * Collects task statuses until the leader acknowledges them. It keeps only the newest of each task,
- * which bounds its size.
+ * which bounds its size, and the times of the states that it skipped.
  *
  * INVARIANT: each status is waiting or in flight until it is acknowledged or replaced by a newer
  * one. When the connection is lost, statuses in flight wait again.
  */
+import type { StateTime } from "../../shared/domain/milestones.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
+import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
+
+type Update = readonly [id: TaskId, status: TaskStatus, skipped: readonly StateTime[]];
 
 export interface StatusReport {
   readonly seq: number;
-  readonly updates: readonly (readonly [TaskId, TaskStatus])[];
+  readonly updates: readonly Update[];
 }
 
 const MAX_UPDATES = 1_000;
 
 export class StatusReporter {
-  readonly #waiting = new Map<TaskId, TaskStatus>();
+  readonly #waiting = new Map<TaskId, Update>();
   #underWay: StatusReport | undefined;
   #seq = 0;
 
   note(id: TaskId, status: TaskStatus): void {
-    this.#waiting.set(id, status);
+    const [, replaced = status, skipped = []] = this.#waiting.get(id) ?? [];
+    const earlier = ({ state }: StateTime): boolean => compareTaskStates(state, status.state) < 0;
+    this.#waiting.set(id, [id, status, [...skipped, replaced].filter(earlier)]);
   }
 
   next(): StatusReport | undefined {
     if (this.#underWay !== undefined || this.#waiting.size === 0) return undefined;
-    const updates: [TaskId, TaskStatus][] = [];
-    for (const [id, status] of this.#waiting) {
+    const updates: Update[] = [];
+    for (const [id, update] of this.#waiting) {
       if (updates.length >= MAX_UPDATES) break;
-      updates.push([id, status]);
+      updates.push(update);
       this.#waiting.delete(id);
     }
     this.#underWay = { seq: ++this.#seq, updates };
@@ -45,7 +51,10 @@ export class StatusReporter {
   reconnect(current: Iterable<readonly [TaskId, TaskStatus]>): void {
     const lost = this.#underWay?.updates ?? [];
     this.#underWay = undefined;
-    for (const [id, status] of lost) if (!this.#waiting.has(id)) this.#waiting.set(id, status);
-    for (const [id, status] of current) this.#waiting.set(id, status);
+    for (const update of lost) {
+      const [id] = update;
+      if (!this.#waiting.has(id)) this.#waiting.set(id, update);
+    }
+    for (const [id, status] of current) this.note(id, status);
   }
 }

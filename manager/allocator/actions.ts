@@ -1,4 +1,5 @@
 /** Writes the allocator's decisions, except those whose objects have changed since. */
+import { allocatedAt } from "../../shared/domain/milestones.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
@@ -62,7 +63,10 @@ function writeTask(tx: WriteTx, { before, after, endpoint }: Of<"task">): boolea
   const service = current.serviceId === "" ? undefined : tx.get("service", current.serviceId);
   if (service !== undefined && service.endpoint !== endpoint) return false;
   const { networks, endpointPorts, status } = after;
-  tx.update("task", { ...current, networks, endpointPorts, status });
+  tx.update("task", {
+    ...{ ...current, networks, endpointPorts, status },
+    ...(status.state === "pending" && { milestonesMs: allocatedAt(current, status.timestampMs) }),
+  });
   return true;
 }
 

@@ -5,7 +5,11 @@
 import type { skep } from "../../proto/messages.ts";
 import { refuse } from "../../shared/document.ts";
 import type { ContainerStatus, TaskStatus } from "../../shared/domain/objects.ts";
-import { taskStateFromNumber } from "../../shared/domain/task-state.ts";
+import {
+  TASK_STATES,
+  type TaskState,
+  taskStateFromNumber,
+} from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import { parsePort, parseProtocol } from "../../shared/network/values.ts";
 import { plainLine, plainText } from "../../shared/plain-text.ts";
@@ -37,6 +41,7 @@ export type AgentReport =
 
 /** As in agent/session/status-reporter.ts. */
 const MAX_STATUSES = 1_000;
+const MAX_SKIPPED = Object.keys(TASK_STATES).length;
 const MAX_USAGES = 20_000;
 const MAX_HEALTH_EVENTS = 1_000;
 const MAX_PORTS = 1_000;
@@ -97,9 +102,9 @@ export function weightOf(report: AgentReport): number {
   }
 }
 
-function parseUpdate({ taskId, status }: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus {
-  const state = taskStateFromNumber(status?.state ?? 0);
-  if (state === undefined) refuse("status.state", `${status?.state}: expected a task state`);
+function parseUpdate(wire: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus {
+  const { taskId, status } = wire;
+  const state = parseState("status.state", status?.state);
   const err = plainLine(status?.err ?? "", MAX_ERROR);
   const ports = listOf("status.ports", status?.ports, MAX_PORTS).flatMap(parseReportedPort);
   const parsed: TaskStatus = {
@@ -111,7 +116,15 @@ function parseUpdate({ taskId, status }: skep.v1.TaskStatusUpdate.$Properties): 
     ...(ports.length > 0 && { ports }),
     ...(status?.withdrawn === true && { withdrawn: true }),
   };
-  return { taskId: (taskId ?? "") as TaskId, status: parsed };
+  const skipped = listOf("skipped", wire.skipped, MAX_SKIPPED).map((one) => ({
+    state: parseState("skipped.state", one.state),
+    timestampMs: amount(one.timestampMs),
+  }));
+  return { taskId: (taskId ?? "") as TaskId, status: parsed, skipped };
+}
+
+function parseState(field: string, number: number | null | undefined): TaskState {
+  return taskStateFromNumber(number ?? 0) ?? refuse(field, `${number}: expected a task state`);
 }
 
 function parseContainer(wire: skep.v1.ContainerStatus.$Properties): ContainerStatus {

@@ -57,7 +57,7 @@ test("the queue hands out whole batches in order, even after putBack", () => {
       status: { state: "running" as const, timestampMs: 0, message: "" },
     })),
   });
-  for (const seq of [1, 2, 3]) queue.add(batchOf(seq, 2_500));
+  for (const seq of [1, 2, 3]) queue.add(batchOf(seq, 625));
   const first = queue.take();
   expect(first.map(({ seq }) => seq)).toEqual([1, 2]);
   queue.putBack(first);

@@ -1,5 +1,7 @@
 /** Batches reported task statuses, and decides which ones apply. */
 import type { Instant } from "../../shared/clock.ts";
+import type { Draft } from "../../shared/domain/codec.ts";
+import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
 import type { Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
@@ -8,6 +10,8 @@ import type { WriteTx } from "../store/types.ts";
 export interface ReportedStatus {
   readonly taskId: TaskId;
   readonly status: TaskStatus;
+  /** Earlier states that the agent did not report by themselves. */
+  readonly skipped?: readonly StateTime[];
 }
 
 export interface StatusBatch {
@@ -17,8 +21,8 @@ export interface StatusBatch {
   readonly updates: readonly ReportedStatus[];
 }
 
-/** About 100 bytes each in the log. */
-const MAX_UPDATES = 4_000;
+/** About 100 bytes each in the log. Applying more at once would pause every manager. */
+const MAX_UPDATES = 1_000;
 
 export class StatusQueue {
   #batches: StatusBatch[] = [];
@@ -54,10 +58,13 @@ export function applyStatuses(
   { nodeId, updates }: Pick<StatusBatch, "nodeId" | "updates">,
   now: Instant,
 ): void {
-  for (const { taskId, status } of updates) {
+  for (const { taskId, status, skipped = [] } of updates) {
     const task = tx.get("task", taskId);
     if (task === undefined || task.nodeId !== nodeId || !counts(task.status, status)) continue;
-    tx.update("task", { ...task, status: ownStatus(task, status, now) });
+    const after: Draft<Task> = { ...task, status: ownStatus(task, status, now) };
+    const milestones = milestonesAfter(task, [...skipped, status], now);
+    if (milestones.length > 0) after.milestonesMs = milestones;
+    tx.update("task", after);
   }
 }
 

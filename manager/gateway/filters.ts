@@ -1,6 +1,7 @@
 /** Filters lists. Values of one filter are alternatives; several filters must all match. */
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
+import { taskName } from "../../shared/domain/task-name.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import { type Filters, refuse } from "../../shared/node/docker-query.ts";
@@ -106,21 +107,21 @@ export function checkTaskFilters(filters: Filters): void {
   checkValues(filters, "_up-to-date", ["true", "false", "1", "0"]);
 }
 
+/** Asked only for filters that need it. */
 export interface TaskContext {
-  readonly name: string;
-  readonly labels: Labels | undefined;
-  readonly upToDate: boolean;
+  labelsOf(task: Task): Labels | undefined;
+  isUpToDate(task: Task): boolean;
 }
 
 /** The caller resolves `service` and `node`. */
 export function taskMatches(filters: Filters, task: Task, context: TaskContext): boolean {
   return (
     anyPrefix(filters, "id", task.id) &&
-    anyPrefix(filters, "name", context.name) &&
-    allLabels(filters, "label", context.labels) &&
+    (!filters.has("name") || anyPrefix(filters, "name", taskName(task))) &&
+    (!filters.has("label") || allLabels(filters, "label", context.labelsOf(task))) &&
     anyWord(filters, "desired-state", task.desiredState) &&
     (isNetworkAttachment(task) ? listsAttachments(filters) : runsContainers(filters)) &&
-    (!wantsUpToDate(filters) || context.upToDate)
+    (!wantsUpToDate(filters) || context.isUpToDate(task))
   );
 }
 

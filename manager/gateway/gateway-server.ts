@@ -2,6 +2,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { formatApiVersion, MAX_API_VERSION, requireJson } from "../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { GatewayPorts } from "./ports.ts";
@@ -116,6 +117,10 @@ async function send(
       response.end(request.method === "HEAD" ? undefined : text);
       return;
     }
+    case "list": {
+      const [contentType, chunks] = ["application/json", arrayChunks(answer.parts)];
+      return send({ kind: "stream", contentType, chunks }, request, response, signal);
+    }
     case "stream":
       response.writeHead(200, { "Content-Type": answer.contentType });
       // Tells the client that it is subscribed.
@@ -126,4 +131,17 @@ async function send(
         },
       );
   }
+}
+
+/** Gives other work a turn between two parts, however fast the client reads. */
+async function* arrayChunks(parts: Iterable<readonly object[]>): AsyncIterable<Uint8Array> {
+  let opening = "[";
+  for (const part of parts) {
+    const bytes = Buffer.from(JSON.stringify(part));
+    bytes.write(opening);
+    yield bytes.subarray(0, -1);
+    opening = ",";
+    await nextTurn();
+  }
+  yield Buffer.from("]\n");
 }

@@ -3,13 +3,28 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Meta } from "../../shared/domain/objects.ts";
 
 const NEVER = "0001-01-01T00:00:00Z";
+const DAY_MS = 86_400_000;
+
+/** Formatting a date is slow, and most times of a long list fall on few days. */
+let lastDay = { day: Number.NaN, text: "" };
 
 /** As Go's RFC3339Nano. */
 export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
   if (ms === undefined || ms <= 0) return NEVER;
-  const [seconds = "", millis = ""] = new Date(ms).toISOString().slice(0, -1).split(".");
-  const fraction = `${millis}${String(nanosBelowMs).padStart(6, "0")}`.replace(/0+$/, "");
-  return fraction === "" ? `${seconds}Z` : `${seconds}.${fraction}Z`;
+  const day = Math.floor(ms / DAY_MS);
+  if (day !== lastDay.day) lastDay = { day, text: new Date(ms).toISOString().split("T")[0] ?? "" };
+  const ofDay = Math.floor(ms - day * DAY_MS);
+  const two = (unitMs: number): string => String(Math.floor(ofDay / unitMs) % 60).padStart(2, "0");
+  const fraction = fractionOf((ofDay % 1_000) * 1e6 + nanosBelowMs);
+  return `${lastDay.text}T${two(3_600_000)}:${two(60_000)}:${two(1_000)}${fraction}Z`;
+}
+
+/** Without zeros at the end. */
+function fractionOf(nanos: number): string {
+  if (nanos === 0) return "";
+  let [value, digits] = [nanos, 9];
+  for (; value % 10 === 0; digits--) value /= 10;
+  return `.${String(value).padStart(digits, "0")}`;
 }
 
 export interface RenderedMeta {

@@ -1,6 +1,6 @@
 /** Resolves `{id}` in paths: an id, an exact name, or a unique prefix of an id. */
 import type { Node, Task } from "../../shared/domain/objects.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
+import { slotName, taskName } from "../../shared/domain/task-name.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import type { IdOf, ReadTx, Tables } from "../store/types.ts";
@@ -32,6 +32,18 @@ export function lookUpTask(tx: ReadTx, input: string): Task {
   const named = tx.get("task", input.slice(input.lastIndexOf(".") + 1) as TaskId);
   const matches = named !== undefined && taskName(named) === input ? [named] : [];
   return only("task", input, matches, () => tx.byIdPrefix("task", input, 2));
+}
+
+/** The newest task of a service or of its slot (`web.3`, `web.HOSTNAME`), or else `lookUpTask`. */
+export function lookUpNewestTask(tx: ReadTx, input: string): Task {
+  const [serviceName = ""] = input.split(".");
+  const [service] = tx.by("service", "name", serviceName);
+  const isMeant = (task: Task): boolean => {
+    const hostname = task.slot === 0 && tx.get("node", task.nodeId)?.description?.hostname;
+    return [serviceName, slotName(task), hostname && `${serviceName}.${hostname}`].includes(input);
+  };
+  const tasks = service === undefined ? [] : tx.by("task", "service", service.id).filter(isMeant);
+  return tasks.sort((a, b) => b.meta.createdMs - a.meta.createdMs)[0] ?? lookUpTask(tx, input);
 }
 
 function only<Found>(

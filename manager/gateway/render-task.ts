@@ -1,12 +1,7 @@
 /** Renders a task for the API. */
-import type {
-  GenericResource,
-  Network,
-  NetworkAttachment,
-  Task,
-} from "../../shared/domain/objects.ts";
+import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
-import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { renderMeta, timestamp } from "./json.ts";
 import { vniOptions } from "./render-network.ts";
@@ -23,52 +18,85 @@ export function specOf(tx: ReadTx, task: Task): TaskSpec {
 }
 
 export function renderTask(tx: ReadTx, task: Task): object {
-  const { status } = task;
+  return taskRenderer(tx, [task])(task);
+}
+
+/**
+ * Reads the specs and networks of these tasks now, each once. The function that it returns renders
+ * one of the tasks, also after the store has changed.
+ */
+export function taskRenderer(tx: ReadTx, tasks: readonly Task[]): (task: Task) => object {
+  const specs = new Map<ServiceId, Map<number, object>>();
+  const networks = new Map<NetworkId, object>();
+  for (const task of tasks) {
+    const { serviceId, specVersion } = task;
+    const versions = specs.get(serviceId) ?? new Map<number, object>();
+    if (task.ownSpec === undefined && !versions.has(specVersion)) {
+      specs.set(serviceId, versions.set(specVersion, renderTaskSpec(specOf(tx, task))));
+    }
+    for (const { networkId } of task.networks) {
+      if (!networks.has(networkId)) networks.set(networkId, renderNetworkOf(tx, networkId));
+    }
+  }
+  return (task) => {
+    const { ownSpec, serviceId, specVersion } = task;
+    const spec = ownSpec ? renderTaskSpec(ownSpec) : specs.get(serviceId)?.get(specVersion);
+    return render(task, spec, networks);
+  };
+}
+
+/** JSON leaves out what is undefined. Spreading optional fields would take several times as long. */
+function render(
+  task: Task,
+  Spec: object | undefined,
+  networks: ReadonlyMap<NetworkId, object>,
+): object {
+  const { Version, CreatedAt, UpdatedAt } = renderMeta(task.meta);
+  const attachments = task.networks.map(({ networkId, addresses }) => ({
+    Network: networks.get(networkId),
+    Addresses: addresses,
+  }));
   return {
     ID: task.id,
-    ...renderMeta(task.meta),
+    Version,
+    CreatedAt,
+    UpdatedAt,
     Labels: {},
-    Spec: renderTaskSpec(specOf(tx, task)),
-    ...(task.serviceId !== "" && { ServiceID: task.serviceId }),
-    ...(task.slot !== 0 && { Slot: task.slot }),
-    ...(task.nodeId !== "" && { NodeID: task.nodeId }),
-    Status: {
-      Timestamp: timestamp(status.timestampMs),
-      State: status.state,
-      Message: status.message,
-      ...(status.err !== undefined && status.err !== "" && { Err: status.err }),
-      ...(status.container !== undefined && {
-        ContainerStatus: {
-          ContainerID: status.container.containerId,
-          PID: status.container.pid,
-          ExitCode: status.container.exitCode,
-        },
-      }),
-      PortStatus:
-        (status.ports ?? []).length > 0 ? { Ports: (status.ports ?? []).map(renderPort) } : {},
-    },
+    Spec,
+    ServiceID: task.serviceId || undefined,
+    Slot: task.slot || undefined,
+    NodeID: task.nodeId || undefined,
+    Status: renderStatus(task.status),
     DesiredState: task.desiredState,
-    ...(task.networks.length > 0 && {
-      NetworksAttachments: task.networks.map((a) =>
-        renderAttachment(a, tx.get("network", a.networkId)),
-      ),
-    }),
-    ...(task.assignedGeneric.length > 0 && {
-      GenericResources: renderGeneric(task.assignedGeneric),
-    }),
-    ...(task.jobIteration !== undefined && { JobIteration: { Index: task.jobIteration } }),
+    NetworksAttachments: unlessEmpty(attachments),
+    GenericResources: unlessEmpty(renderGeneric(task.assignedGeneric)),
+    JobIteration: task.jobIteration === undefined ? undefined : { Index: task.jobIteration },
     Volumes: [],
   };
 }
 
-function renderAttachment(attachment: NetworkAttachment, network: Network | undefined): object {
+function renderStatus({ timestampMs, state, message, err, container, ports }: TaskStatus): object {
   return {
-    Network:
-      network === undefined
-        ? { ID: attachment.networkId, Spec: { Name: attachment.networkId, Scope: "swarm" } }
-        : renderClusterNetwork(network),
-    Addresses: attachment.addresses,
+    Timestamp: timestamp(timestampMs),
+    State: state,
+    Message: message,
+    Err: err || undefined,
+    ContainerStatus: container && {
+      ContainerID: container.containerId,
+      PID: container.pid,
+      ExitCode: container.exitCode,
+    },
+    PortStatus: { Ports: ports && unlessEmpty(ports.map(renderPort)) },
   };
+}
+
+function unlessEmpty<Item>(items: readonly Item[]): readonly Item[] | undefined {
+  return items.length > 0 ? items : undefined;
+}
+
+function renderNetworkOf(tx: ReadTx, id: NetworkId): object {
+  const network = tx.get("network", id);
+  return network ? renderClusterNetwork(network) : { ID: id, Spec: { Name: id, Scope: "swarm" } };
 }
 
 /** Swarm's own document, which differs from that of /networks. */

@@ -22,6 +22,8 @@ export interface ApiRequest {
 
 export type ApiAnswer =
   | { readonly kind: "json"; readonly status: number; readonly value: unknown }
+  /** A long JSON array. Each part is rendered when it is read, and none is empty. */
+  | { readonly kind: "list"; readonly parts: Iterable<readonly object[]> }
   | { readonly kind: "empty"; readonly status: number }
   | { readonly kind: "text"; readonly status: number; readonly text: string }
   | {
@@ -40,6 +42,20 @@ export interface Route {
 
 export function json(value: unknown, status = 200): ApiAnswer {
   return { kind: "json", status, value };
+}
+
+/** A few milliseconds of rendering. */
+const ITEMS_A_PART = 200;
+
+/** @param render may run later, so it must not read the store */
+export function list<Item>(items: readonly Item[], render: (item: Item) => object): ApiAnswer {
+  if (items.length <= ITEMS_A_PART) return json(items.map(render));
+  function* parts(): Iterable<readonly object[]> {
+    for (let at = 0; at < items.length; at += ITEMS_A_PART) {
+      yield items.slice(at, at + ITEMS_A_PART).map(render);
+    }
+  }
+  return { kind: "list", parts: parts() };
 }
 
 export function empty(status: number): ApiAnswer {

@@ -1,9 +1,8 @@
 /** /services and /tasks. */
 import { CLIENT_HEADER, isBefore, WARNING_HEADER } from "../../shared/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId, ServiceId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import {
   type Filters,
   filtersOf,
@@ -20,18 +19,21 @@ import {
   SERVICE_FILTERS,
   serviceMatches,
   TASK_FILTERS,
+  type TaskContext,
   taskMatches,
 } from "./filters.ts";
-import { lookUp, lookUpNode, lookUpTask } from "./lookup.ts";
+import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "./lookup.ts";
 import { renderHistory } from "./render-history.ts";
 import { renderService } from "./render-service.ts";
-import { renderTask } from "./render-task.ts";
+import { renderTask, taskRenderer } from "./render-task.ts";
+import { renderTrace } from "./render-trace.ts";
 import {
   type ApiRequest,
   empty,
   type Handler,
   idOf,
   json,
+  list,
   type Route,
   read,
   write,
@@ -161,17 +163,15 @@ const listTasks: Handler = (request, ports) => {
   const filters = filtersOf(request.query, TASK_FILTERS);
   checkTaskFilters(filters);
   return read(ports, request.signal, (tx) => {
-    const rendered: object[] = [];
-    for (const task of candidates(tx, filters)) {
-      const service = tx.get("service", task.serviceId as ServiceId);
-      const context = {
-        name: taskName(task),
-        labels: service?.spec.Labels,
-        upToDate: service !== undefined && isUpToDate(tx, service, task),
-      };
-      if (taskMatches(filters, task, context)) rendered.push(renderTask(tx, task));
-    }
-    return json(rendered);
+    const context: TaskContext = {
+      labelsOf: (task) => tx.get("service", task.serviceId)?.spec.Labels,
+      isUpToDate: (task) => {
+        const service = tx.get("service", task.serviceId);
+        return service !== undefined && isUpToDate(tx, service, task);
+      },
+    };
+    const tasks = [...candidates(tx, filters)].filter((one) => taskMatches(filters, one, context));
+    return list(tasks, taskRenderer(tx, tasks));
   });
 };
 
@@ -189,6 +189,12 @@ function candidates(tx: ReadTx, filters: Filters): Iterable<Task> {
 const inspectTask: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => json(renderTask(tx, lookUpTask(tx, idOf(request)))));
 
+const traceTask: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const task = lookUpNewestTask(tx, idOf(request));
+    return json(renderTrace(task, tx.get("node", task.nodeId), request.now));
+  });
+
 /** Docker has no such call. */
 const refuseTaskWrite: Handler = async () => {
   throw new ClusterError("UNIMPLEMENTED", "tasks are managed by their service: update the service");
@@ -205,5 +211,6 @@ export const SERVICE_ROUTES: readonly Route[] = [
   { method: "GET", path: "/skep/v1/used-images", handler: usedImages },
   { method: "GET", path: "/tasks", handler: listTasks },
   { method: "GET", path: "/tasks/:id", handler: inspectTask },
+  { method: "GET", path: "/skep/v1/trace/:id", handler: traceTask },
   { method: "DELETE", path: "/tasks/:id", handler: refuseTaskWrite },
 ];

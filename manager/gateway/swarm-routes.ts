@@ -9,7 +9,7 @@ import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./filters.ts";
 import { lookUpNode } from "./lookup.ts";
 import { renderNode } from "./render-node.ts";
 import { renderClusterInfo, renderSwarm, renderUnlockKey, signerOf } from "./render-swarm.ts";
-import { empty, type Handler, idOf, json, type Route, read, write } from "./route.ts";
+import { empty, type Handler, idOf, json, list, type Route, read, write } from "./route.ts";
 
 const inspectSwarm: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
@@ -50,11 +50,8 @@ const listNodes: Handler = (request, ports) => {
   checkNodeFilters(filters);
   return read(ports, request.signal, (tx) => {
     const raft = ports.consensus.status();
-    const rendered: object[] = [];
-    for (const node of tx.all("node")) {
-      if (nodeMatches(filters, node)) rendered.push(renderNode(node, raft));
-    }
-    return json(rendered);
+    const nodes = [...tx.all("node")].filter((node) => nodeMatches(filters, node));
+    return list(nodes, (node) => renderNode(node, raft));
   });
 };
 

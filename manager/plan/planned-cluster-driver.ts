@@ -105,6 +105,8 @@ export class PlannedCluster {
     if (answer.kind === "stream") {
       throw new ClusterError("UNIMPLEMENTED", "a plan runs no containers, so it has no logs");
     }
+    // Only values can leave this thread.
+    if (answer.kind === "list") return json([...answer.parts].flat());
     if (question.method !== "GET") await this.#settle();
     return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
   }

@@ -90,6 +90,14 @@ describe("a plan", () => {
     plan.close();
   });
 
+  test("answers with a long list of tasks as one value", async () => {
+    const plan = await openPlan(await storeOf({ nodes: WORKERS }));
+    const spec = web({ Mode: { Replicated: { Replicas: 450 } } });
+    bodyOf(await plan.ask(call("POST", "/services/create", spec)));
+    expect(bodyOf(await plan.ask(call("GET", "/tasks")))).toHaveLength(450);
+    plan.close();
+  });
+
   test("follows an update to its end, and names the changed fields", async () => {
     const running = ["a", "b", "c"].map((nodeId, at) =>
       task(`t${at}`, "web", { nodeId, slot: at + 1, state: "running" }),

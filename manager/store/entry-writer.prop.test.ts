@@ -41,6 +41,7 @@ const hot: fc.Arbitrary<Partial<Task>> = fc.record(
     status,
     nodeId: text as fc.Arbitrary<NodeId>,
     desiredState: fc.constantFrom(...DESIRED_STATES),
+    milestonesMs: fc.array(number, { maxLength: 7 }),
     assignedGeneric: fc.constantFrom([], [{ kind: "gpu", count: 1 }]),
   },
   { requiredKeys: [] },

@@ -22,12 +22,21 @@ const ACTIONS = 0x0a;
 const TASK_DELTA = 0x22;
 const BATCH = { writtenMs: 0x10, raftId: 0x18 };
 /** Tags: field number * 8 + wire type. */
-const DELTA = { id: 0x0a, status: 0x12, nodeId: 0x1a, desiredState: 0x20, updatedMs: 0x28 };
+const DELTA = {
+  id: 0x0a,
+  status: 0x12,
+  nodeId: 0x1a,
+  desiredState: 0x20,
+  updatedMs: 0x28,
+  milestonesMs: 0x42,
+};
 const STATUS = { state: 0x08, timestampMs: 0x10, message: 0x1a, err: 0x22, container: 0x2a };
 const CONTAINER = { containerId: 0x0a, pid: 0x10, exitCode: 0x18 };
 const MAX_INT32 = 0x7fff_ffff;
 /** More than all tags, lengths and numbers of a delta take. */
 const FIXED_BYTES = 128;
+const VARINT_BYTES = 8;
+const UNCHANGED: readonly number[] = [];
 
 export type StoreAction = skep.v1.StoreAction.$Properties;
 
@@ -94,17 +103,21 @@ export class EntryWriter {
     const status = before.status === after.status ? undefined : after.status;
     const desired =
       before.desiredState === after.desiredState ? 0 : TASK_STATES[after.desiredState];
-    // A delta can't express an empty node id or a desired state of 0.
+    const milestones =
+      before.milestonesMs === after.milestonesMs ? UNCHANGED : (after.milestonesMs ?? []);
+    // A delta can't express an empty node id, a desired state of 0, or the loss of milestones.
     const plain =
       sameButForHotFields(before, after) &&
       sameGeneric(before, after) &&
       (after.nodeId !== "" || !moved) &&
       (desired > 0 || before.desiredState === after.desiredState) &&
       (status === undefined || isPlain(status)) &&
+      (milestones === UNCHANGED || (milestones.length > 0 && milestones.every(isVarint))) &&
       isVarint(meta.updatedMs);
     if (!plain) return undefined;
     const start = this.#at;
-    if (!this.#delta(after.id, status, moved ? after.nodeId : "", desired, meta.updatedMs)) {
+    const nodeId = moved ? after.nodeId : "";
+    if (!this.#delta(after.id, status, nodeId, desired, meta.updatedMs, milestones)) {
       this.#at = start;
       return undefined;
     }
@@ -114,6 +127,7 @@ export class EntryWriter {
     if (status !== undefined) task.status = ownStatus(status);
     task.nodeId = after.nodeId;
     task.desiredState = after.desiredState;
+    if (milestones !== UNCHANGED) task.milestonesMs = milestones;
     this.#end(Object.freeze(task));
     return task;
   }
@@ -137,8 +151,10 @@ export class EntryWriter {
     nodeId: string,
     desired: number,
     updatedMs: number,
+    milestones: readonly number[],
   ): boolean {
-    this.#reserve(FIXED_BYTES + id.length + nodeId.length + textLengthOf(status));
+    const textBytes = id.length + nodeId.length + textLengthOf(status);
+    this.#reserve(FIXED_BYTES + textBytes + VARINT_BYTES * milestones.length);
     const action = this.#open(ACTIONS);
     const delta = this.#open(TASK_DELTA);
     if (!this.#text(DELTA.id, id)) return false;
@@ -146,6 +162,11 @@ export class EntryWriter {
     if (!this.#text(DELTA.nodeId, nodeId)) return false;
     this.#int(DELTA.desiredState, desired);
     this.#int(DELTA.updatedMs, updatedMs);
+    if (milestones.length > 0) {
+      const packed = this.#open(DELTA.milestonesMs);
+      for (const ms of milestones) this.#varint(ms);
+      this.#close(packed);
+    }
     this.#close(delta);
     this.#close(action);
     return true;

@@ -32,6 +32,10 @@ export function taskDelta(before: Task, after: Task): skep.v1.TaskDelta.$Propert
     delta.assignedGeneric = after.assignedGeneric.map(encodeGeneric);
     delta.setsAssignedGeneric = true;
   }
+  if (before.milestonesMs !== after.milestonesMs) {
+    if (!after.milestonesMs?.length) return undefined;
+    delta.milestonesMs = after.milestonesMs.slice();
+  }
   return delta;
 }
 
@@ -57,7 +61,14 @@ export function sameGeneric(before: Task, after: Task): boolean {
 }
 
 /** Fails to compile when Task has a field that is neither here nor compared above. */
-type Hot = "id" | "meta" | "status" | "nodeId" | "desiredState" | "assignedGeneric";
+type Hot =
+  | "id"
+  | "meta"
+  | "status"
+  | "nodeId"
+  | "desiredState"
+  | "assignedGeneric"
+  | "milestonesMs";
 type Cold =
   | "serviceId"
   | "serviceName"
@@ -91,6 +102,7 @@ export function applyDelta(
   if (delta.setsAssignedGeneric) {
     after.assignedGeneric = decodeList(delta.assignedGeneric, decodeGeneric);
   }
+  if (delta.milestonesMs?.length) after.milestonesMs = delta.milestonesMs.slice();
   state.put("task", Object.freeze(after));
   return { table: "task", kind: "update", after, before };
 }

@@ -1339,6 +1339,8 @@ export namespace skep {
 
             replaces: string;
 
+            milestonesMs: number[];
+
             static create(properties: skep.v1.Task.$Shape): skep.v1.Task & skep.v1.Task.$Shape;
             static create(properties?: skep.v1.Task.$Properties): skep.v1.Task;
 
@@ -1388,6 +1390,8 @@ export namespace skep {
                 startAfterMs?: (number|null);
 
                 replaces?: (string|null);
+
+                milestonesMs?: (number[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2005,6 +2009,8 @@ export namespace skep {
 
             setsAssignedGeneric: boolean;
 
+            milestonesMs: number[];
+
             static create(properties: skep.v1.TaskDelta.$Shape): skep.v1.TaskDelta & skep.v1.TaskDelta.$Shape;
             static create(properties?: skep.v1.TaskDelta.$Properties): skep.v1.TaskDelta;
 
@@ -2034,6 +2040,8 @@ export namespace skep {
                 assignedGeneric?: (skep.v1.GenericResource.$Properties[]|null);
 
                 setsAssignedGeneric?: (boolean|null);
+
+                milestonesMs?: (number[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3298,6 +3306,8 @@ export namespace skep {
 
             status?: (skep.v1.TaskStatus.$Properties|null);
 
+            skipped: skep.v1.StateTime.$Properties[];
+
             static create(properties: skep.v1.TaskStatusUpdate.$Shape): skep.v1.TaskStatusUpdate & skep.v1.TaskStatusUpdate.$Shape;
             static create(properties?: skep.v1.TaskStatusUpdate.$Properties): skep.v1.TaskStatusUpdate;
 
@@ -3318,10 +3328,51 @@ export namespace skep {
 
                 status?: (skep.v1.TaskStatus.$Properties|null);
 
+                skipped?: (skep.v1.StateTime.$Properties[]|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.TaskStatusUpdate.$Properties;
+        }
+
+        interface IStateTime extends skep.v1.StateTime.$Properties {
+        }
+
+        class StateTime {
+
+            constructor(properties?: skep.v1.StateTime.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            state: number;
+
+            timestampMs: number;
+
+            static create(properties: skep.v1.StateTime.$Shape): skep.v1.StateTime & skep.v1.StateTime.$Shape;
+            static create(properties?: skep.v1.StateTime.$Properties): skep.v1.StateTime;
+
+            static encode(message: skep.v1.StateTime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateTime & skep.v1.StateTime.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateTime {
+
+            interface $Properties {
+
+                state?: (number|null);
+
+                timestampMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StateTime.$Properties;
         }
 
         interface ITaskStatusBatch extends skep.v1.TaskStatusBatch.$Properties {

@@ -4438,6 +4438,7 @@ export const skep = $root.skep = (() => {
                 this.networks = [];
                 this.assignedGeneric = [];
                 this.endpointPorts = [];
+                this.milestonesMs = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4477,6 +4478,8 @@ export const skep = $root.skep = (() => {
             Task.prototype.startAfterMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Task.prototype.replaces = "";
+
+            Task.prototype.milestonesMs = $util.emptyArray;
 
             Task.create = function(properties) {
                 return new Task(properties);
@@ -4526,6 +4529,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 16, wireType 0 =*/128).int64(message.startAfterMs);
                 if (message.replaces != null && $Object.hasOwnProperty.call(message, "replaces") && message.replaces !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.replaces);
+                if (message.milestonesMs != null && message.milestonesMs.length)
+                    writer.uint32(/* id 21, wireType 2 =*/170).uint64s(message.milestonesMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4703,6 +4708,20 @@ export const skep = $root.skep = (() => {
                                 delete message.replaces;
                             continue;
                         }
+                    case 21: {
+                            if (wireType === 2) {
+                                if (!(message.milestonesMs && message.milestonesMs.length))
+                                    message.milestonesMs = [];
+                                reader.uint64s(message.milestonesMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.milestonesMs && message.milestonesMs.length))
+                                message.milestonesMs = [];
+                            message.milestonesMs.push(reader.uint64());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4800,6 +4819,13 @@ export const skep = $root.skep = (() => {
                 if (message.replaces != null && $Object.hasOwnProperty.call(message, "replaces"))
                     if (!$util.isString(message.replaces))
                         return "replaces: string expected";
+                if (message.milestonesMs != null && $Object.hasOwnProperty.call(message, "milestonesMs")) {
+                    if (!$Array.isArray(message.milestonesMs))
+                        return "milestonesMs: array expected";
+                    for (let i = 0; i < message.milestonesMs.length; ++i)
+                        if (!$util.isInteger(message.milestonesMs[i]) && !(message.milestonesMs[i] && $util.isInteger(message.milestonesMs[i].low) && $util.isInteger(message.milestonesMs[i].high)))
+                            return "milestonesMs: integer|Long[] expected";
+                }
                 return null;
             };
 
@@ -6828,6 +6854,7 @@ export const skep = $root.skep = (() => {
 
             const TaskDelta = function (properties) {
                 this.assignedGeneric = [];
+                this.milestonesMs = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6847,6 +6874,8 @@ export const skep = $root.skep = (() => {
             TaskDelta.prototype.assignedGeneric = $util.emptyArray;
 
             TaskDelta.prototype.setsAssignedGeneric = false;
+
+            TaskDelta.prototype.milestonesMs = $util.emptyArray;
 
             TaskDelta.create = function(properties) {
                 return new TaskDelta(properties);
@@ -6874,6 +6903,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.GenericResource.encode(message.assignedGeneric[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.setsAssignedGeneric != null && $Object.hasOwnProperty.call(message, "setsAssignedGeneric") && message.setsAssignedGeneric !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.setsAssignedGeneric);
+                if (message.milestonesMs != null && message.milestonesMs.length)
+                    writer.uint32(/* id 8, wireType 2 =*/66).uint64s(message.milestonesMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6966,6 +6997,20 @@ export const skep = $root.skep = (() => {
                                 delete message.setsAssignedGeneric;
                             continue;
                         }
+                    case 8: {
+                            if (wireType === 2) {
+                                if (!(message.milestonesMs && message.milestonesMs.length))
+                                    message.milestonesMs = [];
+                                reader.uint64s(message.milestonesMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.milestonesMs && message.milestonesMs.length))
+                                message.milestonesMs = [];
+                            message.milestonesMs.push(reader.uint64());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7019,6 +7064,13 @@ export const skep = $root.skep = (() => {
                 if (message.setsAssignedGeneric != null && $Object.hasOwnProperty.call(message, "setsAssignedGeneric"))
                     if (typeof message.setsAssignedGeneric !== "boolean")
                         return "setsAssignedGeneric: boolean expected";
+                if (message.milestonesMs != null && $Object.hasOwnProperty.call(message, "milestonesMs")) {
+                    if (!$Array.isArray(message.milestonesMs))
+                        return "milestonesMs: array expected";
+                    for (let i = 0; i < message.milestonesMs.length; ++i)
+                        if (!$util.isInteger(message.milestonesMs[i]) && !(message.milestonesMs[i] && $util.isInteger(message.milestonesMs[i].low) && $util.isInteger(message.milestonesMs[i].high)))
+                            return "milestonesMs: integer|Long[] expected";
+                }
                 return null;
             };
 
@@ -10936,6 +10988,7 @@ export const skep = $root.skep = (() => {
         v1.TaskStatusUpdate = (function() {
 
             const TaskStatusUpdate = function (properties) {
+                this.skipped = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -10945,6 +10998,8 @@ export const skep = $root.skep = (() => {
             TaskStatusUpdate.prototype.taskId = "";
 
             TaskStatusUpdate.prototype.status = null;
+
+            TaskStatusUpdate.prototype.skipped = $util.emptyArray;
 
             TaskStatusUpdate.create = function(properties) {
                 return new TaskStatusUpdate(properties);
@@ -10961,6 +11016,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.taskId);
                 if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
                     $root.skep.v1.TaskStatus.encode(message.status, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.skipped != null && message.skipped.length)
+                    for (let i = 0; i < message.skipped.length; ++i)
+                        $root.skep.v1.StateTime.encode(message.skipped[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11009,6 +11067,14 @@ export const skep = $root.skep = (() => {
                             message.status = $root.skep.v1.TaskStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.skipped && message.skipped.length))
+                                message.skipped = [];
+                            message.skipped.push($root.skep.v1.StateTime.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -11041,6 +11107,15 @@ export const skep = $root.skep = (() => {
                     if (error)
                         return "status." + error;
                 }
+                if (message.skipped != null && $Object.hasOwnProperty.call(message, "skipped")) {
+                    if (!$Array.isArray(message.skipped))
+                        return "skipped: array expected";
+                    for (let i = 0; i < message.skipped.length; ++i) {
+                        let error = $root.skep.v1.StateTime.verify(message.skipped[i], _depth + 1);
+                        if (error)
+                            return "skipped." + error;
+                    }
+                }
                 return null;
             };
 
@@ -11051,6 +11126,127 @@ export const skep = $root.skep = (() => {
             };
 
             return TaskStatusUpdate;
+        })();
+
+        v1.StateTime = (function() {
+
+            const StateTime = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StateTime.prototype.state = 0;
+
+            StateTime.prototype.timestampMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            StateTime.create = function(properties) {
+                return new StateTime(properties);
+            };
+
+            StateTime.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.state);
+                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs") && (typeof message.timestampMs === "object" ? message.timestampMs.low || message.timestampMs.high : message.timestampMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.timestampMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StateTime.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StateTime();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.timestampMs = value;
+                            else
+                                delete message.timestampMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            StateTime.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state"))
+                    if (!$util.isInteger(message.state))
+                        return "state: integer expected";
+                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs"))
+                    if (!$util.isInteger(message.timestampMs) && !(message.timestampMs && $util.isInteger(message.timestampMs.low) && $util.isInteger(message.timestampMs.high)))
+                        return "timestampMs: integer|Long expected";
+                return null;
+            };
+
+            StateTime.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.StateTime";
+            };
+
+            return StateTime;
         })();
 
         v1.TaskStatusBatch = (function() {

@@ -51,6 +51,7 @@ const fullTask = {
   ownSpec: { NetworkAttachmentSpec: { ContainerID: "c" } },
   startAfterMs: 12,
   replaces: "before",
+  milestonesMs: [0, 3, 2 ** 40],
 } as unknown as Task;
 
 test.each([

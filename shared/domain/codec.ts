@@ -165,6 +165,7 @@ export function encodeTask(task: Task): skep.v1.Task.$Properties {
   if (task.ownSpec !== undefined) wire.specJson = jsonBytes(task.ownSpec);
   if (task.startAfterMs !== undefined) wire.startAfterMs = task.startAfterMs;
   if (task.replaces !== undefined) wire.replaces = task.replaces;
+  if (task.milestonesMs !== undefined) wire.milestonesMs = task.milestonesMs.slice();
   return wire;
 }
 
@@ -189,6 +190,8 @@ export function decodeTask(wire: skep.v1.Task.$Properties): Task {
   }
   if (wire.startAfterMs) task.startAfterMs = wire.startAfterMs;
   if (wire.replaces) task.replaces = wire.replaces as TaskId;
+  // The decoder's array has room to grow, a copy has not.
+  if (wire.milestonesMs?.length) task.milestonesMs = wire.milestonesMs.slice();
   return task;
 }
 

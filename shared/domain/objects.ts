@@ -134,6 +134,8 @@ export interface Task {
   readonly startAfterMs?: Instant;
   /** A rebalance: this task of the slot runs on until the new one does. */
   readonly replaces?: TaskId;
+  /** Since its creation: see milestones.ts. */
+  readonly milestonesMs?: readonly number[];
 }
 
 export interface NetworkDriverState {

@@ -105,6 +105,16 @@ describe.skipIf(unavailable("docker"))("plans", () => {
     for (const { name } of cluster.nodes) expect(text).toContain(name);
   });
 
+  test("trace shows a task's hops, the same from every manager", async () => {
+    const [text, other] = await Promise.all(
+      [cluster.first, cluster.node(2)].map((node) => node.skepOk("trace", "shop_web.1")),
+    );
+    expect(text).toMatch(/^shop_web\.1\.\w+ on \S+: running after [1-9]/);
+    expect(text).toMatch(/^start +[1-9].*\nreport +\d/m);
+    expect(other).toBe(text);
+    expect(await cluster.first.skep("trace", "shop_web.99")).toMatchObject({ code: 3 });
+  });
+
   test("a plan outlives the leader", async () => {
     const leader = await cluster.leader();
     const other = cluster.nodes.find((node) => node !== leader) as TestNode;

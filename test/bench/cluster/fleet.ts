@@ -1,5 +1,4 @@
 /** A process full of agents with fake runtimes, without disk or Docker API. */
-import { setMaxListeners } from "node:events";
 import { createSecureContext } from "node:tls";
 import { ChannelCredentials } from "@grpc/grpc-js";
 import { LogPublisher } from "../../../agent/logs/log-loop.ts";
@@ -32,7 +31,7 @@ import type { FromFleet, RunningTask, ToFleet } from "./protocol.ts";
 
 type JoinMessage = Extract<ToFleet, { kind: "join" }>;
 
-const JOINS = 64;
+const JOINS = 32;
 /** More concurrent connects would block the shared event loop. */
 const CONNECTS = 16;
 const COUNT_MS = 50;
@@ -44,7 +43,6 @@ const logger = createLogger({ name: "fleet", level: "warn", format: "json" });
 const rng = systemRng();
 const clock = systemClock;
 const over = new AbortController();
-setMaxListeners(0, over.signal);
 
 /** Creates its TLS context once: real agents do so in parallel. */
 class AgentIdentity extends TlsIdentity {
@@ -79,16 +77,15 @@ function tell(message: FromFleet): void {
   if (process.connected) process.send?.(message);
 }
 
+/** In waves, because a listener serves the newest first: an endless supply would starve the oldest. */
 async function eachOf<T>(
   items: readonly T[],
   limit: number,
   work: (item: T) => Promise<void>,
 ): Promise<void> {
-  const rest = items.values();
-  const worker = async (): Promise<void> => {
-    for (const item of rest) await work(item);
-  };
-  await Promise.all(Array.from({ length: limit }, worker));
+  for (let at = 0; at < items.length; at += limit) {
+    await Promise.all(items.slice(at, at + limit).map(work));
+  }
 }
 
 /** All agents share one key, since creating keys is not measured. */
@@ -220,14 +217,16 @@ async function startAgent(
     logger: logger.child({ node: hostname }),
   });
   sessions.push(session);
-  await worker.start(over.signal);
+  // Its own, because adding a listener to a signal takes as long as it has listeners.
+  const life = new AbortController().signal;
+  await worker.start(life);
   await new Promise<void>((resolve) => {
     session.onConnected((connected) => {
       if (connected) opened++;
       else lost++;
       resolve();
     });
-    void session.run(over.signal);
+    void session.run(life);
   });
 }
 

@@ -1,6 +1,8 @@
 /** The phases of the cluster benchmark. Each prints what it measured. */
 import { setTimeout as pause } from "node:timers/promises";
+import { traceText } from "../../../cli/commands/trace.ts";
 import { table } from "../../../cli/output.ts";
+import type { TraceReport } from "../../../shared/domain/trace-report.ts";
 import { eventually } from "../../lib/wait.ts";
 import type { BenchCluster, CreatedService, Phase } from "./bench-cluster.ts";
 import { joinTokens } from "./managers.ts";
@@ -114,6 +116,14 @@ export async function startOneAtATime(cluster: BenchCluster): Promise<void> {
     }
   });
   console.log(`one at a time on a quiet cluster: ${spread(await timesOf(cluster, created))}`);
+}
+
+/** Of a task in the burst, and of one on the quiet cluster. */
+export async function printTraces({ leader }: BenchCluster): Promise<void> {
+  for (const service of ["burst-0", `quiet-${QUIET_SERVICES - 1}`]) {
+    const trace = await leader.api.call<TraceReport>(`/skep/v1/trace/${service}`);
+    console.log(`\n${traceText(trace).trimEnd()}`);
+  }
 }
 
 export async function listTasks(cluster: BenchCluster): Promise<void> {
