@@ -1,7 +1,6 @@
 /** Chooses this machine's runtime: a container engine, or processes. */
 import { join } from "node:path";
 import type { Clock } from "../../shared/clock.ts";
-import type { Driver } from "../../shared/domain/spec.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { EngineClient } from "./docker/adapters/engine-client.ts";
@@ -20,7 +19,6 @@ export interface RuntimeChoice {
   readonly logger: Logger;
   /** The operator named the engine, so its absence is an error. */
   readonly engineRequired?: boolean;
-  readonly defaultLogDriver?: () => Driver | undefined;
   readonly images?: ClusterImageSource;
 }
 
@@ -42,7 +40,6 @@ export async function chooseRuntime(
       clock,
       logger,
       ...(choice.images !== undefined && { images: choice.images }),
-      ...(choice.defaultLogDriver !== undefined && { defaultLogDriver: choice.defaultLogDriver }),
     });
   }
   if (process.getuid?.() !== 0) logger.warn({ uid: process.getuid?.() }, TASKS_SHARE_USER);

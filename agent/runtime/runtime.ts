@@ -4,7 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import type { NodeDescription, Port, RuntimeName, Task } from "../../shared/domain/objects.ts";
-import type { NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 
 /** Templates are already expanded. */
@@ -12,6 +12,8 @@ export interface RunnableTask {
   readonly task: Task;
   readonly spec: ServiceSpec;
   readonly registryAuth?: Uint8Array;
+  /** The cluster's `TaskDefaults.LogDriver`. */
+  readonly defaultLogDriver?: Driver | undefined;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];
   /** Networks that the runtime creates itself. */

@@ -3,7 +3,7 @@ import type { skep } from "../../proto/messages.ts";
 import { decodeTask } from "../../shared/domain/codec.ts";
 import { CONFIG, SECRET } from "../../shared/domain/codec-objects.ts";
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
-import type { NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, SecretId, TaskId } from "../../shared/ids.ts";
 import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 
@@ -22,6 +22,11 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
     removedSecrets: (wire.removedSecrets ?? []) as SecretId[],
     removedConfigs: (wire.removedConfigs ?? []) as ConfigId[],
   };
+}
+
+export function decodeLogDriver(view: skep.v1.ClusterView.$Properties): Driver | undefined {
+  const json = view.logDriverJson;
+  return json?.length ? parseJsonBytes<Driver>(json, "default log driver") : undefined;
 }
 
 function decodeSpec(wire: skep.v1.AssignedSpec.$Properties): AssignedSpec {

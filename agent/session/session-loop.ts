@@ -19,7 +19,7 @@ import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/vers
 import type { NetworkLoop } from "../network/network-loop.ts";
 import type { ClusterUpdate, Membership } from "../node/lifecycle.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";
-import { decodeAssignments } from "./decode-assignments.ts";
+import { decodeAssignments, decodeLogDriver } from "./decode-assignments.ts";
 import { ManagerChoice } from "./next-manager.ts";
 import { StatusReporter } from "./status-reporter.ts";
 import type { TaskStreams } from "./task-streams.ts";
@@ -48,7 +48,10 @@ export interface LogSource {
 export interface AgentSessionOptions {
   readonly membership: Pick<Membership, "nodeAddr" | "managers" | "learn" | "refused">;
   readonly connect: Connect;
-  readonly worker: Pick<TaskWorker, "apply" | "statuses" | "onStatus" | "onHealth">;
+  readonly worker: Pick<
+    TaskWorker,
+    "apply" | "statuses" | "onStatus" | "onHealth" | "setDefaultLogDriver"
+  >;
   readonly logs?: LogSource;
   readonly taskStreams?: Pick<TaskStreams, "open">;
   /** Absent: managers send no networks. */
@@ -315,6 +318,7 @@ export class AgentSession {
       live.timeoutMs = 3 * live.periodMs;
     }
     this.#learnManagers(view.managers ?? []);
+    this.#options.worker.setDefaultLogDriver(decodeLogDriver(view));
     const news: Partial<ClusterUpdate> = {
       ...(view.rootCaPem?.length && { rootCaPem: new TextDecoder().decode(view.rootCaPem) }),
       ...(view.desiredRole && { desiredRole: view.desiredRole as "worker" | "manager" }),

@@ -4,6 +4,7 @@
  */
 import type { Clock } from "../../shared/clock.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
+import type { Driver } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
@@ -68,6 +69,7 @@ export class TaskWorker {
   #swept = false;
   #sweeping: Promise<void> = Promise.resolve();
   #leaving = false;
+  #defaultLogDriver: Driver | undefined;
 
   constructor(options: TaskWorkerOptions) {
     this.#options = options;
@@ -90,7 +92,10 @@ export class TaskWorker {
         const spec = this.#assignment.specOf(id);
         return task && { task, spec: spec ?? {} };
       },
-      runnable: (id) => this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
+      runnable: (id) => ({
+        ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
+        defaultLogDriver: this.#defaultLogDriver,
+      }),
       stopOf: (id) => {
         const remembered = this.#stopping.get(id);
         if (remembered !== undefined) return remembered;
@@ -153,6 +158,11 @@ export class TaskWorker {
   apply(change: AssignmentChange): void {
     // The managers may replace the stopped tasks on this node.
     if (!this.#leaving) this.#take(change);
+  }
+
+  /** For containers that are created from now on, and whose spec names none. */
+  setDefaultLogDriver(driver: Driver | undefined): void {
+    this.#defaultLogDriver = driver;
   }
 
   #take(change: AssignmentChange): void {

@@ -24,6 +24,7 @@ interface CommonView {
   readonly rootCaPem: Uint8Array;
   readonly heartbeatPeriodMs: number;
   readonly clusterId: string;
+  readonly logDriverJson: Uint8Array;
 }
 
 export interface AgentView extends CommonView {
@@ -72,11 +73,13 @@ export class ClusterViews {
   #read(): CommonView {
     const { store, consensus } = this.#options;
     const cluster = store.view(theCluster);
+    const logDriver = cluster?.spec.TaskDefaults?.LogDriver;
     return {
       managers: managerPeers(consensus.status().members),
       rootCaPem: Buffer.from(cluster === undefined ? "" : trustedRoots(cluster.rootCa)),
       heartbeatPeriodMs: this.#periodMs(),
       clusterId: cluster?.id ?? "",
+      logDriverJson: Buffer.from(logDriver?.Name ? JSON.stringify(logDriver) : ""),
     };
   }
 }
@@ -97,6 +100,7 @@ function sameCommonView(a: CommonView, b: CommonView): boolean {
     a.heartbeatPeriodMs === b.heartbeatPeriodMs &&
     a.clusterId === b.clusterId &&
     Buffer.compare(a.rootCaPem, b.rootCaPem) === 0 &&
+    Buffer.compare(a.logDriverJson, b.logDriverJson) === 0 &&
     isSame(a.managers, b.managers)
   );
 }

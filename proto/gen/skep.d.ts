@@ -3909,6 +3909,8 @@ export namespace skep {
 
             renewCertificate: boolean;
 
+            logDriverJson: Uint8Array;
+
             static create(properties: skep.v1.ClusterView.$Shape): skep.v1.ClusterView & skep.v1.ClusterView.$Shape;
             static create(properties?: skep.v1.ClusterView.$Properties): skep.v1.ClusterView;
 
@@ -3938,6 +3940,8 @@ export namespace skep {
                 clusterId?: (string|null);
 
                 renewCertificate?: (boolean|null);
+
+                logDriverJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }

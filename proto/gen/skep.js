@@ -12970,6 +12970,8 @@ export const skep = $root.skep = (() => {
 
             ClusterView.prototype.renewCertificate = false;
 
+            ClusterView.prototype.logDriverJson = $util.newBuffer([]);
+
             ClusterView.create = function(properties) {
                 return new ClusterView(properties);
             };
@@ -12996,6 +12998,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.clusterId);
                 if (message.renewCertificate != null && $Object.hasOwnProperty.call(message, "renewCertificate") && message.renewCertificate !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.renewCertificate);
+                if (message.logDriverJson != null && $Object.hasOwnProperty.call(message, "logDriverJson") && message.logDriverJson.length)
+                    writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.logDriverJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13091,6 +13095,15 @@ export const skep = $root.skep = (() => {
                                 delete message.renewCertificate;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.logDriverJson = value;
+                            else
+                                delete message.logDriverJson;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13142,6 +13155,9 @@ export const skep = $root.skep = (() => {
                 if (message.renewCertificate != null && $Object.hasOwnProperty.call(message, "renewCertificate"))
                     if (typeof message.renewCertificate !== "boolean")
                         return "renewCertificate: boolean expected";
+                if (message.logDriverJson != null && $Object.hasOwnProperty.call(message, "logDriverJson"))
+                    if (!(message.logDriverJson && typeof message.logDriverJson.length === "number" || $util.isString(message.logDriverJson)))
+                        return "logDriverJson: buffer expected";
                 return null;
             };
 

@@ -56,6 +56,32 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("services", () => {
     expect(await world.docker("service", "inspect", "--pretty", "web")).toContain("Replicas:\t1");
   });
 
+  test("new containers get the cluster's default log driver", async () => {
+    const manager = world.cluster.first;
+    const setDefault = async (LogDriver: object): Promise<void> => {
+      const { Version, Spec } = await manager.api<{ Version: { Index: number }; Spec: object }>(
+        "/swarm",
+      );
+      const body = { ...Spec, TaskDefaults: { LogDriver } };
+      await manager.api("/swarm/update", {
+        method: "POST",
+        query: { version: Version.Index },
+        body,
+      });
+    };
+    const logConfig = async (name: string): Promise<string> => {
+      await world.docker("service", "create", "--name", name, ...FAST, BUSYBOX_IMAGE, ...SLEEP);
+      const format = ["--format", "{{json .HostConfig.LogConfig}}"];
+      const config = await world.docker("container", "inspect", ...format, `${name}.1`);
+      await world.remove(name);
+      return config;
+    };
+    await setDefault({ Name: "local", Options: { "max-size": "3m" } });
+    expect(await logConfig("with-default")).toBe('{"Type":"local","Config":{"max-size":"3m"}}');
+    await setDefault({ Name: "" });
+    expect(await logConfig("without-default")).toContain('"Type":"json-file"');
+  });
+
   test("rm removes the containers and frees the name at once", async () => {
     await world.remove("web");
     expect((await world.manager.docker("service", "inspect", "web")).stderr).toContain(

@@ -1,7 +1,6 @@
 /** Runs tasks on Docker 20.10 and newer, or a compatible engine. */
 import { setMaxListeners } from "node:events";
 import type { Clock } from "../../../shared/clock.ts";
-import type { Driver } from "../../../shared/domain/spec.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
@@ -51,7 +50,6 @@ export interface DockerRuntimeOptions {
   readonly files: TaskFiles;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly defaultLogDriver?: () => Driver | undefined;
   readonly images?: ClusterImageSource;
 }
 
@@ -120,7 +118,7 @@ export class DockerRuntime implements Runtime {
     const image = taskTemplate(runnable).ContainerSpec?.Image ?? "";
     const known = image === "" ? image : await this.#puller.ensure({ image, ...runnable }, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
-    const logDriver = this.#options.defaultLogDriver?.();
+    const logDriver = runnable.defaultLogDriver;
     const plan = containerPlan(runnable, {
       apiVersion: await this.#client.version(signal),
       image: known,
