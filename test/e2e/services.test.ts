@@ -37,7 +37,7 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("services", () => {
     expect(rows.map((row) => row.split(" ")[0]).sort()).toEqual(["web.1", "web.2", "web.3"]);
     expect(new Set(rows.map((row) => row.split(" ")[1])).size).toBe(3);
     for (const row of rows) {
-      expect(row).toMatch(/Running \d+ seconds? ago \*:\d+->8080\/tcp$/);
+      expect(row).toMatch(/Running (less than a|\d+) seconds? ago \*:\d+->8080\/tcp$/);
       const port = /\*:(\d+)->/.exec(row)?.[1];
       expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe("skep\n");
     }
