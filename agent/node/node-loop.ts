@@ -413,9 +413,11 @@ export class NodeLifecycle implements NodeLife {
     }
     // The managers have already replaced a removed node's tasks.
     const why = gone.kind === "refused" ? "leave" : "fallen-out";
-    member.stop(why).catch((error: unknown) => {
+    const stopped = member.stop(why).catch((error: unknown) => {
       log.error({ error: messageOf(error) }, "the node's parts did not end well");
     });
+    // A leave or a join must not meet its last writes, or its removal of containers.
+    void this.#exclusive(() => stopped);
   }
 
   #managerStart(

@@ -5,6 +5,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type {
@@ -23,6 +24,7 @@ import { eventually } from "../lib/wait.ts";
 
 const STUB = fileURLToPath(new URL("../lib/stub-manager.ts", import.meta.url));
 const BOUND_MS = 15_000;
+const SLOW_STOP_MS = 300;
 vi.setConfig({ testTimeout: 12 * BOUND_MS });
 
 let dir: string;
@@ -30,10 +32,13 @@ let lives: NodeLifecycle[];
 let nextHost = 1;
 /** Resolves when managers accept a node. */
 let welcomed: Promise<void>;
+/** Resolves when a node's parts have stopped. */
+let stopped: Promise<void>;
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "skep-life-"));
   lives = [];
+  stopped = Promise.resolve();
   welcomed = Promise.resolve();
 });
 afterEach(async () => {
@@ -67,7 +72,11 @@ function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
     managerSettings: { raftPort: 7946, logLevel: "info", logFormat: "json" },
     startParts: (given) => {
       membership = given;
-      return { welcomed, stop: async (why) => void stops.push(why) };
+      const stop = (why: StopReason): Promise<void> => {
+        stops.push(why);
+        return stopped;
+      };
+      return { welcomed, stop };
     },
     clock: systemClock,
     rng: systemRng(),
@@ -368,6 +377,19 @@ test("a removed node reports its removal, and its containers are removed", async
   await eventually("its parts end", BOUND_MS, () => node.stops.includes("leave"));
   await node.life.leave(false);
   expect(node.life.status().state).toBe("inactive");
+});
+
+test("a removed node leaves only after its parts have stopped", async () => {
+  const manager = await founded("one");
+  const { joinWorker } = await order(manager, { do: "state" });
+  const node = machine("two");
+  await node.life.start();
+  await node.life.join(joinRequest(manager, node.listenAddr, joinWorker));
+  const events: string[] = [];
+  stopped = pause(SLOW_STOP_MS).then(() => void events.push("stopped"));
+  node.membership().refused("removed");
+  await node.life.leave(false);
+  expect([...events, "left"]).toEqual(["stopped", "left"]);
 });
 
 test("a node remembers the managers that it learned from a session", async () => {
