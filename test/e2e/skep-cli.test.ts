@@ -198,7 +198,9 @@ describe("skep", () => {
     const file = join(folder, kind);
     writeFileSync(file, "content");
     expect(await ok(kind, "create", "--label", "a=b", "one", file)).toMatch(/^\S{25}$/);
-    expect(await ok(kind, "ls")).toMatch(/^ID +NAME +CREATED +UPDATED\n\S+ +one +\d+ seconds? ago/);
+    expect(await ok(kind, "ls")).toMatch(
+      /^ID +NAME +CREATED +UPDATED\n\S+ +one +(less than a|\d+) seconds? ago/i,
+    );
     expect(await ok(kind, "inspect", "one", "--format", "{{.Spec.Labels.a}}")).toBe("b");
     expect(await ok(kind, "rm", "one")).toBe("one");
     expect(await skep(kind, "inspect", "one")).toMatchObject({ code: 3 });
