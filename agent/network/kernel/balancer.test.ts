@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { assignSlots, STICKY_SLOTS, stickySlots } from "./balancer.ts";
+import { assignSlots, Balancer, STICKY_SLOTS, stickySlots } from "./balancer.ts";
+import { type CommandText, cmd } from "./command-text.ts";
 
 const names = fc.uniqueArray(
   fc.integer({ min: 1, max: 30 }).map((n) => `10.0.0.${n}`),
@@ -40,4 +41,15 @@ test("spreads sticky clients fairly, and moves only those of a removed backend",
     expect(share).toBeGreaterThan(STICKY_SLOTS / 8 / 2);
     expect(share).toBeLessThan((STICKY_SLOTS / 8) * 2);
   }
+});
+
+test("a packet in the old rules finds a backend in a map that has shrunk", () => {
+  const add = (to: Balancer, ...targets: readonly CommandText[]) =>
+    to.add(cmd`web`, "v4", cmd`ip daddr`, targets, undefined);
+  const before = new Balancer(new Map(), "");
+  const { picks } = add(before, cmd`10.0.0.1`, cmd`10.0.0.2`, cmd`10.0.0.3`);
+  const after = new Balancer(before.slots, "");
+  add(after, cmd`10.0.0.3`);
+  expect(picks.map((pick) => /mod (\d+)/.exec(pick)?.[1])).toEqual(["3", "1"]);
+  expect(after.sets.get(cmd`web`)?.elements).toEqual(new Map([["0 . ipv4", "10.0.0.3"]]));
 });

@@ -51,8 +51,9 @@ export function stickySlots<Target extends string>(
 
 const ZONES = 65_535;
 
-/** The target's conntrack zone; 0 is the default zone. */
-export const zoneOf = (target: string): number => 1 + (hash(target) % ZONES);
+/** A conntrack zone other than 0, the default zone. */
+export const zoneAt = (number: number): number => 1 + (number % ZONES);
+export const zoneOf = (target: string): number => zoneAt(hash(target));
 
 /** FNV-1a with a final mix: its low bits are too similar for similar texts. */
 function hash(text: string): number {
@@ -68,8 +69,11 @@ function hash(text: string): number {
 export interface Balanced {
   /** Picks a slot. */
   readonly by: CommandText;
-  /** Looks up the picked slot's backend. */
-  readonly pick: CommandText;
+  /**
+   * Lookups of a backend, one for each rule. A packet that is in the old rules while a transaction
+   * commits sees the new map, which may lack its slot. The second lookup gives it the first slot.
+   */
+  readonly picks: readonly CommandText[];
 }
 
 /** By the map's name. */
@@ -81,6 +85,7 @@ export type Slots = ReadonlyMap<CommandText, readonly CommandText[]>;
  * (test/conformance/nftables).
  */
 const KEY = cmd`numgen inc mod 65536 . meta nfproto`;
+const FIRST_SLOT = cmd`numgen inc mod 1 . meta nfproto`;
 
 /** Collects a table's maps of backends. */
 export class Balancer {
@@ -117,7 +122,8 @@ export class Balancer {
     const by = cmd`${slot} . meta nfproto`;
     this.sets.set(name, slotMap(type, family, slots));
     this.slots.set(name, slots);
-    return { by, pick: cmd`${by} map @${name}` };
+    const keys = stick === undefined && slots.length > 1 ? [by, FIRST_SLOT] : [by];
+    return { by, picks: keys.map((key) => cmd`${key} map @${name}`) };
   }
 }
 

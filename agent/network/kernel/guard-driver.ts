@@ -1,8 +1,12 @@
-/** Accepts VXLAN packets from other nodes only: see plan-guard.ts. */
+/**
+ * Accepts VXLAN packets from other nodes only (plan-guard.ts). The same transaction gives a node
+ * its conntrack zone (plan-entry-zones.ts), so that its connections never begin in another.
+ */
 import { tunnelAddress } from "../tunnel/tunnel-address.ts";
 import type { NetCommands } from "./commands-driver.ts";
 import { LiveTables } from "./live-tables.ts";
-import { GUARD_TABLE } from "./names.ts";
+import { GUARD_TABLE, ZONES_TABLE } from "./names.ts";
+import { NO_ZONES, planEntryZones } from "./plan-entry-zones.ts";
 import { planGuard } from "./plan-guard.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import type { Topology } from "./topology.ts";
@@ -11,20 +15,24 @@ export class Guard {
   readonly #host: LiveTables;
   /** Missing while no network is encrypted. */
   readonly #tunnels: LiveTables;
+  readonly #networkHost: string;
 
-  constructor(host: NetCommands, tunnels: NetCommands) {
+  constructor(host: NetCommands, tunnels: NetCommands, networkHost: string) {
+    this.#networkHost = networkHost;
     this.#host = new LiveTables(host);
     this.#tunnels = new LiveTables(tunnels);
   }
 
   async apply(
     overlays: readonly OverlayPlan[],
-    { peers }: Topology,
+    topology: Topology,
     signal: AbortSignal,
   ): Promise<void> {
+    const { peers } = topology;
     const plain = overlays.filter(({ encrypted }) => !encrypted);
     const nodes = peers.map(({ addr }) => addr);
-    await this.#host.write([planGuard(plain, nodes)], signal);
+    const zones = planEntryZones(overlays, topology, this.#networkHost);
+    await this.#host.write([planGuard(plain, nodes), zones], signal);
     const secret = overlays.filter(({ encrypted }) => encrypted);
     const ends = peers.flatMap(({ keys }) => keys.map(({ key }) => tunnelAddress(key)));
     if (secret.length === 0) this.#tunnels.forget();
@@ -38,6 +46,9 @@ export class Guard {
       const rules = await tables.commands.rulesOf(GUARD_TABLE, "in", signal);
       if (!rules.includes("goto frames")) tables.forget();
     }
+    if (!overlays.some((overlay) => overlay.ingress)) return;
+    const entering = await this.#host.commands.rulesOf(ZONES_TABLE, "entering", signal);
+    if (!entering.includes("@zones")) this.#host.forget();
   }
 
   forget(): void {
@@ -48,6 +59,6 @@ export class Guard {
   /** The tunnels' table goes with their namespace. */
   async removeAll(signal: AbortSignal): Promise<void> {
     this.forget();
-    await this.#host.write([planGuard([], [])], signal);
+    await this.#host.write([planGuard([], []), NO_ZONES], signal);
   }
 }

@@ -76,7 +76,7 @@ export class HostPlane {
     this.#logger = logger;
     this.#filter = new HostFilter(commands, logger);
     this.#mesh = new Mesh(commands, networkHost, logger);
-    this.#guard = new Guard(commands, tunnels.commands);
+    this.#guard = new Guard(commands, tunnels.commands, networkHost);
   }
 
   async apply(

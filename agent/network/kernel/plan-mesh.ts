@@ -158,10 +158,12 @@ function planGroup(
     const map = cmd`b_${suffix}_${name}`;
     const type = isShared ? cmd`${nft} daddr` : cmd`${nft} daddr . ${port.protocol} dport`;
     const stick = stickTo(port, isSticky(service), family);
-    const { by, pick } = balancer.add(map, family, type, targets, stick);
+    const { by, picks } = balancer.add(map, family, type, targets, stick);
     const match = cmd`meta nfproto ${protocol} meta l4proto ${port.protocol}`;
-    const to = isShared ? cmd`${pick} : ${port.protocol} dport map @t_${name}` : pick;
-    rules.push(cmd`${match} ct mark set ${mark} dnat ${nft} to ${to}`);
+    for (const pick of picks) {
+      const to = isShared ? cmd`${pick} : ${port.protocol} dport map @t_${name}` : pick;
+      rules.push(cmd`${match} ct mark set ${mark} dnat ${nft} to ${to}`);
+    }
     if (port.protocol !== "udp") continue;
     // Conntrack keeps sending datagrams to their first destination, even after that has gone. A
     // zone per backend ends this.
@@ -344,9 +346,7 @@ function returning(ingress: OverlayPlan): readonly CommandText[] {
     const own = subnetsOf(ingress, family);
     if (own === undefined) return [];
     const { nft } = WORDS[family];
-    const mark = cmd`${nft} saddr != ${own} ct mark set ether saddr map @peers`;
-    // Clients may reuse a port with another entry node.
-    return [cmd`ct state new ${mark}`, cmd`meta l4proto udp ct direction original ${mark}`];
+    return cmd`ct state new ${nft} saddr != ${own} ct mark set ether saddr map @peers`;
   });
   return [
     cmd`iifname != "${ingress.bridge}" accept`,

@@ -6,7 +6,7 @@
  * Routing rules would be slower, send tasks redirects past the entry node, and deliver replies to
  * this host's own address here.
  */
-import { type IpAddress, parseIp } from "../../../shared/ip.ts";
+import { parseIp } from "../../../shared/ip.ts";
 import { type CommandText, cmd } from "./command-text.ts";
 import { MARK_RETURN, RETURNS_TABLE } from "./names.ts";
 import { baseChain, emptyTable, type NftTable, named, nftMap, nftSet } from "./nft-table.ts";
@@ -23,25 +23,30 @@ export interface ReturnRoutes {
 
 export const NO_RETURNS: ReturnRoutes = { marks: new Map(), table: emptyTable(RETURNS_TABLE) };
 
-/** Low bits of the peer's address, which survive restarts. */
-function returnMark(gateways: readonly IpAddress[]): CommandText {
-  const address = gateways.find((one) => !isIpv6(one)) ?? gateways[0] ?? "";
-  return cmd`${MARK_RETURN + Number((parseIp(address)?.bits ?? 0n) & BigInt(NUMBERS))}`;
+/** Peer's hardware address → the low bits of its address, which survive restarts. */
+export function peerNumbers(
+  ingress: OverlayPlan,
+  { peers }: Topology,
+  networkHost: string,
+): ReadonlyMap<CommandText, number> {
+  const numbers = new Map<CommandText, number>();
+  for (const peer of peers) {
+    const addresses = peer.gateways.find((one) => one.overlayId === ingress.id)?.addresses ?? [];
+    const address = addresses.find((one) => !isIpv6(one)) ?? addresses[0];
+    if (address === undefined || peer.networkHost === networkHost) continue;
+    numbers.set(cmd`${macOf(addresses)}`, Number((parseIp(address)?.bits ?? 0n) & BigInt(NUMBERS)));
+  }
+  return numbers;
 }
 
 export function planReturnRoutes(
   ingress: OverlayPlan | undefined,
-  { peers }: Topology,
+  topology: Topology,
   networkHost: string,
 ): ReturnRoutes {
   if (ingress === undefined) return NO_RETURNS;
-  const marks = new Map<CommandText, CommandText>();
-  for (const peer of peers) {
-    const gateway = peer.gateways.find(({ overlayId }) => overlayId === ingress.id);
-    if (gateway === undefined || gateway.addresses.length === 0 || peer.networkHost === networkHost)
-      continue;
-    marks.set(cmd`${macOf(gateway.addresses)}`, returnMark(gateway.addresses));
-  }
+  const numbers = [...peerNumbers(ingress, topology, networkHost)];
+  const marks = new Map(numbers.map(([mac, number]) => [mac, cmd`${MARK_RETURN + number}`]));
   const ways = [...marks].map(([mac, mark]) => [mark, mac] as const);
   return {
     marks,

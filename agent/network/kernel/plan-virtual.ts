@@ -100,17 +100,17 @@ function planVirtualIp(
     }));
   });
   const ports = [...new Map(hosted.map((port) => [port.id, port])).values()];
-  const rules = ports.sort(byId).map(({ id, protocol, targetPort }) => {
+  const rules = ports.sort(byId).flatMap(({ id, protocol, targetPort }) => {
     const there = hosted.filter((one) => one.id === id).map(({ target }) => target);
     const targets = [...own.map((address) => cmd`${address} . ${targetPort}`), ...there];
     const type = cmd`${nft} daddr . ${protocol} dport`;
-    const { pick } = balancer.add(cmd`h_${key}_${id}`, family, type, targets, stick);
-    return cmd`${protocol} dport ${targetPort} dnat ${nft} to ${pick}`;
+    const { picks } = balancer.add(cmd`h_${key}_${id}`, family, type, targets, stick);
+    return picks.map((pick) => cmd`${protocol} dport ${targetPort} dnat ${nft} to ${pick}`);
   });
   if (own.length > 0) {
     const targets = own.map((address) => cmd`${address}`);
-    const { pick } = balancer.add(cmd`b_${key}`, family, cmd`${nft} daddr`, targets, stick);
-    rules.push(cmd`dnat ${nft} to ${pick}`);
+    const { picks } = balancer.add(cmd`b_${key}`, family, cmd`${nft} daddr`, targets, stick);
+    rules.push(...picks.map((pick) => cmd`dnat ${nft} to ${pick}`));
   }
   const zone = zoneOf([...own, ...hosted.map(({ target }) => target)].toSorted().join());
   return { addr, chain: cmd`s_${key}`, rules, zone };

@@ -1,4 +1,4 @@
-/** Two nodes' network state, as managers send it. */
+/** The nodes' network state, as managers send it. */
 import type { skep } from "../../../proto/messages.ts";
 
 export interface ClusterNode {

@@ -5,7 +5,8 @@ import { filePath } from "../../../agent/network/kernel/command-text.ts";
 import { NetCommands } from "../../../agent/network/kernel/commands-driver.ts";
 import { HostPlane } from "../../../agent/network/kernel/host-plane-driver.ts";
 import { withIngressIpv6 } from "../../../agent/network/kernel/ingress-ipv6.ts";
-import { renderTable } from "../../../agent/network/kernel/nft-table.ts";
+import { ZONES_TABLE } from "../../../agent/network/kernel/names.ts";
+import { removeTable, renderTable } from "../../../agent/network/kernel/nft-table.ts";
 import {
   macOf,
   type OverlayPlan,
@@ -78,6 +79,15 @@ export class Machine {
     if (failures.overlays.length + failures.services.length > 0) {
       throw new Error(JSON.stringify(failures));
     }
+  }
+
+  /** As after a restart of skepd, the next `apply` replaces the tables. */
+  forgetTables(): void {
+    this.#plane.forgetTables();
+  }
+
+  async removeZones(): Promise<void> {
+    await this.#commands.nft(removeTable(ZONES_TABLE), AbortSignal.timeout(BOUND_MS));
   }
 
   /** Adds an interface on each network, as an engine does. */

@@ -22,7 +22,7 @@ import {
   WEB,
 } from "./cluster.ts";
 import { Container, folderOf, Machine } from "./machine.ts";
-import { type Answer, ask, serve } from "./traffic.ts";
+import { type Answer, ask, hold, serve } from "./traffic.ts";
 
 /** nftables 1.0.6, 1.1.3 and (when written) 1.1.7. */
 const RELEASES = [BOOKWORM, TRIXIE, FORKY];
@@ -38,6 +38,7 @@ const TASKS: Tasks = new Map([
   [13, "n2"],
 ]);
 const NO_PORTS: Ports = new Map();
+const ECHO_PORT = 7;
 const ALL = ["task-11", "task-12", "task-13"];
 
 const isSkipped = unavailable("ip", "nft", "mmdebstrap");
@@ -48,12 +49,13 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
   let asker: Container;
   let first: Machine;
   let second: Machine;
+  let third: Machine;
 
   const tell = async (
     tasks: Tasks,
     { shared = ["ingress", "front"], ports = NO_PORTS } = {},
   ): Promise<void> => {
-    const machines = [first, second];
+    const machines = [first, second, third];
     const nodes = machines.map(
       ({ station, networkHost }, at): ClusterNode => ({
         ...{ id: `n${at + 1}`, networkHost, addr: station.address, last: at + 1 },
@@ -74,12 +76,12 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
       lan.attach(station);
       return new Machine(station, path);
     };
-    [first, second] = [machine(1), machine(2)];
+    [first, second, third] = [machine(1), machine(2), machine(3)];
     client = new Station(sandbox, "client", 100);
     lan.attach(client);
     containers = [...TASKS.keys()].map((last) => new Container(sandbox, last));
     asker = new Container(sandbox, ASKER);
-    for (const { station } of [first, second]) {
+    for (const { station } of [first, second, third]) {
       // As an engine does for its first IPv6 network.
       await station.runOk("sysctl", "-q", "-w", "net.ipv6.conf.all.forwarding=1");
     }
@@ -90,6 +92,7 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
     for (const container of containers) {
       await (TASKS.get(container.last) === "n1" ? first : second).connect(container);
       await serve(container, 80, sandbox.folder);
+      await serve(container, ECHO_PORT, sandbox.folder, "echo");
     }
     await first.connect(asker);
   });
@@ -168,6 +171,31 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
     expect(await reached()).toEqual(["task-12"]);
     await tell(TASKS);
     expect(await ask(client, "tcp", first.station.address, 9000, 1)).toEqual([]);
+  });
+
+  describe.each(["address", "address6"] as const)("connections to one task, by %s", (family) => {
+    const through = ({ station }: Machine, sourcePort: number) =>
+      hold(client, station[family], ECHO_PORT, sourcePort);
+    const tellOneTask = () =>
+      tell(new Map([[12, "n2"]]), { ports: new Map([[ECHO_PORT, ECHO_PORT]]) });
+    beforeAll(tellOneTask);
+    afterAll(() => tell(TASKS));
+
+    test("may come from the same client port through each node", async () => {
+      const connections = [first, second, third].map((machine) => through(machine, 20_000));
+      for (const works of [...connections, ...connections]) expect(await works()).toBe(true);
+    });
+
+    test("survive the upgrade of a node that had no conntrack zones", async () => {
+      await second.removeZones();
+      const works = through(first, 20_001);
+      expect(await works()).toBe(true);
+      for (const _ of ["the upgrade", "a later restart"]) {
+        second.forgetTables();
+        await tellOneTask();
+        expect([await works(), await works()]).toEqual([true, true]);
+      }
+    });
   });
 
   test("traffic follows tasks that are added and removed", async () => {

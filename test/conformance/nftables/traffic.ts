@@ -1,6 +1,7 @@
 /** Sends TCP and UDP requests; reports the server's name and the client address that it saw. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { onTestFinished } from "vitest";
 import type { Station } from "../../lib/hosts/lan.ts";
 
 export interface Answer {
@@ -46,12 +47,50 @@ const CLIENT = `
   (async () => { for (let n = 0; n < Number(count); n++) await ask(); })();
 `;
 
+const ECHO = `
+  const echo = (socket) => socket.on("error", () => {}).pipe(socket);
+  require("net").createServer(echo).listen(Number(process.argv[1]), "::", () => console.log("bound"));
+`;
+
+const PIPE = `
+  const [host, port, from] = process.argv.slice(1);
+  const socket = require("net").connect({ host, port: Number(port), localPort: Number(from) });
+  process.stdin.pipe(socket).on("error", () => {}).pipe(process.stdout);
+`;
+const ECHO_MS = 5_000;
+
+function start({ enter }: Station, script: string, ...args: readonly (string | number)[]) {
+  const [nsenter = "", ...words] = [...enter, process.execPath, "-e", script, ...args.map(String)];
+  return spawn(nsenter, words, { stdio: ["pipe", "pipe", "inherit"] });
+}
+
 /** @param folder marks the process as the sandbox's */
-export async function serve(station: Station, port: number, folder: string): Promise<void> {
-  const [nsenter = "", ...enter] = station.enter;
-  const words = [...enter, process.execPath, "-e", SERVER, String(port), station.name, folder];
-  const child: ChildProcess = spawn(nsenter, words, { stdio: ["ignore", "pipe", "inherit"] });
-  if (child.stdout !== null) await Promise.race([once(child.stdout, "data"), once(child, "exit")]);
+export async function serve(
+  station: Station,
+  port: number,
+  folder: string,
+  kind: "answer" | "echo" = "answer",
+): Promise<void> {
+  const child = start(station, kind === "echo" ? ECHO : SERVER, port, station.name, folder);
+  await Promise.race([once(child.stdout, "data"), once(child, "exit")]);
+}
+
+/** Holds a connection to an echo server until the test ends. Returns a check that it works. */
+export function hold(
+  who: Station,
+  address: string,
+  port: number,
+  sourcePort: number,
+): () => Promise<boolean> {
+  const child = start(who, PIPE, address, port, sourcePort);
+  onTestFinished(() => void child.kill());
+  return () => {
+    child.stdin.write("?");
+    return once(child.stdout, "data", { signal: AbortSignal.timeout(ECHO_MS) }).then(
+      () => true,
+      () => false,
+    );
+  };
 }
 
 export async function ask(
