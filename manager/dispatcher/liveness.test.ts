@@ -119,6 +119,14 @@ describe("the brake on mass failures", () => {
     expect(run(liveness, 6_250, 20_000, ids(10)).down).toEqual([]);
   });
 
+  test.each([
+    [100, 3_000],
+    [400, 14_000],
+  ])("%i silent nodes of 1,000 are down after %i ms", (silent, afterMs) => {
+    const { down } = run(live(1_000), 0, 20_000, ids(1_000).slice(silent));
+    expect(down.map(([, at]) => at)).toEqual(ids(silent).map(() => afterMs));
+  });
+
   test("delays the failure of most nodes by 6 s", () => {
     const { down, brakes } = run(live(10), 0, 20_000, ids(10).slice(7));
     expect(brakes[0]).toBe("engaged");
@@ -163,6 +171,15 @@ describe("when all nodes come to a new leader", () => {
     const alive = ids(1_000).slice(1);
     const down = lead(1_000, (second) => alive.slice(50 * second, 50 * (second + 1)));
     expect(down).toEqual([[n0, 22_000]]);
+  });
+
+  test("none goes down while all of them still ask a follower for the leader", () => {
+    expect(lead(1_000, (second) => (second === 20 ? ids(1_000) : []))).toEqual([]);
+  });
+
+  test("a thousand that never come are down after 30 s", () => {
+    const down = lead(1_000, () => []);
+    expect(down.map(([, at]) => at)).toEqual(ids(1_000).map(() => 30_000));
   });
 
   test("a node that reconnects again and again does not hide a dead one", () => {

@@ -6,8 +6,8 @@
  * - after a broken stream the agent has `reconnectMs` to come back;
  * - an agent that stops and leaves its tasks running has `restartMs`;
  * - when most nodes vanish at once, the brake waits, because our own network is the likely cause;
- * - while those nodes come back, none goes down: the rest may wait for a handshake, or for TCP to
- *   send again.
+ * - while a crowd of nodes comes back, none goes down: the rest may wait for a handshake, or for
+ *   TCP to send again. The more are missing, the longer the leader waits for the next one.
  *
  * All instants are RunningTime's.
  */
@@ -62,6 +62,9 @@ export interface Sweep {
 
 /** In smaller clusters, two or three machines are a majority and do fail together. */
 const BRAKE_MIN_NODES = 6;
+/** A missing node's handshakes with a follower and with the leader, on slow and busy machines. */
+const RETURN_MS_A_NODE = 30;
+const MAX_RETURN_MS = 60_000;
 const SUSPECT_PERIODS = 1.9;
 export const HEARTBEAT_FAILURE = "heartbeat failure";
 const RESTART_FAILURE = "its agent stopped and did not come back in time";
@@ -73,12 +76,12 @@ const FAILURES: Readonly<Record<Presence["kind"], string>> = {
   unknown: UNKNOWN_FAILURE,
 };
 
-/** Most nodes were missing at once, as after a change of leader. */
+/** A crowd of nodes was missing at once, as after a change of leader. */
 interface MassReturn {
   /** Each node counts once, so that one that reconnects again and again hides no dead ones. */
   readonly back: Set<NodeId>;
-  /** Unless another node is back by then. */
-  overAt: Instant;
+  /** Its start, or the latest return. */
+  quietSince: Instant;
 }
 
 export class Liveness {
@@ -121,7 +124,7 @@ export class Liveness {
     const presence = this.#nodes.get(nodeId);
     if (presence === undefined || !this.#suspect(presence, now)) return;
     mass.back.add(nodeId);
-    mass.overAt = now + this.#timing.timeoutMs;
+    mass.quietSince = now;
   }
 
   /** The next heartbeat may be as late as the agent's longest pause. */
@@ -170,16 +173,20 @@ export class Liveness {
     const most = this.#nodes.size >= BRAKE_MIN_NODES && suspects * 2 > this.#nodes.size;
     const brake = this.#applyBrake(overdue.length, most, now);
     const isBraking = this.#brakeSince !== undefined && brake !== "gave-up";
-    const held = this.#areReturning(most, now) || isBraking;
+    const held = this.#areReturning(most, suspects, now) || isBraking;
     const down = held ? [] : overdue.sort().map((nodeId) => this.#bury(nodeId));
     return { down, unknown: unknown.sort(), brake, suspects };
   }
 
   /** A thousand handshakes take longer than any fixed timeout that a small cluster would accept. */
-  #areReturning(most: boolean, now: Instant): boolean {
-    if (most) this.#massReturn ??= { back: new Set(), overAt: now };
-    const returning = now < (this.#massReturn?.overAt ?? now);
-    if (!most && !returning) this.#massReturn = undefined;
+  #areReturning(most: boolean, suspects: number, now: Instant): boolean {
+    const { timeoutMs } = this.#timing;
+    const neededMs = Math.min(suspects * RETURN_MS_A_NODE, MAX_RETURN_MS);
+    const isCrowd = most || neededMs > timeoutMs;
+    if (isCrowd) this.#massReturn ??= { back: new Set(), quietSince: now };
+    if (this.#massReturn === undefined) return false;
+    const returning = now - this.#massReturn.quietSince < Math.max(timeoutMs, neededMs);
+    if (!isCrowd && !returning) this.#massReturn = undefined;
     return returning;
   }
 
