@@ -30,7 +30,7 @@ import type { AgentParts, Membership } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
 import type { Runtime } from "./runtime/runtime.ts";
-import { connectOverGrpc } from "./session/grpc-driver.ts";
+import { ManagerChannels } from "./session/grpc-driver.ts";
 import { AgentSession } from "./session/session-loop.ts";
 import { TaskStreams } from "./session/task-streams.ts";
 import type { MetricsSource } from "./stats/agent-metrics.ts";
@@ -91,9 +91,11 @@ export async function startParts(
       logger: logger.child({ part: "images" }),
     }),
   );
+  const { connect, standBy } = new ManagerChannels(identity);
   const session = new AgentSession({
     membership,
-    connect: connectOverGrpc(identity),
+    connect,
+    standBy,
     worker,
     logs: new LogPublisher({ nodeId, runtime, clock, logger }),
     networks: networks.loop,

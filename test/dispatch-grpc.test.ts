@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import { LogPublisher } from "../agent/logs/log-loop.ts";
 import { FakeRuntime } from "../agent/runtime/fake/fake-runtime.ts";
-import { connectOverGrpc } from "../agent/session/grpc-driver.ts";
+import { ManagerChannels } from "../agent/session/grpc-driver.ts";
 import { AgentSession } from "../agent/session/session-loop.ts";
 import { TaskWorker } from "../agent/task/worker-loop.ts";
 import { Dispatcher } from "../manager/dispatcher/dispatcher-server.ts";
@@ -68,20 +68,22 @@ async function startManager(root: KeyPair) {
   return { leader, port, server, own, broker };
 }
 
-function startAgent(id: string, own: TlsIdentity, addr: string) {
+function startAgent(id: string, own: TlsIdentity, ...addrs: readonly string[]) {
   const nodeId = id as NodeId;
   const runtime = new FakeRuntime({ clock, rng });
   const here = { hostname: id, os: "linux", architecture: "x86_64" };
   const worker = new TaskWorker({ nodeId, node: here, runtime, clock, rng, logger });
   const description = node(id).description;
+  const channels = new ManagerChannels(own);
   const session = new AgentSession({
     membership: {
       nodeAddr: "",
-      managers: () => [{ nodeId: "m1" as NodeId, addr }],
+      managers: () => addrs.map((addr) => ({ nodeId: "m1" as NodeId, addr })),
       learn: () => {},
       refused: () => {},
     },
-    connect: connectOverGrpc(own),
+    connect: channels.connect,
+    standBy: channels.standBy,
     worker,
     logs: new LogPublisher({ nodeId, runtime, clock, logger }),
     describe: async () => {
@@ -90,7 +92,8 @@ function startAgent(id: string, own: TlsIdentity, addr: string) {
     },
     metricsAddr: "",
     clock,
-    rng,
+    // Begins with the first manager, and opens its standby connections at once.
+    rng: { ...rng, below: () => 0, fraction: () => 0 },
     logger,
   });
   const life = new AbortController();
@@ -99,7 +102,7 @@ function startAgent(id: string, own: TlsIdentity, addr: string) {
     life.abort();
     running.catch(() => {});
   });
-  return { runtime, session, kill: () => life.abort() };
+  return { runtime, session, channels, kill: () => life.abort() };
 }
 
 test("over mutual TLS, tasks run, logs are readable, a killed agent is noticed", async () => {
@@ -147,3 +150,33 @@ test("over mutual TLS, tasks run, logs are readable, a killed agent is noticed",
 function statusWithLeader(addr: string) {
   return { leader: { addr }, members: [] };
 }
+
+test("an agent reaches the next leader without a handshake", async () => {
+  const root = await createRoot(Date.now());
+  const [first, next] = [await startManager(root), await startManager(root)];
+  for (const { leader } of [first, next]) {
+    await leader.store.update((tx) => tx.create("node", node("n1", { state: "down", addr: "" })));
+  }
+  const addrs = [first, next].map(({ port }) => `127.0.0.1:${port}`);
+  const { channels } = startAgent("n1", await identity(root, "n1", "worker"), ...addrs);
+  await eventually("it has a standby connection", 8_000, () => channels.openStandbys === 1);
+  const stateAtNext = () =>
+    next.leader.store.view((tx) => tx.get("node", "n1" as NodeId))?.status.state;
+  expect(stateAtNext()).toBe("down");
+
+  // From now on, handshakes with the next leader fail.
+  next.own.setIdentity(await createRoot(Date.now()));
+  await first.server.stop(0);
+  await eventually("it has a session there", 8_000, () => stateAtNext() === "ready");
+});
+
+test("an agent that stops closes its standby connections", async () => {
+  const root = await createRoot(Date.now());
+  const [first, next] = [await startManager(root), await startManager(root)];
+  await first.leader.store.update((tx) => tx.create("node", node("n1")));
+  const addrs = [first, next].map(({ port }) => `127.0.0.1:${port}`);
+  const { channels, kill } = startAgent("n1", await identity(root, "n1", "worker"), ...addrs);
+  await eventually("it has one", 8_000, () => channels.openStandbys === 1);
+  kill();
+  await eventually("it has none", 8_000, () => channels.openStandbys === 0);
+});

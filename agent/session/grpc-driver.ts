@@ -1,4 +1,7 @@
-/** Connects to managers over gRPC with this node's certificate. */
+/**
+ * Connects to managers over gRPC with this node's certificate. Standby connections to the followers
+ * spare a new leader the TLS handshakes of all agents at once.
+ */
 import { dispatcherService, logsService } from "../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../shared/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
@@ -7,20 +10,61 @@ import type { Connect } from "./session-loop.ts";
 
 /** Heartbeats find a dead manager sooner, and pings cost a leader as much as they do. */
 const KEEPALIVE_MS = 120_000;
+const STANDBY_TIMEOUT_MS = 10_000;
 
-export function connectOverGrpc(identity: TlsIdentity): Connect {
-  return (address, signal) => {
-    const channel = new GrpcChannel({
-      address,
-      // Read for each connection, since certificates are renewed.
-      credentials: identity.channelCredentials(),
-      serverName: SERVER_NAMES.manager,
-      keepaliveMs: KEEPALIVE_MS,
-    });
+export class ManagerChannels {
+  readonly #identity: TlsIdentity;
+  readonly #standby = new Map<string, GrpcChannel>();
+
+  constructor(identity: TlsIdentity) {
+    this.#identity = identity;
+  }
+
+  /** Uses up the standby connection to that manager, if it is open. */
+  readonly connect: Connect = (address, signal) => {
+    const channel = this.#take(address);
     return {
       session: channel.open(dispatcherService.session, { signal }),
       publishLogs: (publishing) => channel.open(logsService.publish, { signal: publishing }),
       close: () => channel.close(),
     };
   };
+
+  /** Opens the standby connections that are missing, and closes those to other addresses. */
+  readonly standBy = (addresses: readonly string[]): void => {
+    for (const address of this.#standby.keys()) {
+      if (!addresses.includes(address)) this.#drop(address);
+    }
+    for (const address of addresses) {
+      const channel = this.#take(address);
+      this.#standby.set(address, channel);
+      void channel.connect(STANDBY_TIMEOUT_MS).then((connected) => {
+        // Channels that kept trying would all arrive together when the manager returns.
+        if (!connected && this.#standby.get(address) === channel) this.#drop(address);
+      });
+    }
+  };
+
+  get openStandbys(): number {
+    return [...this.#standby.values()].filter((channel) => channel.connected).length;
+  }
+
+  #take(address: string): GrpcChannel {
+    const standby = this.#standby.get(address);
+    this.#standby.delete(address);
+    if (standby?.connected === true) return standby;
+    standby?.close();
+    return new GrpcChannel({
+      address,
+      // Read for each connection, since certificates are renewed.
+      credentials: this.#identity.channelCredentials(),
+      serverName: SERVER_NAMES.manager,
+      keepaliveMs: KEEPALIVE_MS,
+    });
+  }
+
+  #drop(address: string): void {
+    this.#standby.get(address)?.close();
+    this.#standby.delete(address);
+  }
 }

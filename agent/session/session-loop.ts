@@ -48,6 +48,8 @@ export interface LogSource {
 export interface AgentSessionOptions {
   readonly membership: Pick<Membership, "nodeAddr" | "managers" | "learn" | "refused">;
   readonly connect: Connect;
+  /** Keeps connections to exactly these managers ready for `connect`. */
+  readonly standBy?: (addrs: readonly string[]) => void;
   readonly worker: Pick<
     TaskWorker,
     "apply" | "statuses" | "onStatus" | "onHealth" | "setDefaultLogDriver"
@@ -67,6 +69,8 @@ export interface AgentSessionOptions {
 const WELCOME_TIMEOUT_MS = 3_000;
 const OWN_PAUSE_MS = 250;
 const DESCRIBE_TIMEOUT_MS = 5_000;
+/** The period grows with the cluster, so a follower sees at most 45 handshakes a second. */
+const STANDBY_PERIODS = 60;
 const REDESCRIBE_MS = 20_000;
 /** After this time the next failure has no delay. */
 const LASTING_MS = 2_000;
@@ -133,6 +137,7 @@ export class AgentSession {
     } finally {
       statuses.close();
       health.close();
+      this.#options.standBy?.([]);
       this.#flush?.cancel();
     }
   }
@@ -293,6 +298,7 @@ export class AgentSession {
     this.#flushSoon();
     void this.#beat(live);
     void this.#redescribe(live);
+    void this.#standBy(live);
     if (live.described === "") void this.#tellDescription(live);
     this.#options.logger.info({ manager: live.connection.session.peer }, "session established");
     for (const listener of this.#listeners) listener(true);
@@ -405,6 +411,17 @@ export class AgentSession {
       if (needed && !live.blocked) {
         this.#send(live, { heartbeat: { seq: ++this.#heartbeatSeq, loopLagMs: lateMs } });
       }
+    }
+  }
+
+  async #standBy(live: Live): Promise<void> {
+    const { standBy, membership, rng } = this.#options;
+    if (standBy === undefined) return;
+    let periods = rng.fraction() * STANDBY_PERIODS;
+    while (await this.#lasts(live, periods * live.periodMs)) {
+      const addrs = membership.managers().map(({ addr }) => addr);
+      standBy(addrs.filter((addr) => addr !== live.connection.session.peer));
+      periods = STANDBY_PERIODS;
     }
   }
 

@@ -80,6 +80,13 @@ export class GrpcChannel {
     return clientStream(call, this.address, options.signal);
   }
 
+  /** Connects without a call. Resolves with false after the timeout, or when it is closed. */
+  connect(timeoutMs: number): Promise<boolean> {
+    return new Promise((resolve) =>
+      this.#client.waitForReady(Date.now() + timeoutMs, (error) => resolve(error === undefined)),
+    );
+  }
+
   get connected(): boolean {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }

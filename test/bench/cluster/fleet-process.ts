@@ -80,6 +80,11 @@ export class Fleet {
     await this.#ask({ kind: "reconnect" });
   }
 
+  async openStandbys(): Promise<number> {
+    const answer = await this.#ask({ kind: "standbys" });
+    return answer.kind === "standbys" ? answer.open : 0;
+  }
+
   async times(): Promise<readonly RunningTask[]> {
     const answer = await this.#ask({ kind: "times" });
     return answer.kind === "times" ? answer.tasks : [];

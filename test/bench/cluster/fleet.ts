@@ -6,7 +6,7 @@ import { fetchRoot } from "../../../agent/node/adapters/ca-client.ts";
 import type { ManagerAddr } from "../../../agent/node/lifecycle.ts";
 import { FakeRuntime } from "../../../agent/runtime/fake/fake-runtime.ts";
 import type { LogChunk } from "../../../agent/runtime/runtime.ts";
-import { connectOverGrpc } from "../../../agent/session/grpc-driver.ts";
+import { ManagerChannels } from "../../../agent/session/grpc-driver.ts";
 import { AgentSession, type ManagerConnection } from "../../../agent/session/session-loop.ts";
 import { TaskWorker } from "../../../agent/task/worker-loop.ts";
 import { nodeCaService } from "../../../proto/gen/services.ts";
@@ -71,6 +71,7 @@ let opened = 0;
 let lost = 0;
 const running = new Map<string, RunningTask>();
 const sessions: AgentSession[] = [];
+const allChannels: ManagerChannels[] = [];
 const connections = new Set<ManagerConnection>();
 
 function tell(message: FromFleet): void {
@@ -192,6 +193,8 @@ async function startAgent(
     }
   };
   let known = managers;
+  const channels = new ManagerChannels(identity);
+  allChannels.push(channels);
   const session = new AgentSession({
     membership: {
       ...{ nodeAddr: "", managers: () => known, refused: refuse },
@@ -200,11 +203,12 @@ async function startAgent(
       },
     },
     connect: (addr, signal) => {
-      const connection = observed(connectOverGrpc(identity), noteRunning)(addr, signal);
+      const connection = observed(channels.connect, noteRunning)(addr, signal);
       connections.add(connection);
       connection.session.onClose(() => connections.delete(connection));
       return connection;
     },
+    standBy: channels.standBy,
     worker,
     logs: new LogPublisher({
       ...{ nodeId, clock, logger },
@@ -251,6 +255,9 @@ async function obey(message: ToFleet): Promise<void> {
       return await connect();
     case "reconnect":
       return await reconnect();
+    case "standbys":
+      tell({ kind: "standbys", open: allChannels.reduce((sum, one) => sum + one.openStandbys, 0) });
+      return;
     case "times":
       tell({ kind: "times", tasks: [...running.values()] });
       return;

@@ -4,6 +4,7 @@
  *
  *     npm run bench:cluster [-- --agents 1000 --tasks 10000 --services 10 --managers 3]
  *     npm run bench:cluster -- --small | --full     200 agents | 5,000, with 10 tasks each
+ *     npm run bench:cluster -- --cold               does not wait for standby connections
  *     npm run bench:cluster -- --profile FOLDER     also where the leader's time goes; slower
  *     npm run bench:cluster -- --plot FILE.svg      from 10 to 10,000 agents
  */
@@ -27,6 +28,7 @@ const values = readOptions({
   managers: { type: "string", default: "3" },
   small: { type: "boolean", default: false },
   full: { type: "boolean", default: false },
+  cold: { type: "boolean", default: false },
   profile: { type: "string" },
   plot: { type: "string" },
 });
@@ -40,6 +42,7 @@ interface Figures extends phases.Burst {
 async function measure(cluster: BenchCluster, agents: number, tasks: number): Promise<Figures> {
   const { pid } = cluster.leader;
   const joinMs = await phases.joinNodes(cluster, agents);
+  if (!values.cold) await phases.awaitStandbys(cluster, agents);
   const burst = await phases.startTasks(cluster, tasks, services);
   await phases.startOneAtATime(cluster);
   await phases.printTraces(cluster);

@@ -9,6 +9,7 @@ import { joinTokens } from "./managers.ts";
 import { quantile, usageOf } from "./process-usage.ts";
 
 const BOUND_MS = 60_000;
+const COUNT_EVERY_MS = 1_000;
 const QUIET_SERVICES = 100;
 /** Between the single services that are created during the burst. */
 const SINGLE_EVERY_MS = 200;
@@ -56,6 +57,19 @@ export async function joinNodes(cluster: BenchCluster, agents: number): Promise<
     return nodes.filter(({ Status }) => Status.State === "ready").length >= agents;
   });
   return joined.leader.cpuMs + connected.leader.cpuMs;
+}
+
+/** Their handshakes would otherwise take the processors from the next phases. */
+export async function awaitStandbys(cluster: BenchCluster, agents: number): Promise<void> {
+  const wanted = agents * (cluster.managers.length - 1);
+  const phase = await cluster.measure("idle", () =>
+    eventually("agents have their standby connections", 4 * BOUND_MS, async () => {
+      await pause(COUNT_EVERY_MS);
+      const open = await Promise.all(cluster.fleets.map((fleet) => fleet.openStandbys()));
+      return open.reduce((sum, one) => sum + one) >= wanted;
+    }),
+  );
+  console.log(`they open ${wanted} standby connections, spread over ${costOf(phase)}`);
 }
 
 export interface Burst {
@@ -149,7 +163,7 @@ export async function killAgent(cluster: BenchCluster): Promise<void> {
   console.log(`an agent is killed: its ${victim.running} tasks are on other nodes after ${took}`);
 }
 
-/** All agents come to the next leader at once, and none may be taken for dead meanwhile. */
+/** All agents come to the next leader at once, which must take none of them for dead. */
 export async function stopLeader(cluster: BenchCluster): Promise<void> {
   const { leader } = cluster;
   const taskCount = async (): Promise<number> =>
@@ -157,11 +171,12 @@ export async function stopLeader(cluster: BenchCluster): Promise<void> {
   const [tasks, agents] = [await taskCount(), cluster.count("connected")];
   const lost = cluster.count("lost");
   const since = performance.now();
-  await leader.stop();
+  const stopped = leader.stop();
   await eventually("all agents have a new session", BOUND_MS, () => {
     return cluster.count("lost") >= lost + agents && cluster.count("connected") >= agents;
   });
   const took = seconds(performance.now() - since);
+  await stopped;
   const replaced = (await taskCount()) - tasks;
   console.log(`the leader stops: all agents are back after ${took}, ${replaced} tasks replaced`);
 }

@@ -13,6 +13,7 @@ export type ToFleet =
   | { readonly kind: "connect" }
   /** Answered with `connected` when all agents have sessions again. */
   | { readonly kind: "reconnect" }
+  | { readonly kind: "standbys" }
   | { readonly kind: "times" }
   | { readonly kind: "stop" };
 
@@ -26,6 +27,7 @@ export type FromFleet =
       readonly connected: number;
     }
   | { readonly kind: "times"; readonly tasks: readonly RunningTask[] }
+  | { readonly kind: "standbys"; readonly open: number }
   | Probed;
 
 export interface RunningTask {
