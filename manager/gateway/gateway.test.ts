@@ -146,6 +146,16 @@ describe("services", () => {
     expect((await inspect(id)).Version).toEqual(Version);
   });
 
+  it("are updated with rollback=none, as the docker CLI 29 asks", async () => {
+    const id = await create();
+    const { Version, Spec } = await inspect(id);
+    const to = `/services/${id}/update?version=${Version.Index}&rollback=`;
+    const changed = { ...Spec, Labels: { tier: "back" } };
+    expect((await client.ask("POST", `${to}other`, changed)).status).toBe(400);
+    expect((await client.ask("POST", `${to}none`, changed)).status).toBe(200);
+    expect((await inspect(id)).Spec).toMatchObject({ Labels: { tier: "back" } });
+  });
+
   it("roll back to the previous spec, and back again", async () => {
     const id = await create();
     const first = await inspect(id);

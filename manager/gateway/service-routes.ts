@@ -99,8 +99,10 @@ const createService: Handler = async (request, ports) => {
 const updateService: Handler = async (request, ports) => {
   const versionIndex = versionOf(request.query, "service");
   const rollback = request.query.get("rollback") ?? "";
-  if (rollback !== "" && rollback !== "previous") {
-    refuse("rollback", `unrecognized rollback option ${rollback.slice(0, 40)}: expected previous`);
+  // From version 29, the docker CLI sends "none" with every update.
+  if (!["", "none", "previous"].includes(rollback)) {
+    const given = rollback.slice(0, 40);
+    refuse("rollback", `unrecognized rollback option ${given}: expected previous or none`);
   }
   const from = request.query.get("registryAuthFrom") ?? "";
   if (from !== "" && from !== "spec" && from !== "previous-spec") {
