@@ -56,7 +56,10 @@ async function deploy(context: CliContext, stack: string, options: DeployOptions
   }
   const ids = new Map<string, string>();
   if (built.size > 0) {
-    await docker([...compose, "build", ...built.keys()], { shown: true });
+    // With the containerd image store, attestations give each build another id, and every deploy
+    // would replace the tasks.
+    const env = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", ...process.env };
+    await docker([...compose, "build", ...built.keys()], { shown: true, env });
     for (const [name, image] of built) {
       const id = await docker(["image", "inspect", "--format", "{{.Id}}", image]);
       ids.set(name, id.trim());
@@ -72,6 +75,7 @@ async function deploy(context: CliContext, stack: string, options: DeployOptions
 
 interface Run {
   readonly input?: string;
+  readonly env?: NodeJS.ProcessEnv;
   /** The user sees its output. */
   readonly shown?: boolean;
   /** Instead of what docker says. */
@@ -82,11 +86,11 @@ interface Run {
 async function runDocker(
   args: readonly string[],
   signal: AbortSignal,
-  { input = "", shown = false, failure }: Run,
+  { input = "", env, shown = false, failure }: Run,
 ): Promise<string> {
   const errors = failure === undefined ? "inherit" : "ignore";
   const stdio = ["pipe", shown ? "inherit" : "pipe", errors] as const;
-  const child = spawn("docker", args, { stdio: [...stdio], signal });
+  const child = spawn("docker", args, { stdio: [...stdio], env, signal });
   const ended = new Promise<number>((resolve, reject) => {
     child.on("error", () => {
       reject(new CliError(EXIT.failed, signal.aborted ? "interrupted" : MISSING));

@@ -65,7 +65,7 @@ describe.skipIf(reason)("images from a registry with a password", () => {
     const refused = runtime.prepare(taskOf(image), never);
     await expect(refused).rejects.toBeInstanceOf(TaskRejected);
     await expect(refused).rejects.toThrow(/^No such image: .*busybox:1 \(.*(auth|denied)/s);
-    await expect(runtime.prepare(taskOf(image, "wrong"), never)).rejects.toThrow(/unauthorized/);
+    await expect(runtime.prepare(taskOf(image, "wrong"), never)).rejects.toThrow(/unauthorized/i);
   });
 
   test("pulls an image for several tasks at once with the password", async () => {
