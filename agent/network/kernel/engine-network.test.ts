@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
 import {
+  type DesiredNetwork,
   DOCKER_NETWORKS,
   LIBPOD_NETWORKS,
   type NetworkApi,
   sameNetwork,
+  usesNftables,
 } from "./engine-network.ts";
 import { bridgeName } from "./names.ts";
-import type { OverlayPlan } from "./plan-overlay.ts";
 
 const PLAN = {
   id: "n1",
@@ -20,7 +21,8 @@ const PLAN = {
     { subnet: "fd00:1::/64", gateway: "fd00:1::3" },
   ],
   ways: [],
-} as unknown as OverlayPlan;
+  unfiltered: false,
+} as unknown as DesiredNetwork;
 
 /** Shortened answers of Docker 28.5 and Podman 5.8. */
 const DOCKER = {
@@ -64,6 +66,15 @@ test.each<[string, NetworkApi, object]>([
   expect(sameNetwork(network, { ...PLAN, mtu: 1400 })).toBe(false);
   expect(sameNetwork(network, { ...PLAN, bridge: bridgeName("other") })).toBe(false);
   expect(sameNetwork(network, { ...PLAN, subnets: PLAN.subnets.slice(1) })).toBe(false);
+});
+
+test("a network is unfiltered only under Docker's nftables backend", () => {
+  const drivers = ["iptables", "iptables+firewalld", "nftables", "nftables+firewalld"];
+  const engines = [{}, ...drivers.map((Driver) => ({ FirewallBackend: { Driver } }))];
+  expect(engines.map(usesNftables)).toEqual([false, false, false, true, true]);
+  const plan = { ...PLAN, unfiltered: true };
+  expect(sameNetwork(DOCKER_NETWORKS.read(DOCKER), plan)).toBe(false);
+  expect(sameNetwork(DOCKER_NETWORKS.read(DOCKER_NETWORKS.body(plan)), plan)).toBe(true);
 });
 
 test("disables Podman's name server on an overlay", () => {

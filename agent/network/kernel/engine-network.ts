@@ -13,15 +13,19 @@ export interface EngineNetwork {
   readonly internal: boolean;
   readonly bridge: string;
   readonly mtu: string;
+  /** The engine lets all packets into it. */
+  readonly unfiltered: boolean;
   readonly subnets: readonly { readonly subnet: string; readonly gateway: string }[];
   readonly containers: readonly { readonly id: string; readonly addresses: readonly string[] }[];
 }
+
+export type DesiredNetwork = OverlayPlan & Pick<EngineNetwork, "unfiltered">;
 
 export interface NetworkApi {
   /** True if a container keeps its first name servers when it joins another network. */
   readonly keepsNameServers: boolean;
   readonly createPath: string;
-  body(plan: OverlayPlan): object;
+  body(plan: DesiredNetwork): object;
   inspectPath(name: string): string;
   read(document: unknown): EngineNetwork;
 }
@@ -29,6 +33,20 @@ export interface NetworkApi {
 const BRIDGE_OPTION = "com.docker.network.bridge.name";
 const MASQUERADE_OPTION = "com.docker.network.bridge.enable_ip_masquerade";
 const MTU_OPTION = "com.docker.network.driver.mtu";
+const MODE_OPTION = "com.docker.network.bridge.gateway_mode_ipv4";
+const MODE_OPTION_V6 = "com.docker.network.bridge.gateway_mode_ipv6";
+const UNFILTERED = "nat-unprotected";
+
+export interface EngineFirewall {
+  readonly FirewallBackend?: { readonly Driver?: string } | null;
+}
+
+/**
+ * Docker 29's nftables backend has no chain for others' rules, and would drop the connections to
+ * published ports. Its networks are therefore unfiltered; plan-mesh.ts keeps outsiders away.
+ */
+export const usesNftables = ({ FirewallBackend }: EngineFirewall): boolean =>
+  FirewallBackend?.Driver?.startsWith("nftables") === true;
 
 const labelsOf = (plan: OverlayPlan): object => ({
   [NETWORK_LABEL]: plan.id,
@@ -67,6 +85,7 @@ export const DOCKER_NETWORKS: NetworkApi = {
       [MTU_OPTION]: String(plan.mtu),
       // The engine would also masquerade packets to other segments.
       ...(plan.ways.length > 0 && { [MASQUERADE_OPTION]: "false" }),
+      ...(plan.unfiltered && { [MODE_OPTION]: UNFILTERED, [MODE_OPTION_V6]: UNFILTERED }),
     },
     Labels: labelsOf(plan),
   }),
@@ -78,6 +97,7 @@ export const DOCKER_NETWORKS: NetworkApi = {
       internal: Internal ?? false,
       bridge: Options?.[BRIDGE_OPTION] ?? "",
       mtu: Options?.[MTU_OPTION] ?? "",
+      unfiltered: Options?.[MODE_OPTION] === UNFILTERED,
       subnets: (IPAM?.Config ?? []).map(({ Subnet = "", Gateway = "" }) => ({
         subnet: Subnet,
         gateway: Gateway,
@@ -130,6 +150,7 @@ export const LIBPOD_NETWORKS: NetworkApi = {
       internal: network.internal ?? false,
       bridge: network.network_interface ?? "",
       mtu: network.options?.["mtu"] ?? "",
+      unfiltered: false,
       subnets: (network.subnets ?? []).map(({ subnet = "", gateway = "" }) => ({
         subnet,
         gateway,
@@ -144,10 +165,11 @@ export const LIBPOD_NETWORKS: NetworkApi = {
   },
 };
 
-export function sameNetwork(network: EngineNetwork, plan: OverlayPlan): boolean {
+export function sameNetwork(network: EngineNetwork, plan: DesiredNetwork): boolean {
   const keyOf = (one: Omit<EngineNetwork, "id" | "containers">): string => {
     const subnets = one.subnets.map(({ subnet, gateway }) => `${subnet} ${gateway}`);
-    return [one.overlayId, one.internal, one.bridge, one.mtu, ...subnets.toSorted()].join();
+    const { overlayId, internal, bridge, mtu, unfiltered } = one;
+    return [overlayId, internal, bridge, mtu, unfiltered, ...subnets.toSorted()].join();
   };
   return keyOf(network) === keyOf({ ...plan, overlayId: plan.id, mtu: String(plan.mtu) });
 }

@@ -5,10 +5,12 @@ import { cmd } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
 import {
   DOCKER_NETWORKS,
+  type EngineFirewall,
   type EngineNetwork,
   LIBPOD_NETWORKS,
   type NetworkApi,
   sameNetwork,
+  usesNftables,
 } from "./engine-network.ts";
 import { nameServersIn } from "./name-servers-driver.ts";
 import { bridgeName, isOverlayId, NETWORK_LABEL } from "./names.ts";
@@ -29,6 +31,7 @@ export class EngineNetworks {
   readonly #client: EngineClient;
   readonly #commands: NetCommands;
   readonly #logger: Logger;
+  #usesNftables: boolean | undefined;
 
   constructor(engine: string, commands: NetCommands, logger: Logger) {
     this.#client = new EngineClient(engine);
@@ -49,7 +52,11 @@ export class EngineNetworks {
   }
 
   /** Throws only if the engine doesn't answer. */
-  async ensure(plan: OverlayPlan, signal: AbortSignal): Promise<Ensured> {
+  async ensure(overlay: OverlayPlan, signal: AbortSignal): Promise<Ensured> {
+    this.#usesNftables ??= usesNftables(
+      await this.#client.call<EngineFirewall>("GET", "/info", {}, signal),
+    );
+    const plan = { ...overlay, unfiltered: this.#usesNftables };
     const existing = await this.#inspect(plan.engineName, signal);
     if (existing !== undefined) {
       if (sameNetwork(existing, plan)) return { kind: "there" };

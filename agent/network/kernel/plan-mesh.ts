@@ -266,7 +266,7 @@ function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
   const forwarded = cmd`ct mark and ${MARK_MASK} != ${MARK_FORWARDED}`;
   return [
     // Keeps out LAN machines that route to containers through this host.
-    cmd`iifname != "skb*" oifname "skb*" ct state new goto outsiders`,
+    cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
     ...overlays.flatMap(({ bridge, internal, ways }) => {
       const own = bridgesOf([bridge, ...ways.map((way) => way.bridge)]);
       if (internal) {

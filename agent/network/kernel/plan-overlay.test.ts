@@ -267,10 +267,11 @@ test("gives each segment only its own entries, and routes to the others", () => 
   expect([...other.entries.neighbours.keys()]).toEqual(["10.0.1.8"]);
   expect(first.ways).toEqual([{ bridge: "skbfront-2", subnets: second.subnets }]);
   expect(other.ways).toEqual([{ bridge: "skbfront", subnets: OVERLAY.subnets }]);
-  expect(DOCKER_NETWORKS.body(other)).toMatchObject({
+  expect(DOCKER_NETWORKS.body({ ...other, unfiltered: false })).toMatchObject({
     Options: { "com.docker.network.bridge.enable_ip_masquerade": "false" },
   });
-  expect(JSON.stringify(DOCKER_NETWORKS.body(plan(topology([], []))))).not.toContain("masquerade");
+  const whole = { ...plan(topology([], [])), unfiltered: false };
+  expect(JSON.stringify(DOCKER_NETWORKS.body(whole))).not.toContain("masquerade");
 });
 
 test("accepts frames from nodes that share a segment's gateway address", () => {
