@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -78,6 +79,25 @@ describe.skipIf(unavailable(...HOSTS_NEED))("images without a registry", () => {
     await build(hosts.node(1), "tool:1", "tool");
     await create(hosts.node(2), "tool", "tool:1");
     expect(await versions("tool", 1)).toEqual(["tool"]);
+  });
+
+  test("an update by the docker CLI 29, which asks for no digest, is pinned too", async () => {
+    const inspect = () =>
+      builder.api<{ Version: { Index: number }; Spec: ServiceSpec }>("/services/tool");
+    const updateTo = async (Image: string, rollback: string): Promise<string | undefined> => {
+      const { Version, Spec } = await inspect();
+      const ContainerSpec = { ...Spec.TaskTemplate?.ContainerSpec, Image };
+      const body = { ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ContainerSpec } };
+      const path = `/services/tool/update?version=${Version.Index}&rollback=${rollback}`;
+      await builder.api(path, { method: "POST", body });
+      return (await inspect()).Spec.TaskTemplate?.ContainerSpec?.Image;
+    };
+    await build(builder, "tool:2", "newer");
+    expect(await updateTo("tool:1", ""), "another client").toBe("tool:1");
+    expect(await updateTo("tool:1", "none"), "an unchanged image").toBe("tool:1");
+    expect(await updateTo("absent:1", "none")).toBe("absent:1");
+    expect(await updateTo("tool:2", "none")).toMatch(/^tool:2@sha256:/);
+    await eventually("it runs", BOUND_MS, async () => (await versions("tool", 1))[0] === "newer");
   });
 
   test("a worker's image counts only when an operator trusts that node", async () => {
