@@ -17,6 +17,7 @@ export function growthPlot(nodes: readonly number[], panels: readonly Panel[]): 
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}"`,
     ' font-family="sans-serif" font-size="12" text-anchor="middle" fill="#222">',
+    "<title>Growth with the number of nodes</title>",
     '<rect width="100%" height="100%" fill="#fff"/>',
     ...panels.flatMap((panel, at) => [
       `<g transform="translate(${(at % COLUMNS) * WIDTH} ${Math.floor(at / COLUMNS) * HEIGHT})">`,

@@ -48,7 +48,7 @@ async function measure(cluster: BenchCluster, agents: number, tasks: number): Pr
   await phases.printTraces(cluster);
   await phases.listTasks(cluster);
   await phases.killAgent(cluster);
-  if (managers >= 3 && values.plot === undefined) await phases.stopLeader(cluster);
+  if (managers >= 3) await phases.stopLeader(cluster);
   await phases.restartManagers(cluster);
   if (values.profile !== undefined) printProfile(values.profile, pid, cluster.phases);
   return { ...burst, leaderMsPerJoin: joinMs / agents };
