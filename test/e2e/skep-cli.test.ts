@@ -199,7 +199,7 @@ describe("skep", () => {
     writeFileSync(file, "content");
     expect(await ok(kind, "create", "--label", "a=b", "one", file)).toMatch(/^\S{25}$/);
     expect(await ok(kind, "ls")).toMatch(
-      /^ID +NAME +CREATED +UPDATED\n\S+ +one +(less than a|\d+) seconds? ago/i,
+      /^ID +NAME +CREATED +UPDATED\n\S+ +one +([Ll]ess than a|\d+) seconds? ago/,
     );
     expect(await ok(kind, "inspect", "one", "--format", "{{.Spec.Labels.a}}")).toBe("b");
     expect(await ok(kind, "rm", "one")).toBe("one");

@@ -3,7 +3,7 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
-import { isImageId, localName } from "../../runtime/docker/image-reference.ts";
+import { encodeImageName, isImageId, localName } from "../../runtime/docker/image-reference.ts";
 import type { ImageCall } from "../destination.ts";
 import { refusalOfSwarmRoute } from "../swarm-info.ts";
 import { announce, type Exchange, engineOf, type ProxyParts, toManager } from "./exchange.ts";
@@ -82,7 +82,7 @@ async function askRegistry(
   { incoming, signal }: Exchange,
   name: string,
 ): Promise<RegistryAnswer> {
-  const target = `/distribution/${name.split("/").map(encodeURIComponent).join("/")}/json`;
+  const target = `/distribution/${encodeImageName(name)}/json`;
   const headers = { [AUTH_HEADER]: incoming.headers[AUTH_HEADER] ?? "" };
   const inTime = withTimeout(signal, REGISTRY_TIMEOUT_MS);
   try {

@@ -34,7 +34,11 @@ export function localName(image: string): string {
   return tag === null && !isImageId(image) ? `${name}:latest` : image;
 }
 
-/** Of the engine's routes, which accept slashes. */
+/** For the engine's routes, which accept slashes. */
+export function encodeImageName(name: string): string {
+  return name.split("/").map(encodeURIComponent).join("/");
+}
+
 export function imagePath(image: string): string {
-  return `/images/${localName(image).split("/").map(encodeURIComponent).join("/")}`;
+  return `/images/${encodeImageName(localName(image))}`;
 }
