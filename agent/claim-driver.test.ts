@@ -15,7 +15,7 @@ afterEach(() => rmSync(dataRoot, { recursive: true }));
 test("refuses a data root that a running skepd uses, and names its pid", () => {
   claimDataRoot(dataRoot);
   expect(() => claimDataRoot(dataRoot)).toThrow(
-    `data-root ${dataRoot}: skepd runs on it already, as process ${process.pid}`,
+    `data-root ${dataRoot}: already in use by skepd, process ${process.pid}`,
   );
 });
 

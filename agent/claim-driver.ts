@@ -17,7 +17,7 @@ export function claimDataRoot(dataRoot: string): () => void {
   if (other !== undefined && isAlive(other)) {
     throw new ClusterError(
       "FAILED_PRECONDITION",
-      `data-root ${dataRoot}: skepd runs on it already, as process ${other.pid}: ` +
+      `data-root ${dataRoot}: already in use by skepd, process ${other.pid}: ` +
         "stop that one, or choose another --data-root",
     );
   }

@@ -3,7 +3,7 @@
  * and the help are derived from this table.
  */
 
-export interface Config {
+export interface SkepdConfig {
   readonly configFile: string;
   readonly hosts: readonly string[];
   readonly engine: string;
@@ -40,8 +40,8 @@ export interface Config {
   readonly logFormat: string;
 }
 
-export type OptionKey = keyof Config;
-export type OptionValue = Config[OptionKey];
+export type OptionKey = keyof SkepdConfig;
+export type OptionValue = SkepdConfig[OptionKey];
 
 export interface OptionSchema {
   /** Without dashes. The environment variable is SKEPD_NAME_IN_CAPITALS. */
@@ -100,15 +100,15 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     default: "unix:///var/run/docker.sock",
     placeholder: "address",
   }),
-  runtime: flag("runtime", "What runs tasks; auto: the engine where it answers, else processes", {
+  runtime: flag("runtime", "Task runtime; auto: the engine if it answers, else processes", {
     default: "auto",
     choices: ["auto", "docker", "process", "fake"],
   }),
-  dataRoot: flag("data-root", "Directory of what must survive a reboot", {
+  dataRoot: flag("data-root", "Directory for persistent state", {
     default: "/var/lib/skep",
     placeholder: "directory",
   }),
-  execRoot: flag("exec-root", "Directory of what need not survive a reboot", {
+  execRoot: flag("exec-root", "Directory for state that need not survive a reboot", {
     default: "/run/skep",
     placeholder: "directory",
   }),
@@ -136,7 +136,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     default: 5000,
   },
   historySize: {
-    ...flag("history-size", "Disk space of a manager for the cluster's past week; 0: keep none"),
+    ...flag("history-size", "Disk space on a manager for a week of cluster history; 0: keep none"),
     kind: "size",
     placeholder: "size",
     default: 256 * 2 ** 20,
@@ -147,7 +147,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   }),
   wireguardPort: flag(
     "wireguard-port",
-    "UDP port of encrypted networks; each key has one, so the next one is in use, too",
+    "UDP port of encrypted networks; key rotation also uses the next port",
     { placeholder: "port", default: "7946" },
   ),
   wireguardKeyPeriod: {
@@ -172,7 +172,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   ),
   defaultAdvertiseAddr: flag(
     "swarm-default-advertise-addr",
-    "Address or interface that other nodes reach this one at, where none is given",
+    "Default address or interface to advertise to other nodes",
     { placeholder: "address" },
   ),
   tls: toggle("tls", "Use TLS on tcp:// sockets; implied by --tlsverify"),
@@ -183,12 +183,12 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   tlsCert: flag("tlscert", "TLS certificate file", { placeholder: "file" }),
   tlsKey: flag("tlskey", "TLS key file", { placeholder: "file" }),
   debug: toggle("debug", "Log at level debug", "D"),
-  logLevel: flag("log-level", "Least level that is logged", {
+  logLevel: flag("log-level", "Minimum log level", {
     short: "l",
     default: "info",
     choices: ["debug", "info", "warn", "error", "fatal"],
   }),
-  logFormat: flag("log-format", "Form of the log; auto: text on a terminal, else json", {
+  logFormat: flag("log-format", "Log format; auto: text on a terminal, else json", {
     default: "auto",
     choices: ["auto", "text", "json"],
   }),

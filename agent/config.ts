@@ -4,15 +4,15 @@ import { parseDuration } from "../shared/duration.ts";
 import { parseSize } from "../shared/size.ts";
 import { findPoolProblem } from "./address-pools.ts";
 import {
-  type Config,
   OPTIONS,
   type OptionKey,
   type OptionSchema,
   type OptionValue,
+  type SkepdConfig,
 } from "./config-schema.ts";
 
 export type ConfigResult =
-  | { readonly kind: "config"; readonly config: Config }
+  | { readonly kind: "config"; readonly config: SkepdConfig }
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "refused"; readonly message: string };
 
@@ -43,7 +43,7 @@ export function parseConfig(sources: ConfigSources): ConfigResult {
     for (const key of KEYS) {
       merged[key] = flags.values[key] ?? env[key] ?? file[key] ?? OPTIONS[key].default;
     }
-    const config = merged as unknown as Config;
+    const config = merged as unknown as SkepdConfig;
     checkTogether(config);
     return { kind: "config", config };
   } catch (error) {
@@ -91,7 +91,7 @@ function commandFor(version: string): Command {
     .addHelpText(
       "after",
       "\nEach option can also be given as an environment variable (SKEPD_DATA_ROOT=/data) or in" +
-        "\nthe configuration file. A flag goes before the environment, that before the file.",
+        "\nthe configuration file. Flags override the environment, which overrides the file.",
     );
   for (const key of KEYS) command.addOption(optionFor(OPTIONS[key]));
   return command;
@@ -201,7 +201,7 @@ function refusal(where: string, value: unknown, expected: string): Refusal {
   return new Refusal(`${where}: invalid value ${JSON.stringify(value)}: expected ${expected}`);
 }
 
-export function addressPools(config: Pick<Config, "defaultAddressPools">): {
+export function addressPools(config: Pick<SkepdConfig, "defaultAddressPools">): {
   readonly defaultAddrPool: readonly string[];
   readonly subnetSize: number;
 } {
@@ -238,7 +238,7 @@ function checkAddr(option: string, text: string): void {
   throw refusal(option, text, "IP:PORT, or nothing to turn it off");
 }
 
-function checkTogether(config: Config): void {
+function checkTogether(config: SkepdConfig): void {
   const hostForm = /^(unix:\/\/\/.+|tcp:\/\/(\[[0-9a-fA-F:.]+\]|[^:/[\]]*):\d{1,5})$/;
   for (const host of config.hosts) {
     if (!hostForm.test(host)) throw refusal("host", host, "unix:///PATH or tcp://IP:PORT");

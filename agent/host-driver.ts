@@ -9,10 +9,10 @@ import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { ClusterError } from "../shared/errors.ts";
 import { listenOnSocket } from "../shared/node/unix-socket.ts";
-import type { Config } from "./config-schema.ts";
+import type { SkepdConfig } from "./config-schema.ts";
 import { limitConnections } from "./connection-limit-driver.ts";
 import { HTTP_LIMITS } from "./engine-proxy/adapters/http.ts";
-import type { HostFacts } from "./engine-proxy/swarm-info.ts";
+import type { HostInfo } from "./engine-proxy/swarm-info.ts";
 import { listen } from "./listen-driver.ts";
 import type { InterfaceAddress } from "./node/addresses.ts";
 import { TASKS_SHARE_USER } from "./runtime/choose-driver.ts";
@@ -24,7 +24,7 @@ const NOTIFY_TIMEOUT_MS = 10_000;
 /** From one address. */
 const MAX_HANDSHAKES = 64;
 
-export function hostFacts(config: Config): HostFacts {
+export function hostFacts(config: SkepdConfig): HostInfo {
   return {
     hostname: config.hostname === "" ? hostname() : config.hostname,
     cpus: cpus().length,
@@ -90,7 +90,10 @@ export function writePidFile(path: string): () => void {
 }
 
 /** Opens every `-H`. TCP may be wrapped in TLS. */
-export async function listenAll(config: Config, make: () => Server): Promise<readonly Server[]> {
+export async function listenAll(
+  config: SkepdConfig,
+  make: () => Server,
+): Promise<readonly Server[]> {
   const servers: Server[] = [];
   for (const host of config.hosts) {
     const unix = /^unix:\/\/(.+)$/.exec(host)?.[1];
@@ -103,7 +106,7 @@ export async function listenAll(config: Config, make: () => Server): Promise<rea
   return servers;
 }
 
-async function listenUnix(config: Config, path: string, server: Server): Promise<Server> {
+async function listenUnix(config: SkepdConfig, path: string, server: Server): Promise<Server> {
   const group = config.group === "" ? (process.getgid?.() ?? 0) : groupId(config.group);
   mkdirSync(dirname(path), { recursive: true });
   const found = lstatSync(path, { throwIfNoEntry: false });
@@ -134,7 +137,7 @@ function answers(path: string): Promise<boolean> {
   });
 }
 
-async function listenTcp(config: Config, host: string, server: Server): Promise<Server> {
+async function listenTcp(config: SkepdConfig, host: string, server: Server): Promise<Server> {
   const { hostname: name, port } = new URL(host.replace(/^tcp:/, "http:"));
   const address = { host: name.replace(/^\[|\]$/g, ""), port: Number(port || 80) };
   if (!config.tls && !config.tlsVerify) {

@@ -14,7 +14,7 @@ import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
 import { claimDataRoot } from "./claim-driver.ts";
 import { addressPools, parseConfig } from "./config.ts";
-import type { Config } from "./config-schema.ts";
+import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { createEngineProxy } from "./engine-proxy/engine-proxy-server.ts";
 import { warnOfOpenAddresses } from "./engine-proxy/open-addresses.ts";
@@ -48,7 +48,7 @@ const MANAGER_MODULE = packageFile("dist/manager/main.js");
 const PAGE_ASSETS = packageFile("dist/manager/page/assets/");
 const PAGE_MODULE = packageFile("dist/agent/page/main.js");
 
-function configure(): Config {
+function configure(): SkepdConfig {
   const result = parseConfig({
     argv: process.argv.slice(2),
     env: process.env,
@@ -67,7 +67,7 @@ function configure(): Config {
   }
 }
 
-async function pickRuntime(config: Config, logger: Logger, images: Images): Promise<Runtime> {
+async function pickRuntime(config: SkepdConfig, logger: Logger, images: Images): Promise<Runtime> {
   if (config.runtime === "fake") {
     return new FakeRuntime({ clock: systemClock, rng: systemRng() });
   }
@@ -83,7 +83,7 @@ async function pickRuntime(config: Config, logger: Logger, images: Images): Prom
   });
 }
 
-async function run(config: Config, logger: Logger): Promise<() => Promise<void>> {
+async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<void>> {
   for (const folder of [config.dataRoot, config.execRoot]) {
     mkdirSync(folder, { recursive: true, mode: 0o711 });
   }
@@ -236,11 +236,11 @@ function tellWhenReady(life: NodeLifecycle, logger: Logger): void {
     });
 }
 
-function levelOf(config: Config): LogLevel {
+function levelOf(config: SkepdConfig): LogLevel {
   return config.debug ? "debug" : (config.logLevel as LogLevel);
 }
 
-function formatOf(config: Config): "auto" | "json" | "pretty" {
+function formatOf(config: SkepdConfig): "auto" | "json" | "pretty" {
   return config.logFormat === "text" ? "pretty" : (config.logFormat as "auto" | "json");
 }
 
@@ -280,13 +280,16 @@ async function main(): Promise<void> {
   });
   for (const event of ["uncaughtException", "unhandledRejection"] as const) {
     process.on(event, (error: unknown) => {
-      logger.error({ err: messageOf(error), stack: sourceStack(error) }, "skepd ends: a bug");
+      logger.error(
+        { err: messageOf(error), stack: sourceStack(error) },
+        "skepd exits on an internal error",
+      );
       process.exit(1);
     });
   }
   // Otherwise busy tasks would delay heartbeats and the node's networks.
   const refusal = raiseThreadPriority("above-normal");
-  if (refusal !== undefined) logger.info({ reason: refusal }, "skepd's priority stays normal");
+  if (refusal !== undefined) logger.info({ reason: refusal }, "cannot raise skepd's priority");
   try {
     stopOn(["SIGTERM", "SIGINT"], logger, await run(config, logger));
   } catch (error) {

@@ -11,7 +11,7 @@ import { hostNetworks } from "../shared/node/host-networks.ts";
 import { issuerOfChain } from "../shared/node/pki.ts";
 import type { Rng } from "../shared/rng.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
-import type { Config } from "./config-schema.ts";
+import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { ClusterContent } from "./images/cluster-content-driver.ts";
 import type { Images } from "./images/images-driver.ts";
@@ -26,7 +26,7 @@ import type { NodeNetwork } from "./network/network.ts";
 import { FileNetworkDb } from "./network/network-db-driver.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
-import type { AgentParts, Membership } from "./node/lifecycle.ts";
+import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -41,7 +41,7 @@ import { TaskWorker } from "./task/worker-loop.ts";
 import type { ServedTask } from "./task-api/process-api-server.ts";
 
 export interface PartsOptions {
-  readonly config: Config;
+  readonly config: SkepdConfig;
   readonly hostname: string;
   readonly runtime: Runtime;
   readonly clock: Clock;
@@ -60,7 +60,7 @@ const REMOVE_TIMEOUT_MS = 30_000;
 
 export async function startParts(
   options: PartsOptions,
-  membership: Membership,
+  membership: JoinedNode,
 ): Promise<AgentParts> {
   const { config, runtime, clock, rng, logger } = options;
   const { nodeId, identity } = membership;
@@ -115,7 +115,7 @@ export async function startParts(
   identity.addIdentityCertificateListener(redescribe);
   identity.addCaCertificateListener(redescribe);
   const over = session.run(end.signal).catch((error: unknown) => {
-    logger.error({ err: messageOf(error) }, "the line to the managers broke");
+    logger.error({ err: messageOf(error) }, "the session with the managers failed");
   });
   return {
     welcomed,
@@ -146,7 +146,7 @@ interface NodeNetworks {
 /** Restores the networks first, since managers may be down. */
 async function startNetworks(
   { config, runtime, clock, logger }: PartsOptions,
-  { nodeId, nodeAddr, managers: all }: Membership,
+  { nodeId, nodeAddr, managers: all }: JoinedNode,
   folder: string,
 ): Promise<NodeNetworks> {
   const model = new NetworkModel();
@@ -162,7 +162,7 @@ async function startNetworks(
 
 function showNetworks(
   options: PartsOptions,
-  membership: Membership,
+  membership: JoinedNode,
   networks: NodeNetworks,
   signal: AbortSignal,
 ): void {
@@ -192,7 +192,7 @@ function showNetworks(
 /** Connects `docker run --network` containers to the cluster's networks. */
 function startAttachments(
   { config, runtime, clock, logger }: PartsOptions,
-  membership: Membership,
+  membership: JoinedNode,
   { network, model }: NodeNetworks,
   signal: AbortSignal,
 ): Attachments | undefined {
@@ -210,7 +210,7 @@ function startAttachments(
   attachments
     .run()
     .catch((error: unknown) => {
-      logger.error({ err: messageOf(error) }, "attached containers are no longer followed");
+      logger.error({ err: messageOf(error) }, "stopped watching attached containers");
     })
     .finally(() => client.close());
   return attachments;
@@ -228,7 +228,7 @@ async function removeAll(worker: TaskWorker, network: NodeNetwork, logger: Logge
 function startUsage(
   { config, hostname, runtime, clock, logger, showMetrics }: PartsOptions,
   parts: {
-    readonly nodeId: Membership["nodeId"];
+    readonly nodeId: JoinedNode["nodeId"];
     readonly worker: TaskWorker;
     readonly session: AgentSession;
   },
@@ -258,7 +258,7 @@ function startUsage(
 /** @returns describes the node, with the runtime's last answer if it does not respond */
 function describer(
   options: PartsOptions,
-  membership: Membership,
+  membership: JoinedNode,
   network: NodeNetwork,
 ): (signal: AbortSignal) => Promise<NodeDescription> {
   const { runtime, logger } = options;
@@ -268,7 +268,7 @@ function describer(
       before = await runtime.describe(signal);
     } catch (error) {
       if (before === undefined) throw error;
-      logger.warn({ err: messageOf(error) }, "the runtime does not say what this machine is");
+      logger.warn({ err: messageOf(error) }, "cannot get the node's description from the runtime");
     }
     // Reads the certificates last: they may have changed, and a root rotation waits for them.
     return describe(options, membership, network, before);
@@ -279,7 +279,7 @@ type Seen = Awaited<ReturnType<Runtime["describe"]>>;
 
 function describe(
   { config, hostname }: PartsOptions,
-  membership: Membership,
+  membership: JoinedNode,
   network: NodeNetwork,
   seen: Seen,
 ): NodeDescription {

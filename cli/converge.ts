@@ -6,7 +6,7 @@ import type { CliContext } from "./context.ts";
 import { filtersQuery } from "./context.ts";
 import { CliError, EXIT } from "./exit.ts";
 
-export interface Progress {
+export interface ConvergeProgress {
   readonly running: number;
   readonly desired: number;
   readonly reason: string;
@@ -25,7 +25,7 @@ export function progressOf(
   service: ApiService,
   tasks: readonly ApiTask[],
   nodes: readonly ApiNode[],
-): Progress {
+): ConvergeProgress {
   const update = service.UpdateStatus;
   const current = tasks.filter((task) => ["running", "complete"].includes(task.DesiredState));
   const job = service.Spec.Mode?.ReplicatedJob;

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { currentContext, type Endpoint, readContext } from "./docker-context.ts";
+import { currentContext, type DockerEndpoint, readContext } from "./docker-context.ts";
 
 /** Writes what `docker context create prod` does. */
 function configWith(docker: object, files: readonly string[]): { DOCKER_CONFIG: string } {
@@ -21,7 +21,7 @@ function configWith(docker: object, files: readonly string[]): { DOCKER_CONFIG: 
   return { DOCKER_CONFIG: folder };
 }
 
-test.each<[string, object, readonly string[], Partial<Endpoint>]>([
+test.each<[string, object, readonly string[], Partial<DockerEndpoint>]>([
   ["ssh", { Host: "ssh://ops@box" }, [], { host: "ssh://ops@box" }],
   [
     "TLS without verification",

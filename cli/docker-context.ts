@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { CliError, EXIT } from "./exit.ts";
 
 /** As the flags of `docker` and `skep`. */
-export interface Endpoint {
+export interface DockerEndpoint {
   readonly host: string;
   readonly tls?: boolean;
   readonly tlsverify?: boolean;
@@ -32,7 +32,7 @@ export function currentContext(env: NodeJS.ProcessEnv): string {
   return name || DOCKERS_DEFAULT;
 }
 
-export function readContext(name: string, env: NodeJS.ProcessEnv): Endpoint {
+export function readContext(name: string, env: NodeJS.ProcessEnv): DockerEndpoint {
   if (name === DOCKERS_DEFAULT) return { host: `unix://${SKEPD_SOCKET}` };
   const contexts = join(configFolder(env), "contexts");
   const id = createHash("sha256").update(name).digest("hex");

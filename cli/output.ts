@@ -2,7 +2,7 @@
 import { CliError, EXIT } from "./exit.ts";
 
 /** Values by column name. */
-export type Row = Readonly<Record<string, unknown>>;
+export type OutputRow = Readonly<Record<string, unknown>>;
 
 export interface OutputOptions {
   readonly json?: boolean;
@@ -15,7 +15,7 @@ export interface OutputOptions {
  * @param raw the API's own objects, for `--json`
  */
 export function renderRows(
-  rows: readonly Row[],
+  rows: readonly OutputRow[],
   columns: Readonly<Record<string, string>>,
   raw: readonly unknown[],
   options: OutputOptions,
@@ -49,7 +49,10 @@ export function renderObjects(objects: readonly unknown[], options: OutputOption
   return `${JSON.stringify(objects, null, 4)}\n`;
 }
 
-export function table(rows: readonly Row[], columns: Readonly<Record<string, string>>): string {
+export function table(
+  rows: readonly OutputRow[],
+  columns: Readonly<Record<string, string>>,
+): string {
   const fields = Object.keys(columns);
   const cells = [
     Object.values(columns),
@@ -59,7 +62,7 @@ export function table(rows: readonly Row[], columns: Readonly<Record<string, str
 }
 
 function templateTable(
-  rows: readonly Row[],
+  rows: readonly OutputRow[],
   columns: Readonly<Record<string, string>>,
   template: string,
 ): string {

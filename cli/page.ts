@@ -9,7 +9,7 @@ import { systemClock } from "../shared/node/clock.ts";
 import { OneTimeLogins } from "../shared/node/page-server/one-time-logins.ts";
 import { PageFiles } from "../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../shared/node/page-server/page-server.ts";
-import { Upstream } from "../shared/node/page-server/upstream.ts";
+import { PageUpstream } from "../shared/node/page-server/upstream.ts";
 import type { ApiTarget } from "./api-client.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { peerUser } from "./peer-user.ts";
@@ -51,7 +51,7 @@ export async function openPage(options: LocalPageOptions): Promise<LocalPage> {
   const logins = new OneTimeLogins({ clock: systemClock, renewed });
   const server = createServer(PAGE_LIMITS);
   servePage(server, {
-    upstream: new Upstream(target),
+    upstream: new PageUpstream(target),
     logins,
     clock: systemClock,
     logger: silentLogger,

@@ -26,7 +26,7 @@ test.each(["127.0.0.1", "::ffff:127.0.0.1"])("finds the user who connects to %s"
   }
 });
 
-test("takes nobody who has closed the connection for root", async () => {
+test("does not mistake a disconnected peer for root", async () => {
   const { client, socket } = await connectionFrom("127.0.0.1");
   client.destroy();
   await once(socket.resume(), "end");

@@ -26,14 +26,14 @@ import type { CliContext } from "./context.ts";
 import {
   currentContext,
   DOCKERS_DEFAULT,
-  type Endpoint,
+  type DockerEndpoint,
   readContext,
   SKEPD_SOCKET,
 } from "./docker-context.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { registerLocal } from "./local/command.ts";
 
-interface GlobalOptions extends Partial<Endpoint> {
+interface GlobalOptions extends Partial<DockerEndpoint> {
   readonly context?: string;
 }
 
@@ -52,7 +52,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
 
 function programFor(context: (options: () => GlobalOptions) => CliContext): Command {
   const program = new Command("skep")
-    .description("Run services on many machines. The docker CLI works too, for what it knows.")
+    .description("Run services on many machines. The docker CLI works too, for Swarm's features.")
     .version(SKEP_VERSION, "-v, --version")
     .option("-H, --host <address>", "skepd to talk to (SKEP_HOST, DOCKER_HOST)")
     .option("-c, --context <name>", "One of docker's contexts (DOCKER_CONTEXT)")
@@ -66,7 +66,7 @@ function programFor(context: (options: () => GlobalOptions) => CliContext): Comm
     .showHelpAfterError("(see --help)")
     .addHelpText(
       "after",
-      "\nExit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 not found, 4 nobody reachable," +
+      "\nExit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 not found, 4 unreachable," +
         "\n5 accepted but not converged, 130 interrupted. With --exit-code, 2 is: would change.",
     );
   const shared = context(() => program.opts<GlobalOptions>());
@@ -81,14 +81,14 @@ function programFor(context: (options: () => GlobalOptions) => CliContext): Comm
  * Flags go first, then the environment, then this machine's skepd. Where there is none, skep goes
  * where docker goes.
  */
-function endpointOf(options: GlobalOptions): Endpoint {
+function endpointOf(options: GlobalOptions): DockerEndpoint {
   const endpoint = chosenEndpoint(options);
   // docker would go to the engine there.
   const host = endpoint.host.replace(/^(ssh:\/\/[^/]+)\/?$/, `$1${SKEPD_SOCKET}`);
   return { ...endpoint, host };
 }
 
-function chosenEndpoint({ context, ...flags }: GlobalOptions): Endpoint {
+function chosenEndpoint({ context, ...flags }: GlobalOptions): DockerEndpoint {
   const env = process.env;
   if (context !== undefined) return { ...readContext(context, env), ...flags };
   const host = flags.host ?? env["SKEP_HOST"] ?? env["DOCKER_HOST"];
@@ -108,7 +108,7 @@ function dockerFlagsFrom(options: GlobalOptions): readonly string[] {
   return Object.entries(endpointOf(options)).map(([name, value]) => `--${name}=${value}`);
 }
 
-function tlsFrom(options: Endpoint): ConnectionOptions | undefined {
+function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
   const verify = options.tlsverify ?? (process.env["DOCKER_TLS_VERIFY"] ?? "") !== "";
   if (options.tls !== true && !verify) return undefined;
   const folder = process.env["DOCKER_CERT_PATH"];

@@ -20,7 +20,7 @@ const READABLE_TIMEOUT_MS = 120_000;
 
 let running: RunningManager | undefined;
 /** The certificate read during start-up may be old. */
-let renewedMeanwhile = false;
+let renewedDuringStart = false;
 let stopping = false;
 
 function tell(message: FromManager): void {
@@ -43,7 +43,7 @@ async function start(message: ManagerStart, raftThread: Worker): Promise<void> {
   // Busy tasks on this node must not delay the cluster.
   const refusal = raiseThreadPriority("above-normal");
   if (refusal !== undefined)
-    logger.info({ reason: refusal }, "the manager's priority stays normal");
+    logger.info({ reason: refusal }, "cannot raise the manager's priority");
   try {
     running = await startManager({
       start: message,
@@ -54,7 +54,7 @@ async function start(message: ManagerStart, raftThread: Worker): Promise<void> {
       startConsensus: (consensus) => startConsensusThread(consensus, raftThread),
     });
     // Peers may refuse the old certificate.
-    if (renewedMeanwhile) void running.reloadCertificate();
+    if (renewedDuringStart) void running.reloadCertificate();
     await running.whenReadable(AbortSignal.timeout(READABLE_TIMEOUT_MS));
   } catch (error) {
     // Demoted while it was down: with its old state it could never start.
@@ -84,7 +84,7 @@ async function start(message: ManagerStart, raftThread: Worker): Promise<void> {
 
 /** Ends the process to limit the damage; skepd restarts it. */
 function die(logger: Logger, error: unknown): void {
-  logger.error({ err: messageOf(error), stack: sourceStack(error) }, "the manager ends");
+  logger.error({ err: messageOf(error), stack: sourceStack(error) }, "the manager exits");
   process.exit(1);
 }
 
@@ -104,7 +104,7 @@ export function serveParent(raftThread: Worker): void {
         void start(message, raftThread);
         break;
       case "certificate-renewed":
-        if (running === undefined) renewedMeanwhile = true;
+        if (running === undefined) renewedDuringStart = true;
         else void running.reloadCertificate();
         break;
       case "sealed":

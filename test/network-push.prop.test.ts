@@ -71,7 +71,7 @@ class Agent {
   #checked(): NetworkUpdate {
     const known = (id: NetworkId): OverlayNetwork | undefined => this.model.network(id);
     const { update, leftOut } = parseUpdate(decodeNetworkState(this.#parts), known);
-    expect(leftOut.filter(({ why }) => !why.includes("no address"))).toEqual([]);
+    expect(leftOut.filter(({ why }) => !why.includes("no usable address"))).toEqual([]);
     return update;
   }
 

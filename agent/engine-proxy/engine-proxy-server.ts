@@ -119,7 +119,7 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
 function createProxyServer(parts: ProxyParts, narrow: Narrow = async () => {}): Server {
   const server = createServer(HTTP_LIMITS, (incoming, response) => {
     handle(parts, incoming, response, narrow).catch((error: unknown) => {
-      parts.logger.warn({ error: describeFailure(error).message }, "an answer broke off");
+      parts.logger.warn({ error: describeFailure(error).message }, "a response was interrupted");
       response.destroy();
     });
   });
@@ -149,7 +149,9 @@ async function handle(
   narrow: Narrow,
 ): Promise<void> {
   const gone = new AbortController();
-  response.once("close", () => gone.abort(new ClusterError("CANCELLED", "the client is gone")));
+  response.once("close", () =>
+    gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
+  );
   const signal = AbortSignal.any([gone.signal, parts.closed]);
   try {
     await narrow(incoming);

@@ -377,7 +377,7 @@ describe("network names", () => {
     ["the whole id of an engine's", "fe00000000", 200, { method: "DELETE" }],
     ["the beginning of an engine's id alone", "fe", 200, { method: "DELETE" }],
     ["the beginning of ids of both", "be", 400, { message: /ambiguous/ }],
-    ["nobody's", "zz", 404, { message: "not found" }],
+    ["an unknown one", "zz", 404, { message: "not found" }],
   ])("%s", async (_name, input, status, expected) => {
     await start({ engine: engineWith, manager: managerWith }, MANAGER);
     const answer = await ask(proxy.socket, "DELETE", `/v1.41/networks/${input}`);

@@ -15,7 +15,7 @@ import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { findPoolProblem } from "../address-pools.ts";
-import type { InitRequest, JoinRequest, RestoreRequest } from "../node/lifecycle.ts";
+import type { InitRequest, RestoreRequest, SwarmJoinRequest } from "../node/lifecycle.ts";
 
 const AVAILABILITY = choice("active", "pause", "drain");
 
@@ -92,7 +92,7 @@ function parseInitSpec(document: unknown): SwarmSpec {
   }
 }
 
-export function parseJoin(document: unknown): JoinRequest {
+export function parseJoin(document: unknown): SwarmJoinRequest {
   const body = conform(document, JOIN, "");
   const remoteAddrs = body.RemoteAddrs ?? [];
   if (remoteAddrs.length === 0) refuse("", "at least 1 RemoteAddr is required to join");

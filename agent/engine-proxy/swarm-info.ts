@@ -41,7 +41,7 @@ export function renderSwarmInfo(status: LocalNodeStatus, cluster: object | undef
   };
 }
 
-export interface HostFacts {
+export interface HostInfo {
   readonly hostname: string;
   readonly cpus: number;
   readonly memoryBytes: number;
@@ -53,11 +53,7 @@ export interface HostFacts {
 }
 
 /** GET /info without an engine. */
-export function hostInfo(
-  host: HostFacts,
-  version: string,
-  nodeId: string,
-): Record<string, unknown> {
+export function hostInfo(host: HostInfo, version: string, nodeId: string): Record<string, unknown> {
   return {
     ID: nodeId,
     Name: host.hostname,

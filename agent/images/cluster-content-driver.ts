@@ -104,7 +104,7 @@ export class ClusterContent {
       // Another manager may have it.
       signal.throwIfAborted();
       const fields = { manager: addr, error: messageOf(error) };
-      this.#options.logger.debug(fields, "cannot ask for an image");
+      this.#options.logger.debug(fields, "cannot request an image");
     } finally {
       clearTimeout(timer);
     }

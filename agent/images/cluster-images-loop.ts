@@ -92,7 +92,7 @@ export class ClusterImages {
     const reconciler = new Reconciler({
       ...{ clock, signal, retryMs: LOOK_MS },
       pass: () => this.#look(),
-      onFailure: (error) => logger.debug({ error: messageOf(error) }, "cannot look after images"),
+      onFailure: (error) => logger.debug({ error: messageOf(error) }, "image maintenance failed"),
     });
     reconciler.wake();
   }

@@ -53,7 +53,7 @@ export class EngineImages {
       const image = await this.#inspect(name, signal);
       const at = image?.Metadata?.LastTagTime;
       if (image && before && at) this.#tagged.set(image.Id, { at, before });
-      // Podman speaks TLS with registries unless it is told not to.
+      // Podman uses TLS with registries by default.
       const request = {
         query: { tag, tlsVerify: false },
         headers: { "X-Registry-Auth": registry.credentials },

@@ -55,13 +55,15 @@ export function serveNodeImages(images: Images, logger: Logger): (connection: Du
     const handle = ANSWERS.get(`${request.method} ${pathname}`);
     if (handle === undefined) return content(request, response);
     const gone = new AbortController();
-    response.once("close", () => gone.abort(new ClusterError("CANCELLED", "the manager is gone")));
+    response.once("close", () =>
+      gone.abort(new ClusterError("CANCELLED", "the manager disconnected")),
+    );
     const value = await handle(images, searchParams, request, gone.signal);
     sendJson(response, value ?? null);
   };
   const server = createServer((request, response) => {
     answer(request, response).catch((error: unknown) => {
-      logger.warn({ call: request.url, error: messageOf(error) }, "a call about images failed");
+      logger.warn({ call: request.url, error: messageOf(error) }, "an image request failed");
       if (response.headersSent) response.destroy();
       else sendError(response, 500, messageOf(error));
     });

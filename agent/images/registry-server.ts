@@ -129,7 +129,9 @@ export class Registry {
     // Only digests are known here. The engine asks for the tag before it pushes.
     if (path === undefined) return sendError(response, 404, "expected a digest");
     const gone = new AbortController();
-    response.once("close", () => gone.abort(new ClusterError("CANCELLED", "the engine is gone")));
+    response.once("close", () =>
+      gone.abort(new ClusterError("CANCELLED", "the engine disconnected")),
+    );
     const from = startOf(request);
     const own = await store.open(path.digest, from);
     // A push leaves out the layers that are found here.

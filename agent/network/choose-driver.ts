@@ -1,7 +1,7 @@
 /** Chooses the node's network driver: the kernel's, the host's, or none. */
 import { join } from "node:path";
 import { messageOf } from "../../shared/errors.ts";
-import type { Config } from "../config-schema.ts";
+import type { SkepdConfig } from "../config-schema.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { HostNetwork } from "./host/host-network-driver.ts";
 import { NetCommands } from "./kernel/commands-driver.ts";
@@ -23,7 +23,7 @@ const TOOLS: readonly (readonly [string, ...string[]])[] = [
 type Known = Omit<KernelNetworkOptions, "engine" | "runFolder" | "wireguard" | "onOwned">;
 
 export interface NetworkChoice extends Known {
-  readonly config: Config;
+  readonly config: SkepdConfig;
   readonly runtime: Runtime;
 }
 
@@ -34,7 +34,7 @@ export async function chooseNetwork(choice: NetworkChoice): Promise<NodeNetwork>
   if (runtime.name !== "docker") return new NoNetwork(undefined);
   const lacking = await lackingForKernelNetwork();
   if (lacking !== undefined) {
-    logger.warn({ reason: lacking }, "this node cannot have networks of the cluster");
+    logger.warn({ reason: lacking }, "cluster networks are unavailable on this node");
     return new NoNetwork(lacking);
   }
   return kernelNetwork(choice, config.engine);

@@ -13,7 +13,7 @@ test.each([
   ["the one that listens, not its connections", ["/run/docker.sock"], ["2147"]],
   ["a path with a space", ["/tmp/a folder/docker.sock"], ["31478"]],
   ["by either of two names", ["/var/run/docker.sock", "/run/docker.sock"], ["2147"]],
-  ["nobody", ["/run/podman.sock"], []],
+  ["no process", ["/run/podman.sock"], []],
 ])("finds the inode of a listening socket: %s", (_, paths, expected) => {
   expect(listeningInodes(TABLE, paths)).toEqual(expected);
 });

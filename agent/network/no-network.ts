@@ -38,7 +38,7 @@ export class NoNetwork implements NodeNetwork {
   async removeAll(): Promise<void> {}
 
   diagnose(): NetworkDiagnosis {
-    return { lacking: this.#why ?? "nothing is real in its runtime" };
+    return { lacking: this.#why ?? "its runtime is simulated" };
   }
 
   async close(): Promise<void> {}

@@ -172,7 +172,7 @@ function parseNetwork(row: Unchecked<OverlayNetwork>): OverlayNetwork {
 }
 
 function parsePeer(row: Unchecked<NetworkPeer>, networkOf: Known): NetworkPeer {
-  if (!row.addr) throw new Refused("managers know no address that could be its own");
+  if (!row.addr) throw new Refused("the managers have no usable address for it");
   const addr = parseIpAddress(row.addr) ?? refuse("address", row.addr, "an IP address");
   const gateways = (row.gateways ?? []).map((one) => {
     const networkId = (one.networkId ?? "") as NetworkId;

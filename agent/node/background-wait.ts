@@ -29,7 +29,7 @@ export function waitInBackground<Result>(
       (error: unknown) => {
         timer.cancel();
         if (waiting) reject(error);
-        else log.warn({ error: messageOf(error) }, "the attempt in the background ended");
+        else log.warn({ error: messageOf(error) }, "the background attempt to join ended");
       },
     );
   });

@@ -15,7 +15,7 @@ import {
 } from "./adapters/ca-client.ts";
 import { writeState } from "./adapters/state-file.ts";
 import { formatHostPort, type NodeAddresses, parseRemote, storedAddresses } from "./addresses.ts";
-import type { JoinRequest, ManagerAddr } from "./lifecycle.ts";
+import type { ManagerAddr, SwarmJoinRequest } from "./lifecycle.ts";
 import type { StoredNode } from "./phase.ts";
 
 export interface Joined {
@@ -27,7 +27,7 @@ export interface Joined {
 export interface JoinOptions {
   readonly stateDir: string;
   readonly hostname: string;
-  readonly request: JoinRequest;
+  readonly request: SwarmJoinRequest;
   readonly addresses: NodeAddresses;
   readonly clock: Clock;
   readonly log: Logger;

@@ -41,7 +41,7 @@ export interface InitRequest extends AddressRequest {
   readonly subnetSize: number;
 }
 
-export interface JoinRequest extends AddressRequest {
+export interface SwarmJoinRequest extends AddressRequest {
   readonly remoteAddrs: readonly string[];
   readonly joinToken: string;
   readonly availability: string;
@@ -57,7 +57,7 @@ export interface NodeLife {
   /** Makes this node the only manager of the cluster in the backup. */
   restore(request: RestoreRequest, bytes: AsyncIterable<Uint8Array>): Promise<NodeId>;
   /** Rejects after 20 s, as Swarm does, but continues in the background. */
-  join(request: JoinRequest): Promise<void>;
+  join(request: SwarmJoinRequest): Promise<void>;
   leave(force: boolean): Promise<void>;
   /** @param key `SWMKEY-1-…` */
   unlock(key: string): Promise<void>;
@@ -71,7 +71,7 @@ export interface ClusterUpdate {
 }
 
 /** What the agent's session and tasks know about this node. */
-export interface Membership {
+export interface JoinedNode {
   readonly nodeId: NodeId;
   readonly clusterId: ClusterId;
   /** Renewed certificates appear in it. */
@@ -96,4 +96,4 @@ export interface AgentParts {
   stop(why: StopReason): Promise<void>;
 }
 
-export type StartAgentParts = (membership: Membership) => Promise<AgentParts> | AgentParts;
+export type StartAgentParts = (membership: JoinedNode) => Promise<AgentParts> | AgentParts;

@@ -20,8 +20,8 @@ import type { Joined } from "./join-driver.ts";
 import type {
   AgentParts,
   ClusterUpdate,
+  JoinedNode,
   ManagerAddr,
-  Membership,
   StartAgentParts,
   StopReason,
 } from "./lifecycle.ts";
@@ -140,7 +140,10 @@ export class ClusterMember {
     try {
       await announceLeave(addresses, this.identity, this.#state.nodeId, signal);
     } catch (error) {
-      this.#options.log.info({ error: messageOf(error) }, "no manager heard that this node leaves");
+      this.#options.log.info(
+        { error: messageOf(error) },
+        "could not notify any manager that this node is leaving",
+      );
     }
   }
 
@@ -152,7 +155,7 @@ export class ClusterMember {
     return this.#options.supervisor.state.phase === "up" ? [self, ...others] : [...others, self];
   }
 
-  #membership(): Membership {
+  #membership(): JoinedNode {
     const { nodeId, clusterId, dataPathAddr, advertiseAddr } = this.#state;
     return {
       nodeId: nodeId as NodeId,
@@ -169,7 +172,7 @@ export class ClusterMember {
 
   #learn(news: Partial<ClusterUpdate>): void {
     if (news.desiredRole !== undefined && news.desiredRole !== this.#desired) {
-      this.#options.log.info({ role: news.desiredRole }, "the cluster gives this node a role");
+      this.#options.log.info({ role: news.desiredRole }, "the cluster assigned this node a role");
       this.#desired = news.desiredRole;
       this.#renewNotBefore = 0;
     }

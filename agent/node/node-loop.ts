@@ -32,11 +32,11 @@ import { waitInBackground } from "./background-wait.ts";
 import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
 import type {
   InitRequest,
-  JoinRequest,
   LocalNodeStatus,
   NodeLife,
   RestoreRequest,
   StartAgentParts,
+  SwarmJoinRequest,
 } from "./lifecycle.ts";
 import { ClusterMember, type MemberEnd } from "./member-driver.ts";
 import {
@@ -185,7 +185,7 @@ export class NodeLifecycle implements NodeLife {
     });
   }
 
-  join(request: JoinRequest): Promise<void> {
+  join(request: SwarmJoinRequest): Promise<void> {
     return this.#exclusive(async () => {
       this.#refuseInside();
       parseTokenIfAny(request.joinToken);
@@ -240,7 +240,7 @@ export class NodeLifecycle implements NodeLife {
   /** An attempt may hang, so it must not delay a stop. */
   #giveUpAttempt(): void {
     if (this.#phase.kind !== "pending") return;
-    this.#phase.attempt.abort(new ClusterError("CANCELLED", "the attempt to join was given up"));
+    this.#phase.attempt.abort(new ClusterError("CANCELLED", "the attempt to join was cancelled"));
   }
 
   #refuseInside(): void {
@@ -295,11 +295,11 @@ export class NodeLifecycle implements NodeLife {
     await writeState(stateDir, state);
     await this.#enter({ state, certificates: found.certificates, unlockKey });
     await this.#settled();
-    log.info({ node: nodeId, how: how.kind }, "founded a swarm");
+    log.info({ node: nodeId, how: how.kind }, "created a swarm");
     return nodeId;
   }
 
-  async #joinAddresses(request: JoinRequest, remote: string): Promise<NodeAddresses> {
+  async #joinAddresses(request: SwarmJoinRequest, remote: string): Promise<NodeAddresses> {
     const { host, port } = parseRemote(remote);
     let noWay: unknown;
     const route = await this.#options.routeTo(host, port).catch((error: unknown) => {
@@ -317,7 +317,11 @@ export class NodeLifecycle implements NodeLife {
     }
   }
 
-  async #join(request: JoinRequest, addresses: NodeAddresses, signal: AbortSignal): Promise<void> {
+  async #join(
+    request: SwarmJoinRequest,
+    addresses: NodeAddresses,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { stateDir, hostname, clock, log } = this.#options;
     try {
       await removeState(stateDir);
@@ -414,7 +418,7 @@ export class NodeLifecycle implements NodeLife {
     // The managers have already replaced a removed node's tasks.
     const why = gone.kind === "refused" ? "leave" : "fallen-out";
     const stopped = member.stop(why).catch((error: unknown) => {
-      log.error({ error: messageOf(error) }, "the node's parts did not end well");
+      log.error({ error: messageOf(error) }, "the node did not shut down cleanly");
     });
     // A leave or a join must not meet its last writes, or its removal of containers.
     void this.#exclusive(() => stopped);

@@ -87,7 +87,8 @@ export function bareHost(hostPort: string): string {
   return hostPort.slice(0, hostPort.lastIndexOf(":")).replace(/^\[|\]$/g, "");
 }
 
-export const WAY_OUT = "mend it, or leave the swarm (docker swarm leave --force) and join it again";
+export const WAY_OUT =
+  "repair it, or leave the swarm (docker swarm leave --force) and join it again";
 
 export function unusableCertificate(stateDir: string, why: string): string {
   return `the node's certificate in ${stateDir}/certificates cannot be used: ${why}; ${WAY_OUT}`;

@@ -74,7 +74,7 @@ class ClusterLogin implements Login {
   confirm(isConfirmed: boolean): void {
     if (isConfirmed && this.unconfirmed.aborted) this.#unconfirmed = new AbortController();
     if (isConfirmed) return;
-    const why = "no quorum of managers confirms this login: it has no consoles until then";
+    const why = "consoles are unavailable until a quorum of managers confirms this login";
     this.#unconfirmed.abort(new ClusterError("UNAVAILABLE", why));
   }
 }

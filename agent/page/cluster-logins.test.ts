@@ -55,7 +55,7 @@ test("unknown tokens ask the manager together", async () => {
   expect(asked).toBe(1);
 });
 
-test("unknown tokens delay nobody while the manager is slow", async () => {
+test("unknown tokens delay no other login while the manager is slow", async () => {
   let answerNow = (): void => {};
   const slow = new ClusterLogins({
     list: async () => {

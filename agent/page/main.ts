@@ -7,7 +7,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";
-import { Upstream } from "../../shared/node/page-server/upstream.ts";
+import { PageUpstream } from "../../shared/node/page-server/upstream.ts";
 import { listen, parseAddr } from "../listen-driver.ts";
 import { ClusterLogins, type UiTokens } from "./cluster-logins-loop.ts";
 import { refusalOfPage } from "./page-address.ts";
@@ -35,7 +35,7 @@ const logger: Logger = {
 
 const { uiAddr, apiSocket, assets, certificate, ...options } = workerData as PageThreadOptions;
 let { status } = options;
-const upstream = new Upstream({ send: request, options: { socketPath: apiSocket } });
+const upstream = new PageUpstream({ send: request, options: { socketPath: apiSocket } });
 const logins = new ClusterLogins({
   list: () =>
     upstream.json<UiTokens>({

@@ -7,14 +7,14 @@ import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
-import type { Config } from "../config-schema.ts";
+import type { SkepdConfig } from "../config-schema.ts";
 import type { NodeLife } from "../node/lifecycle.ts";
 import { type CertificateSource, fingerprintOf, loadCertificate } from "./certificate-driver.ts";
 import { pageAddress } from "./page-address.ts";
 import type { FromPage, PageThreadOptions, ToPage } from "./page-messages.ts";
 
 export interface NodePageOptions {
-  readonly config: Pick<Config, "uiAddr" | "uiTlsCert" | "uiTlsKey" | "dataRoot" | "execRoot">;
+  readonly config: Pick<SkepdConfig, "uiAddr" | "uiTlsCert" | "uiTlsKey" | "dataRoot" | "execRoot">;
   /** The thread's program. */
   readonly module: string;
   /** The folder of the page's files, with a slash at the end. */

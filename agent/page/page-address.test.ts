@@ -24,7 +24,7 @@ test.each([
   expect(pageAddress(uiAddr, { ...MANAGER, nodeAddr }, "box")).toBe(address);
 });
 
-test("a worker names the managers, a starting manager asks for patience", () => {
+test("a worker names the managers, a starting manager asks the client to retry", () => {
   const remoteManagers = ["192.0.2.1:2377", "[2001:db8::1]:2377"].map((addr) => ({
     nodeId: "m" as NodeId,
     addr,

@@ -17,7 +17,7 @@ import { sleep } from "../../shared/node/sleep.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/version.ts";
 import type { NetworkLoop } from "../network/network-loop.ts";
-import type { ClusterUpdate, Membership } from "../node/lifecycle.ts";
+import type { ClusterUpdate, JoinedNode } from "../node/lifecycle.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";
 import { decodeAssignments, decodeLogDriver } from "./decode-assignments.ts";
 import { ManagerChoice } from "./next-manager.ts";
@@ -46,7 +46,7 @@ export interface LogSource {
 }
 
 export interface AgentSessionOptions {
-  readonly membership: Pick<Membership, "nodeAddr" | "managers" | "learn" | "refused">;
+  readonly membership: Pick<JoinedNode, "nodeAddr" | "managers" | "learn" | "refused">;
   readonly connect: Connect;
   /** Keeps connections to exactly these managers ready for `connect`. */
   readonly standBy?: (addrs: readonly string[]) => void;

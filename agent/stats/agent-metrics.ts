@@ -32,7 +32,7 @@ export class AgentMetrics {
     const { process, status, version, runtime } = this.#options;
     const families = [
       ...swarmFamilies(status()),
-      gauge("skep_build_info", "Always 1; what runs here.", [
+      gauge("skep_build_info", "Always 1; the labels describe the build.", [
         { labels: { version, runtime }, value: 1 },
       ]),
       ...[...this.#sources].flatMap((source) => source.families()),
@@ -47,7 +47,7 @@ function swarmFamilies(status: LocalNodeStatus): readonly MetricFamily[] {
   return [
     gauge(
       "swarm_node_info",
-      "Always 1; who this node is.",
+      "Always 1; the labels identify this node.",
       nodeId === "" ? [] : [{ labels: { swarm_id: clusterId, node_id: nodeId }, value: 1 }],
     ),
     gauge("swarm_node_manager", "1 if this node is a manager.", isManager ? 1 : 0),
@@ -58,7 +58,7 @@ function swarmFamilies(status: LocalNodeStatus): readonly MetricFamily[] {
     ),
     gauge(
       "skep_node_certificate_expiry_seconds",
-      "When this node's certificate ends, in seconds since the epoch.",
+      "When this node's certificate expires, in seconds since the epoch.",
       expires.map((value) => ({ labels: {}, value })),
     ),
   ];

@@ -71,7 +71,7 @@ const USAGE: readonly (readonly [name: string, help: string, measure: Measure])[
   ["container_memory_usage_bytes", "Current memory usage in bytes.", "memoryBytes"],
   [
     "container_memory_working_set_bytes",
-    "Memory in use that cannot be taken back at once.",
+    "Memory in use that cannot be reclaimed at once.",
     "memoryBytes",
   ],
   [
@@ -157,8 +157,8 @@ export function nodeFamilies(
   const assigned = [...counts.values()].reduce((sum, count) => sum + count, 0);
   return [
     gauge("skep_node_cpus", "Cores of this machine.", one(usage.cpus)),
-    gauge("skep_node_cpu_cores_used", "Cores in use, all of the machine.", one(usage.cpuRatio)),
-    gauge("skep_node_memory_bytes", "Memory in use, all of the machine.", one(usage.memoryBytes)),
+    gauge("skep_node_cpu_cores_used", "Cores in use on the whole machine.", one(usage.cpuRatio)),
+    gauge("skep_node_memory_bytes", "Memory in use on the whole machine.", one(usage.memoryBytes)),
     gauge("skep_node_memory_total_bytes", "Memory of this machine.", one(usage.memoryTotalBytes)),
     gauge("skep_node_tasks_assigned", "Tasks assigned to this node.", one(assigned)),
     gauge("skep_node_tasks_running", "Tasks whose container runs.", one(agent.running)),
@@ -172,10 +172,6 @@ export function nodeFamilies(
       "1 while the leader is connected.",
       one(agent.connected ? 1 : 0),
     ),
-    gauge(
-      "skep_runtime_up",
-      "1 while what runs the containers answers.",
-      one(agent.runtimeUp ? 1 : 0),
-    ),
+    gauge("skep_runtime_up", "1 while the runtime answers.", one(agent.runtimeUp ? 1 : 0)),
   ];
 }

@@ -138,7 +138,7 @@ export class ProcessApi {
   serve(connection: Duplex, task: ServedTask): void {
     const server = createServer(HTTP_LIMITS, (incoming, response) => {
       this.#handle(task, incoming, response).catch((error: unknown) => {
-        this.#logger.warn({ error: describeFailure(error).message }, "an answer broke off");
+        this.#logger.warn({ error: describeFailure(error).message }, "a response was interrupted");
         response.destroy();
       });
     });
@@ -158,7 +158,9 @@ export class ProcessApi {
     response: ServerResponse,
   ): Promise<void> {
     const gone = new AbortController();
-    response.once("close", () => gone.abort(new ClusterError("CANCELLED", "the client is gone")));
+    response.once("close", () =>
+      gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
+    );
     try {
       const call = callOf(task, incoming, gone.signal);
       const answers = call.exec === "" ? this.#answers : this.#execAnswers;
@@ -179,7 +181,9 @@ export class ProcessApi {
     head: Buffer,
   ): Promise<void> {
     const gone = new AbortController();
-    socket.once("close", () => gone.abort(new ClusterError("CANCELLED", "the client is gone")));
+    socket.once("close", () =>
+      gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
+    );
     const call = callOf(task, incoming, gone.signal);
     const { rest } = await readUpgradeBody(incoming, socket, head);
     if (call.exec !== "" && call.action === "start") {

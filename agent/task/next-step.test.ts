@@ -53,7 +53,7 @@ const wait: TaskStep = { kind: "wait" };
 const unhealthyRunning = container("running", { health: "unhealthy" });
 
 const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
-  ["not looked at yet", { observed: "unasked" }, { kind: "inspect" }],
+  ["not checked yet", { observed: "unasked" }, { kind: "inspect" }],
   ["assigned", {}, become("accepted", "accepted")],
   ["accepted", { state: "accepted" }, become("preparing", "preparing")],
   ["preparing without container", { state: "preparing" }, { kind: "prepare" }],

@@ -12,8 +12,8 @@ import {
   recordsOf,
   replay,
   type SavedTasks,
+  type StoredTask,
   type TaskDb,
-  type TaskRecord,
 } from "./task-db.ts";
 
 const FILE = "tasks.jsonl";
@@ -49,7 +49,7 @@ export class FileTaskDb implements TaskDb {
     return saved;
   }
 
-  save(record: TaskRecord): void {
+  save(record: StoredTask): void {
     this.#queue.push(`${JSON.stringify(record)}\n`);
     this.#writing ??= this.#drain();
   }

@@ -6,17 +6,17 @@ import type { TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
 import { task } from "../../test/lib/objects.ts";
-import { parseRecords, recordsOf, replay, type TaskRecord } from "./task-db.ts";
+import { parseRecords, recordsOf, replay, type StoredTask } from "./task-db.ts";
 import { FileTaskDb } from "./task-db-driver.ts";
 
 const status = (state: TaskStatus["state"]): TaskStatus => ({ state, timestampMs: 1, message: "" });
-const record = (id: string, specRevision: string): TaskRecord => ({
+const record = (id: string, specRevision: string): StoredTask => ({
   kind: "task",
   assigned: { task: task(id, "web"), specRevision },
   status: status("assigned"),
 });
 
-const records: readonly TaskRecord[] = [
+const records: readonly StoredTask[] = [
   { kind: "spec", spec: { id: "web@1", spec: { Name: "web" } } },
   { kind: "spec", spec: { id: "web@2", spec: { Name: "web" } } },
   record("t1", "web@1"),

@@ -8,7 +8,7 @@ import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { AssignedSpec, AssignedTask } from "./assignment.ts";
 
-export type TaskRecord =
+export type StoredTask =
   | { readonly kind: "spec"; readonly spec: Omit<AssignedSpec, "registryAuth"> }
   | { readonly kind: "task"; readonly assigned: AssignedTask; readonly status: TaskStatus }
   | { readonly kind: "status"; readonly id: TaskId; readonly status: TaskStatus }
@@ -22,12 +22,12 @@ export interface SavedTasks {
 /** `save` only queues a record; `flush` waits until the operating system has it. */
 export interface TaskDb {
   load(): Promise<SavedTasks>;
-  save(record: TaskRecord): void;
+  save(record: StoredTask): void;
   flush(): Promise<void>;
 }
 
 /** Replays the records in order. Drops unused specs. */
-export function replay(records: Iterable<TaskRecord>): SavedTasks {
+export function replay(records: Iterable<StoredTask>): SavedTasks {
   const specs = new Map<string, AssignedSpec>();
   const tasks = new Map<TaskId, { assigned: AssignedTask; status: TaskStatus }>();
   for (const record of records) {
@@ -45,14 +45,14 @@ export function replay(records: Iterable<TaskRecord>): SavedTasks {
   return { specs, tasks };
 }
 
-export function* recordsOf(saved: SavedTasks): Iterable<TaskRecord> {
+export function* recordsOf(saved: SavedTasks): Iterable<StoredTask> {
   for (const { registryAuth: _, ...spec } of saved.specs.values()) yield { kind: "spec", spec };
   for (const { assigned, status } of saved.tasks.values()) yield { kind: "task", assigned, status };
 }
 
 /** Skips damaged lines; the managers send those tasks again. */
-export function parseRecords(text: string): { records: TaskRecord[]; damaged: boolean } {
-  const records: TaskRecord[] = [];
+export function parseRecords(text: string): { records: StoredTask[]; damaged: boolean } {
+  const records: StoredTask[] = [];
   let damaged = text !== "" && !text.endsWith("\n");
   for (const line of text.split("\n")) {
     if (line === "") continue;
@@ -63,7 +63,7 @@ export function parseRecords(text: string): { records: TaskRecord[]; damaged: bo
   return { records, damaged };
 }
 
-function parseRecord(line: string): TaskRecord | undefined {
+function parseRecord(line: string): StoredTask | undefined {
   let value: unknown;
   try {
     value = JSON.parse(line);
@@ -82,7 +82,7 @@ function parseRecord(line: string): TaskRecord | undefined {
     (kind === "task" && typeof assigned?.task?.id === "string" && isStatus(status)) ||
     (kind === "status" && typeof id === "string" && isStatus(status)) ||
     (kind === "gone" && typeof id === "string");
-  return whole ? (value as TaskRecord) : undefined;
+  return whole ? (value as StoredTask) : undefined;
 }
 
 type Named = { readonly id?: unknown } | null;

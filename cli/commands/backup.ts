@@ -26,29 +26,29 @@ export function registerBackup(program: Command, context: CliContext): void {
   const backup = program.command("backup").description("Back up a cluster, and restore it");
   backup
     .command("create")
-    .description("Write the state of the cluster to a file (mode 0600); the cluster goes on")
+    .description("Write the state of the running cluster to a file (mode 0600)")
     .argument("<file>", "A new file")
-    .option("--force", "Replace a file that is there")
+    .option("--force", "Overwrite an existing file")
     .action((file: string, options: { force?: boolean }) =>
       create(context, file, options.force === true),
     );
   backup
     .command("check")
-    .description("Read a backup to its end and show what it is of; asks no skepd")
+    .description("Verify a backup and show its summary; needs no skepd")
     .argument("<file>")
     .action(async (file: string) => context.write(describe(await checked(file))));
   backup
     .command("restore")
     .description("Make this machine the only manager of the cluster in a backup")
-    .argument("<file>", "What `skep backup create` wrote")
-    .option("--advertise-addr <address>", "Address or interface that others reach this node at")
+    .argument("<file>", "A file from `skep backup create`")
+    .option("--advertise-addr <address>", "Address or interface to advertise to other nodes")
     .option("--listen-addr <address>", "Address to listen on", "0.0.0.0:2377")
     .action((file: string, options: RestoreOptions) => restore(context, file, options));
 }
 
 async function create(context: CliContext, file: string, force: boolean): Promise<void> {
   if (!force && existsSync(file)) {
-    throw new CliError(EXIT.failed, `${file}: there is such a file already (--force replaces it)`);
+    throw new CliError(EXIT.failed, `${file}: the file already exists (--force replaces it)`);
   }
   const part = `${file}.part`;
   try {

@@ -82,7 +82,7 @@ function versionText({ ApiVersion, MinAPIVersion, Components }: Version): string
 
 function withAddresses(command: Command): Command {
   return command
-    .option("--advertise-addr <address>", "Address or interface that others reach this node at")
+    .option("--advertise-addr <address>", "Address or interface to advertise to other nodes")
     .option("--listen-addr <address>", "Address to listen on", "0.0.0.0:2377")
     .option("--data-path-addr <address>", "Address or interface for traffic between containers")
     .option("--availability <state>", "active, pause or drain", "active");
@@ -120,8 +120,8 @@ function registerInit(program: Command, context: CliContext): void {
     .addOption(parsed("--snapshot-interval <n>", "Log entries between two snapshots"))
     .addOption(parsed("--max-snapshots <n>", "Older snapshots that are kept"))
     .addOption(parsed("--data-path-port <port>", "UDP port for traffic between containers"))
-    .option("--default-addr-pool <cidr>", "Networks are cut from it; can be repeated", gather)
-    .addOption(parsed("--default-addr-pool-mask-length <bits>", "Size of each of them"))
+    .option("--default-addr-pool <cidr>", "Address pool for networks; can be repeated", gather)
+    .addOption(parsed("--default-addr-pool-mask-length <bits>", "Prefix length of each network"))
     .action(async (options: InitOptions) => {
       const nodeId = await context.api().call<string>("/swarm/init", {
         method: "POST",
@@ -157,7 +157,7 @@ function initBody(options: InitOptions): object {
 }
 
 function registerJoin(program: Command, context: CliContext): void {
-  withAddresses(program.command("join").description("Take this machine into a cluster"))
+  withAddresses(program.command("join").description("Join this machine to a cluster"))
     .argument("<address>", "host:port of a manager")
     .requiredOption("--token <token>", "The token that `skep join-token` shows on a manager")
     .action(async (address: string, options: AddressOptions & { token: string }) => {

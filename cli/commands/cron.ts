@@ -5,7 +5,7 @@ import { compareNames } from "../../shared/compare-names.ts";
 import type { Schedule, ScheduledRun } from "../../shared/domain/service-report.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
-import { type OutputOptions, type Row, renderRows } from "../output.ts";
+import { type OutputOptions, type OutputRow, renderRows } from "../output.ts";
 import { formatAge, formatAgo } from "../units.ts";
 import { act } from "./service.ts";
 
@@ -34,7 +34,7 @@ export function registerCron(program: Command, context: CliContext): void {
     .command("run")
     .description("Run a job now, besides its schedule")
     .argument("<service>")
-    .option("-d, --detach", "Return at once instead of waiting for its end")
+    .option("-d, --detach", "Return at once instead of waiting for the run to finish")
     .action(async (name: string, { detach }: { readonly detach?: boolean }) => {
       await act(context, name, "run", { detach: true });
       if (detach !== true) await waitForRun(context, name);
@@ -53,7 +53,7 @@ export function registerCron(program: Command, context: CliContext): void {
   }
 }
 
-export function scheduleRow(schedule: Schedule, now: number): Row {
+export function scheduleRow(schedule: Schedule, now: number): OutputRow {
   const { ID, Name, Cron, Timezone, Paused, NextRun } = schedule;
   const last = schedule.Runs.at(-1);
   const at = last?.EndedAt ?? last?.StartedAt ?? last?.DueAt;
@@ -71,7 +71,7 @@ function soon(time: string, now: number): string {
   return `${localTime(time)}, in ${formatAge(Date.parse(time) - now)}`;
 }
 
-function runRow({ DueAt, StartedAt, EndedAt, Result }: ScheduledRun, now: number): Row {
+function runRow({ DueAt, StartedAt, EndedAt, Result }: ScheduledRun, now: number): OutputRow {
   const end = EndedAt === undefined ? now : Date.parse(EndedAt);
   return {
     Due: DueAt === undefined ? "by hand" : localTime(DueAt),

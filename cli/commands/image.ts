@@ -35,23 +35,23 @@ export function registerImages(program: Command, context: CliContext): void {
   const image = program
     .command("image")
     .description("Manage images that nodes get from each other");
-  withOutput(image.command("ls").description("List what this manager keeps for the nodes")).action(
-    async (options: OutputOptions) => {
-      const images = await context.api().call<readonly ApiImage[]>("/skep/v1/images");
-      const rows = images.map(({ Name, Digest, Size, BuiltOn, KeptAt, InUse }) => ({
-        Name,
-        Digest: Digest.slice(0, SHORT_DIGEST),
-        Size: formatBytes(Size),
-        BuiltOn,
-        KeptAt: formatAgo(KeptAt, context.now()),
-        InUse: InUse ? "yes" : "no",
-      }));
-      context.write(renderRows(rows, COLUMNS, images, options));
-    },
-  );
+  withOutput(
+    image.command("ls").description("List the images that this manager keeps for the nodes"),
+  ).action(async (options: OutputOptions) => {
+    const images = await context.api().call<readonly ApiImage[]>("/skep/v1/images");
+    const rows = images.map(({ Name, Digest, Size, BuiltOn, KeptAt, InUse }) => ({
+      Name,
+      Digest: Digest.slice(0, SHORT_DIGEST),
+      Size: formatBytes(Size),
+      BuiltOn,
+      KeptAt: formatAgo(KeptAt, context.now()),
+      InUse: InUse ? "yes" : "no",
+    }));
+    context.write(renderRows(rows, COLUMNS, images, options));
+  });
   image
     .command("prune")
-    .description("Remove from all nodes what they got from others and no service uses")
+    .description("Remove from all nodes the shared images that no service uses")
     .option("--json", "Print one JSON object per node")
     .action((options: { readonly json?: boolean }) => prune(context, options.json === true));
 }

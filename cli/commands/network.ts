@@ -13,7 +13,7 @@ interface Finding {
 const COLUMNS = { Level: "", Subject: "WHAT", Message: "FINDING" };
 
 export function registerNetwork(program: Command, context: CliContext): void {
-  const network = program.command("network").description("Look after the cluster's networks");
+  const network = program.command("network").description("Manage the cluster's networks");
   withOutput(
     network
       .command("doctor")

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { CliContext, ListOptions } from "../context.ts";
 import { gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
-import { capital, type Row } from "../output.ts";
+import { capital, type OutputRow } from "../output.ts";
 import { parsePairs } from "../units.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { addTasks } from "./task-rows.ts";
@@ -91,7 +91,7 @@ function registerUpdates(node: Command, context: CliContext): void {
   }
 }
 
-function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions): Row {
+function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions): OutputRow {
   // Scripts need the bare id.
   const forPeople = format === undefined && quiet !== true;
   return {

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { compareNames } from "../../shared/compare-names.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
-import { type OutputOptions, type Row, renderObjects, renderRows } from "../output.ts";
+import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../output.ts";
 
 export interface ListedKind<Listed> {
   readonly description: string;
@@ -11,7 +11,10 @@ export interface ListedKind<Listed> {
   readonly query?: Readonly<Record<string, boolean>>;
   /** The second one has the names, by which the rows are sorted. */
   readonly columns: Readonly<Record<string, string>>;
-  readonly rowsOf: (objects: readonly Listed[], options: ListOptions) => Promise<Row[]> | Row[];
+  readonly rowsOf: (
+    objects: readonly Listed[],
+    options: ListOptions,
+  ) => Promise<OutputRow[]> | OutputRow[];
 }
 
 export function addList<Listed>(

@@ -5,7 +5,7 @@ import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, parsed, withFilter, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
-import type { OutputOptions, Row } from "../output.ts";
+import type { OutputOptions, OutputRow } from "../output.ts";
 import { expand, factLines, renderObject, renderRows } from "../output.ts";
 import { formatBytes, parseCount } from "../units.ts";
 import type { ApiNode } from "./types.ts";
@@ -43,12 +43,12 @@ export function registerObserve(program: Command, context: CliContext): void {
   withOutput(program.command("top").description("Show live usage"), false)
     .argument("[by]", "service, task or node", "service")
     .option("--no-stream", "Show it once")
-    .option("--interval <seconds>", "Time between two pictures", "2")
+    .option("--interval <seconds>", "Refresh interval", "2")
     .action((by: string, options: OutputOptions & { stream: boolean; interval: string }) =>
       top(context, by, options),
     );
   withFilter(program.command("events").description("Show the cluster's events"))
-    .addOption(parsed("--since <time>", "Also what happened since then"))
+    .addOption(parsed("--since <time>", "Include past events since this time"))
     .addOption(parsed("--until <time>", "Stop at that time"))
     .option("--json", "One JSON object a line")
     .option("--format <template>", "json, or a template like '{{.Type}} {{.Action}} {{.Actor.ID}}'")
@@ -84,7 +84,7 @@ async function top(
   }
 }
 
-function topRow(entry: TopEntry): Row {
+function topRow(entry: TopEntry): OutputRow {
   const limit = entry.MemoryLimitBytes ?? 0;
   return {
     Name: entry.Name,
@@ -201,7 +201,7 @@ function raftFacts(status: RaftStatus): string {
   return factLines(15, [
     ["This manager", status.Role],
     ["Term", String(status.Term)],
-    ["Elections", `${status.Elections} called here, ${status.LeaderChanges} leaders seen`],
+    ["Elections", `${status.Elections} started here, ${status.LeaderChanges} leaders seen`],
     ["Committed", String(Commit)],
     ["Applied", `${Applied} (lag ${Math.max(0, Commit - Applied)})`],
     ["Log", `${formatBytes(status.LogBytes)}, ${status.FirstIndex} to ${status.LastIndex}`],

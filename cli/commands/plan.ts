@@ -146,7 +146,10 @@ async function runClient(
     if (context.signal.aborted) throw new CliError(EXIT.interrupted, "interrupted");
     if (code === 0 && socket.refused.length === 0) return;
     context.note(String(await output));
-    const why = socket.refused.length > 0 ? "wanted more than a plan can do" : `failed (${code})`;
+    const why =
+      socket.refused.length > 0
+        ? "made a request that a plan does not support"
+        : `failed (${code})`;
     throw new CliError(EXIT.failed, `${command.join(" ")}: ${why}; nothing was changed`);
   } finally {
     await socket.close();

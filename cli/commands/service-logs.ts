@@ -16,12 +16,12 @@ export function registerServiceLogs(service: Command, context: CliContext): void
     .command("logs")
     .description("Show the output of a service's tasks")
     .argument("<service|task>")
-    .option("-f, --follow", "Go on with what comes")
-    .addOption(parsed("--since <time>", "Only since then: 10m, or 2026-01-02T15:04:05Z"))
-    .addOption(parsed("--until <time>", "Only up to then"))
+    .option("-f, --follow", "Follow the output")
+    .addOption(parsed("--since <time>", "Start at this time: 10m, or 2026-01-02T15:04:05Z"))
+    .addOption(parsed("--until <time>", "Stop at this time"))
     .option("-n, --tail <lines>", "Only the last lines of each task", "all")
-    .option("-t, --timestamps", "Show when each line came")
-    .option("--raw", "Without the task's name in front")
+    .option("-t, --timestamps", "Show timestamps")
+    .option("--raw", "Omit the task's name from each line")
     .action((name: string, options: LogsOptions) => logs(context, name, options));
 }
 

@@ -5,7 +5,7 @@ import type { CallOptions } from "../api-client.ts";
 import { type CliContext, gather, parsed } from "../context.ts";
 import { waitUntilConverged } from "../converge.ts";
 import { CliError, EXIT } from "../exit.ts";
-import type { Row } from "../output.ts";
+import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
 import type { FlagValues } from "../service-spec.ts";
 import { changedServiceSpec, newServiceSpec, scaledServiceSpec } from "../service-spec.ts";
@@ -37,7 +37,7 @@ interface WriteOptions extends WaitOptions {
 }
 
 export function registerService(program: Command, context: CliContext): void {
-  const service = program.command("service").description("Manage what should run");
+  const service = program.command("service").description("Manage services");
   registerCreate(service, context);
   registerUpdate(service, context);
   addList<ApiService>(service, context, {
@@ -82,7 +82,9 @@ export function withWait(command: Command): Command {
   return command
     .option("-d, --detach", "Return at once instead of waiting until it converged")
     .option("-q, --quiet", "No progress")
-    .addOption(parsed("--timeout <duration>", "Wait at most this long; the change itself goes on"));
+    .addOption(
+      parsed("--timeout <duration>", "Wait at most this long; the change itself continues"),
+    );
 }
 
 function addFlags(command: Command, names: "create" | "update"): Command {
@@ -125,7 +127,7 @@ function registerCreate(service: Command, context: CliContext): void {
     .argument("<image>")
     .argument("[command...]", "Command and arguments")
     .passThroughOptions()
-    .option("--name <name>", "Name; made up if not given")
+    .option("--name <name>", "Name; generated if not given")
     .option("--mode <mode>", "replicated, global, replicated-job or global-job")
     .option("--replicas <n>", "Number of tasks")
     .option("--max-concurrent <n>", "Tasks of a job at once");
@@ -159,7 +161,7 @@ function registerUpdate(service: Command, context: CliContext): void {
   );
 }
 
-function serviceRow(service: ApiService, quiet: boolean): Row {
+function serviceRow(service: ApiService, quiet: boolean): OutputRow {
   return {
     ID: quiet ? service.ID : service.ID.slice(0, 12),
     Name: service.Spec.Name ?? "",

@@ -27,7 +27,7 @@ export function registerStack(program: Command, context: CliContext): void {
     .argument("<stack>")
     .option("-c, --compose-file <file>", "Default: as docker compose; can be repeated", gather)
     .option("--env-file <file>", "Default: .env; can be repeated", gather)
-    .option("--profile <name>", "Take its services too; can be repeated", gather)
+    .option("--profile <name>", "Enable a profile; can be repeated", gather)
     .option("--dry-run", "Print what docker stack deploy would get, and change nothing")
     .option("--prune", "Remove services that the file no longer has")
     .option("--with-registry-auth", "Send the nodes the credentials of docker login")

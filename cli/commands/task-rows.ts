@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { compareNames } from "../../shared/compare-names.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
-import { capital, type Row, renderRows } from "../output.ts";
+import { capital, type OutputRow, renderRows } from "../output.ts";
 import { formatAgo } from "../units.ts";
 import type { ApiNode, ApiPort, ApiService, ApiTask } from "./types.ts";
 
@@ -34,7 +34,7 @@ export function addTasks<Named>(
   filtersOf: (named: Named) => Promise<readonly string[]>,
 ): Command {
   return withFilter(withOutput(parent.command("ps")))
-    .option("--no-trunc", "Print ids and errors whole")
+    .option("--no-trunc", "Do not truncate ids and errors")
     .action(async (named: Named, options: ListOptions & { readonly trunc: boolean }) => {
       const filters = filtersQuery([...(options.filter ?? []), ...(await filtersOf(named))]);
       const api = context.api();
@@ -48,7 +48,7 @@ export function addTasks<Named>(
 }
 
 /** Sorts each slot's tasks newest first. */
-function taskRows(tasks: readonly ApiTask[], context: TaskRowContext): Row[] {
+function taskRows(tasks: readonly ApiTask[], context: TaskRowContext): OutputRow[] {
   const hostnames = new Map(context.nodes.map((n) => [n.ID, n.Description?.Hostname ?? n.ID]));
   const names = new Map(context.services.map((service) => [service.ID, service.Spec.Name ?? ""]));
   const nameOf = (task: ApiTask): string =>
@@ -80,7 +80,7 @@ export function imageText(image = ""): string {
   return image.replace(/@sha256:.*/, "");
 }
 
-function taskRow(task: ApiTask, name: string, node: string, context: TaskRowContext): Row {
+function taskRow(task: ApiTask, name: string, node: string, context: TaskRowContext): OutputRow {
   const age = formatAgo(task.Status.Timestamp, context.now);
   const error = task.Status.Err ?? "";
   const cut = context.trunc && error.length > ERROR_WIDTH;

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
 import { parseDuration } from "../../shared/duration.ts";
 import { type CliContext, withOutput } from "../context.ts";
-import { factLines, type OutputOptions, type Row, renderRows } from "../output.ts";
+import { factLines, type OutputOptions, type OutputRow, renderRows } from "../output.ts";
 import { formatAge, formatAgo, usageError } from "../units.ts";
 
 interface Token {
@@ -37,8 +37,8 @@ export function registerUiToken(ui: Command, context: CliContext): void {
     .command("create")
     .description("Create a token for one person, and show it once")
     .option("--role <role>", `What its owner may do: ${UI_ROLES.join(" or ")}`, "read-only")
-    .option("--expires <duration>", "When it ends, like 30m, 8h or 720h", "8h")
-    .option("--name <name>", "Whose it is, for the log (default: made up)")
+    .option("--expires <duration>", "Lifetime, like 30m, 8h or 720h", "8h")
+    .option("--name <name>", "Owner's name, for the log (default: generated)")
     .option("--json", "Print it as JSON")
     .action((options: CreateOptions) => create(context, options));
   withOutput(token.command("ls").alias("list").description("List tokens")).action(
@@ -51,7 +51,7 @@ export function registerUiToken(ui: Command, context: CliContext): void {
   token
     .command("rm")
     .alias("remove")
-    .description("Remove tokens, and end what their owners have open")
+    .description("Remove tokens, and close their logins")
     .argument("<name...>")
     .action(async (names: readonly string[]) => {
       for (const name of names) {
@@ -100,7 +100,7 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
   }
 }
 
-function tokenRow({ ID, Name, Role, CreatedAt, ExpiresAt }: Token, now: number): Row {
+function tokenRow({ ID, Name, Role, CreatedAt, ExpiresAt }: Token, now: number): OutputRow {
   const Expires = `in ${formatAge(Date.parse(ExpiresAt) - now)}`;
   return { ID, Name, Role, Created: formatAgo(CreatedAt, now), Expires };
 }

@@ -4,13 +4,13 @@ import type { CliContext } from "../context.ts";
 import { act, type WaitOptions, withWait } from "./service.ts";
 
 const DECISIONS = {
-  promote: "Go on with all tasks after a canary",
-  resume: "Go on with a paused update",
-  abort: "Go back to what ran before the update",
+  promote: "Update the remaining tasks after a canary",
+  resume: "Resume a paused update",
+  abort: "Roll back to the version before the update",
 } as const;
 
 export function registerUpdate(program: Command, context: CliContext): void {
-  const update = program.command("update").description("Decide how a service's update goes on");
+  const update = program.command("update").description("Control a service's update");
   for (const [name, help] of Object.entries(DECISIONS)) {
     withWait(update.command(name).description(help))
       .argument("<service...>")

@@ -22,7 +22,7 @@ export function registerLocal(program: Command, context: CliContext): void {
     .option("--engine <socket>", "The container engine's unix socket, auto or none", "auto")
     .option("--redis <url>", "Telemetry store that the managers share")
     .option("--bare", "Without the example service")
-    .option("--folder <path>", "Where its state lives meanwhile", defaultFolder())
+    .option("--folder <path>", "Folder for its state", defaultFolder())
     .action(async (options: Record<string, string | boolean | undefined>) => {
       const subnet = parseCount(String(options["subnet"]), "--subnet", 1);
       if (subnet > 255) throw usageError("--subnet", String(subnet), "a number of 1 to 255");
@@ -41,8 +41,8 @@ export function registerLocal(program: Command, context: CliContext): void {
     });
   local
     .command("down")
-    .description("End what a local cluster that was killed has left behind")
-    .option("--folder <path>", "Where its state lives", defaultFolder())
+    .description("Clean up after a local cluster that was killed")
+    .option("--folder <path>", "Folder of its state", defaultFolder())
     .action((options: { folder: string }) => down(context, options.folder));
 }
 

@@ -236,7 +236,7 @@ async function untilInterrupted(
       child.once("exit", (code, by) => {
         if (signal.aborted) return;
         const how = by === null ? `with code ${code}` : `by ${by}`;
-        context.note(`${node.name} has ended ${how}; the others go on\n`);
+        context.note(`${node.name} has ended ${how}; the other nodes keep running\n`);
         if (running.every(hasEnded)) reject(new CliError(EXIT.failed, "no node is left"));
       });
     }

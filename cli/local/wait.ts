@@ -38,6 +38,6 @@ export async function until<T>(
   }
   throw new CliError(
     EXIT.notConverged,
-    `waited ${timeoutMs / 1000} s until ${what}, in vain${problem}`,
+    `timed out after ${timeoutMs / 1000} s waiting until ${what}${problem}`,
   );
 }

@@ -1,6 +1,6 @@
 /** Decides who answers a request of a plan's client. */
 
-export type Destination =
+export type PlanDestination =
   | "plan"
   /** Only reads. */
   | "cluster"
@@ -19,7 +19,7 @@ const WRITES: readonly RegExp[] = [
 ];
 
 /** @param path without version and query */
-export function destinationOf(method: string, path: string): Destination {
+export function destinationOf(method: string, path: string): PlanDestination {
   if (method === "GET" || method === "HEAD") return PLANNED.test(path) ? "plan" : "cluster";
   const call = `${method} ${path}`;
   if (call === "POST /networks/create") return "new-network";

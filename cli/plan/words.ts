@@ -34,7 +34,7 @@ export function planText(report: PlanReport): string {
   const objects = report.Objects.map((object) =>
     isService(object) ? serviceText(object) : objectText(object),
   );
-  const late = "The updates were not followed to their end, because that takes too long.\n";
+  const late = "The plan stopped simulating the updates early, because they take too long.\n";
   return `${objects.join("")}${report.Finished ? "" : late}\n${summary(report)}\n`;
 }
 

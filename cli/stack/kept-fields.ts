@@ -1,5 +1,5 @@
 /** The fields of a Compose file that `docker stack deploy` takes, as in its schema 3.13. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type KeptFields = Readonly<Record<string, unknown>>;
 
 export interface Lost {
   readonly ignored: string[];
@@ -86,7 +86,7 @@ export function keep(value: unknown, rule: Rule, at: string, lost: Lost): unknow
   if (rule === "octal") return typeof value === "string" ? Number.parseInt(value, 8) : value;
   if (Array.isArray(value)) return value.map((item) => keep(item, rule, at, lost));
   const kept: Record<string, unknown> = {};
-  for (const [name, inner] of Object.entries(value as Fields)) {
+  for (const [name, inner] of Object.entries(value as KeptFields)) {
     const path = `${at}.${name}`;
     const { [name]: own, "*": any } = rule;
     // A network without options is still a network.

@@ -4,10 +4,10 @@
  */
 import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { StartCondition } from "../../shared/domain/start-condition.ts";
-import { type Fields, KEPT, keep, type Lost } from "./kept-fields.ts";
+import { KEPT, type KeptFields, keep, type Lost } from "./kept-fields.ts";
 
 export interface StackFile {
-  readonly file: Fields;
+  readonly file: KeptFields;
   /** Fields without an effect in a cluster, such as `web.privileged`. */
   readonly ignored: readonly string[];
   /** Why the application would not be the same. */
@@ -22,7 +22,7 @@ const CONDITIONS: Readonly<Record<string, StartCondition>> = {
   service_completed_successfully: "completed",
 };
 
-export function toStackFile(stack: string, config: Fields): StackFile {
+export function toStackFile(stack: string, config: KeptFields): StackFile {
   const lost: Lost = { ignored: [], refused: [] };
   const built = new Map<string, string>();
   const services = fieldsOf(config["services"]);
@@ -57,7 +57,7 @@ export function toStackFile(stack: string, config: Fields): StackFile {
 }
 
 /** A container label, so that a new image of the same name replaces the tasks. */
-export function withImageIds(file: Fields, ids: ReadonlyMap<string, string>): Fields {
+export function withImageIds(file: KeptFields, ids: ReadonlyMap<string, string>): KeptFields {
   const services = Object.entries(fieldsOf(file["services"])).map(([name, given]) => {
     const service = fieldsOf(given);
     const id = ids.get(name);
@@ -68,13 +68,13 @@ export function withImageIds(file: Fields, ids: ReadonlyMap<string, string>): Fi
 }
 
 /** The driver that Compose has by default reaches one machine only. */
-function overlay(kind: string, object: Fields): Fields {
+function overlay(kind: string, object: KeptFields): KeptFields {
   if (kind !== "networks" || object["driver"] !== "bridge") return object;
   const { driver, driver_opts, ...others } = object;
   return others;
 }
 
-function refuseModes(name: string, service: Fields, { refused }: Lost): void {
+function refuseModes(name: string, service: KeptFields, { refused }: Lost): void {
   const mode = service["network_mode"];
   if (mode !== undefined && mode !== "bridge") {
     refused.push(`${name}.network_mode: ${mode}: tasks have networks of their own`);
@@ -84,7 +84,7 @@ function refuseModes(name: string, service: Fields, { refused }: Lost): void {
   }
 }
 
-function portOf(name: string, port: Fields, { refused }: Lost): Fields {
+function portOf(name: string, port: KeptFields, { refused }: Lost): KeptFields {
   const { published, host_ip: address, ...others } = port;
   if (address !== undefined) {
     // Ignoring it would open the port to everyone.
@@ -97,7 +97,7 @@ function portOf(name: string, port: Fields, { refused }: Lost): Fields {
   return { ...others, published: number };
 }
 
-function deployOf(service: Fields, services: Fields, isAwaited: boolean): Fields {
+function deployOf(service: KeptFields, services: KeptFields, isAwaited: boolean): KeptFields {
   const deploy = fieldsOf(service["deploy"]);
   const resources = fieldsOf(deploy["resources"]);
   const limits = {
@@ -122,13 +122,13 @@ function deployOf(service: Fields, services: Fields, isAwaited: boolean): Fields
 }
 
 /** Compose prints numbers where a stack file has text. */
-function withText(amounts: Fields): Fields {
+function withText(amounts: KeptFields): KeptFields {
   const { cpus } = amounts;
   return cpus === undefined ? amounts : { ...amounts, cpus: String(cpus) };
 }
 
 /** A service whose end others wait for must not start again after it. */
-function restartOf(restart: unknown, isAwaited: boolean): Fields | undefined {
+function restartOf(restart: unknown, isAwaited: boolean): KeptFields | undefined {
   const [condition, attempts] = String(restart ?? "").split(":");
   if (condition === "no") return { condition: "none" };
   if (condition === "on-failure") {
@@ -138,7 +138,7 @@ function restartOf(restart: unknown, isAwaited: boolean): Fields | undefined {
 }
 
 /** Without services that no profile has switched on. */
-function afterOf(dependencies: Fields, services: Fields): string {
+function afterOf(dependencies: KeptFields, services: KeptFields): string {
   return Object.entries(dependencies)
     .filter(([name]) => services[name] !== undefined)
     .map(([name, given]) => `${name}:${conditionOf(given)}`)
@@ -149,15 +149,15 @@ function conditionOf(dependency: unknown): StartCondition {
   return CONDITIONS[String(fieldsOf(dependency)["condition"])] ?? "started";
 }
 
-function completedServices(services: Fields): ReadonlySet<string> {
+function completedServices(services: KeptFields): ReadonlySet<string> {
   const all = Object.values(services).flatMap((service) =>
     Object.entries(fieldsOf(fieldsOf(service)["depends_on"])),
   );
   return new Set(all.flatMap(([name, one]) => (conditionOf(one) === "completed" ? [name] : [])));
 }
 
-function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null ? (value as Fields) : {};
+function fieldsOf(value: unknown): KeptFields {
+  return typeof value === "object" && value !== null ? (value as KeptFields) : {};
 }
 
 function listOf(value: unknown): readonly unknown[] {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# npm run package [FOLDER]: builds the npm package, and of it the Debian package and the container image.
+# npm run package [FOLDER]: builds the npm package, and from it the Debian package and the image.
 # WITHOUT_IMAGE=1 leaves out the image, which takes longest.
 set -eu
 here=$(dirname "$(readlink -f "$0")")

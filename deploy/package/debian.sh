@@ -1,5 +1,5 @@
 #!/bin/sh
-# debian.sh TARBALL FOLDER: builds the Debian package from npm's, which bundles all that it depends on.
+# debian.sh TARBALL FOLDER: builds the Debian package from npm's, which bundles its dependencies.
 # Prints its path. Plain dpkg-deb, so that it can be built on any Debian; debian/ has its scripts.
 set -eu
 here=$(dirname "$(readlink -f "$0")")
@@ -16,7 +16,7 @@ chmod 755 "$work" "$root"
 tar -xzf "$1" --strip-components=1 --no-same-owner -C "$lib"
 version=$(node -p 'require(process.argv[1]).version' "$lib/package.json")
 
-# Not the first `node` of the PATH: Debian's, which the package depends on.
+# Use Debian's `node`, which the package depends on, not the first one on the PATH.
 sed -i '1s|.*|#!/usr/bin/node|' "$lib/cli/bin/skep.js" "$lib/cli/bin/skepd.js"
 ln -s ../lib/skep/cli/bin/skep.js "$root/usr/bin/skep"
 ln -s ../lib/skep/cli/bin/skepd.js "$root/usr/sbin/skepd"

@@ -19,7 +19,7 @@ mirror=$(mirror)
 
 cp "$deb" "$work/skep.deb"
 cd "$work"
-# With iptables: networks pass through the filters of the host's engine.
+# Skep needs iptables to let its networks through the filters of the host's engine.
 mmdebstrap --quiet --variant=apt --include=./skep.deb --include=iptables,wireguard-tools \
   --hook-dir=/usr/share/mmdebstrap/hooks/file-mirror-automount \
   --aptopt='APT::Install-Recommends "false"' --aptopt='Acquire::Check-Valid-Until "false"' \

@@ -1,5 +1,5 @@
 // npm runs this in a checkout after `npm install`, and before it packs. Where there is no compiler
-// (npm install --omit=dev, or the installed package) what was built before stays as it is.
+// (npm install --omit=dev, or the installed package) it keeps the existing build.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-# The same through Prometheus' own Docker Swarm discovery, in all three roles, as it would be set up
+# Like prometheus.yml, but with Prometheus' Docker Swarm discovery in all three roles, as set up
 # for Docker Swarm: it reads the Docker API of a manager. Point `host` at a manager's socket, or at
 # a TCP listener that is protected by TLS.
 global:
@@ -33,11 +33,11 @@ scrape_configs:
       - source_labels: [__meta_dockerswarm_service_label_prometheus_scrape]
         regex: "true"
         action: keep
-      # One address of each task: that of the network named, or the only one.
+      # Keep one address per task: on the named network, or on its only network.
       - source_labels: [__meta_dockerswarm_network_ingress]
         regex: "true"
         action: drop
-      # A port published in host mode is an address already; on a network the label tells the port.
+      # A port published in host mode is an address already; on a network the label gives the port.
       - source_labels:
           - __meta_dockerswarm_task_port_publish_mode
           - __address__
@@ -59,8 +59,8 @@ scrape_configs:
         separator: .
         target_label: task
 
-  # Services by their virtual address: one target a published or exposed port, whichever task
-  # answers. Fit for probes from outside, not for metrics of single tasks.
+  # Services by their virtual address: one target per published or exposed port. Any task may
+  # answer, so use this for probes, not for metrics of single tasks.
   - job_name: services
     dockerswarm_sd_configs:
       - host: unix:///var/run/docker.sock

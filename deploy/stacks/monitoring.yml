@@ -5,9 +5,9 @@
 #
 # Prometheus answers at http://MANAGER:9090, Grafana at http://MANAGER:3000. Both are on the host's
 # network, where they reach skepd's metrics on 127.0.0.1:9323; the other nodes are scraped at the
-# addresses that they tell (skepd --metrics-addr 0.0.0.0:9323).
+# addresses that they advertise (skepd --metrics-addr 0.0.0.0:9323).
 #
-# Configs do not change: after a change to a file, remove the stack and deploy it again.
+# Configs are immutable: after a change to a file, remove the stack and deploy it again.
 version: "3.8"
 
 services:

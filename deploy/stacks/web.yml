@@ -6,7 +6,7 @@
 #   docker stack rm hello
 #
 # An update starts a new replica, waits until it is healthy, and only then stops an old one; when
-# new ones fail, all go back to what ran before.
+# new ones fail, the service rolls back.
 version: "3.8"
 
 services:

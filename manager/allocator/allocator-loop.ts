@@ -40,7 +40,7 @@ export class AllocatorLoop {
       apply: (change) => this.#view.apply(change),
       hasWork: () => this.#view.hasWork,
       pass: () => this.#pass(signal),
-      failure: "addresses were not written; deciding again",
+      failure: "could not commit addresses; allocating again",
     });
   }
 
@@ -70,7 +70,7 @@ export class AllocatorLoop {
         // Waits until the object changes, so that it does not hold up the others.
         undo([item], false);
         const why = { kind: item.table, id: item.before.id, error: messageOf(error) };
-        logger.warn(why, "addresses cannot be written; the others are");
+        logger.warn(why, "cannot commit some addresses; committing the others");
       }
     } catch (error) {
       if (!signal.aborted) undo(actions, true);

@@ -228,11 +228,11 @@ function addressesFor(
     const texts = judged.map(({ cidr }) => cidr);
     if (bad === undefined && view.addresses.areOfOneSegment(networkId, texts)) return texts;
     if (bad === undefined) {
-      return `addresses ${texts.join(" and ")} are not of one segment of network ${name}`;
+      return `addresses ${texts.join(" and ")} are not in one segment of network ${name}`;
     }
     return bad.kind === "taken"
       ? `address ${bad.cidr} is already in use on network ${name}`
-      : `address ${bad.cidr} is not of network ${name}`;
+      : `address ${bad.cidr} is not in network ${name}`;
   }
   // Leaves an address for every network host that is not on the network yet; without one, it could
   // not run tasks.

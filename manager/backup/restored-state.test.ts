@@ -49,7 +49,7 @@ test("turns the old managers into down workers and keeps their settings", () => 
 test.each<[string, Partial<Cluster>[], string]>([
   ["no cluster", [], "it has no cluster"],
   ["two clusters", [{}, { id: "c2" as Cluster["id"] }], "more than one"],
-  ["another cluster's ID", [{ id: "c2" as Cluster["id"] }], "it is of cluster c2"],
+  ["another cluster's ID", [{ id: "c2" as Cluster["id"] }], "it contains cluster c2"],
   ["no root key", [{ rootCa: { keyPem: "" } as Cluster["rootCa"] }], "no key of the root"],
 ])("refuses a backup with %s", (_name, clusters, why) => {
   expect(() => clusterOf(stateWith(clusters), "c1")).toThrow(why);

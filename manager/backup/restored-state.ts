@@ -13,7 +13,7 @@ export function clusterOf(state: Pick<State, "all">, clusterId: string): Cluster
     throw unfit(`it has ${second === undefined ? "no" : "more than one"} cluster`);
   }
   if (cluster.id !== clusterId) {
-    throw unfit(`it is of cluster ${cluster.id}, and says that it is of ${clusterId}`);
+    throw unfit(`it contains cluster ${cluster.id}, but its header names ${clusterId}`);
   }
   if (cluster.rootCa.keyPem === "") throw unfit("it has no key of the root certificate");
   return cluster;

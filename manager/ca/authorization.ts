@@ -108,7 +108,7 @@ function whyStranger(caller: NodeCaller, facts: AuthorizationFacts): ClusterErro
   const cluster = facts.clusterId();
   if (cluster === undefined) return undefined;
   if (clusterId !== cluster) {
-    return denied(`node ${nodeId} is of cluster ${clusterId}, this is ${cluster}`);
+    return denied(`node ${nodeId} belongs to cluster ${clusterId}, expected ${cluster}`);
   }
   if (facts.isRemoved(nodeId)) return denied(`node ${nodeId} was removed from the swarm`);
   if (facts.wantedRole(nodeId) !== undefined || facts.leader() !== "this") return undefined;

@@ -67,7 +67,7 @@ async function execute(
       await consensus.removeMember(action.raftId);
       return;
     case "transfer-leadership":
-      logger.info({ node: action.nodeId }, "this manager is demoted: handing over the lead");
+      logger.info({ node: action.nodeId }, "this manager is demoted: transferring the leadership");
       await consensus.transferLeadership();
       return;
   }

@@ -55,8 +55,8 @@ export function planRotation({ rotation, nodes }: RotationView, now: Instant): R
   const waitingOn: RotationWait[] = [];
   const untold: NodeId[] = [];
   for (const node of [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1))) {
-    if (hasGoneOver(node, rotation)) continue;
-    const told = isTold(node.id, rotation);
+    if (usesNewRoot(node, rotation)) continue;
+    const told = isAskedToRenew(node.id, rotation);
     if (!told) untold.push(node.id);
     const why = !told ? "batch" : node.status.state === "down" ? "down" : "renewal";
     waitingOn.push({ nodeId: node.id, why });
@@ -75,15 +75,17 @@ export function planRotation({ rotation, nodes }: RotationView, now: Instant): R
 }
 
 export function mustRenew(node: RotatingNode, { rotation }: RootCa): boolean {
-  return rotation !== undefined && isTold(node.id, rotation) && !hasGoneOver(node, rotation);
+  return (
+    rotation !== undefined && isAskedToRenew(node.id, rotation) && !usesNewRoot(node, rotation)
+  );
 }
 
-function isTold(id: NodeId, rotation: RootRotation): boolean {
+function isAskedToRenew(id: NodeId, rotation: RootRotation): boolean {
   return id <= rotation.askedUpTo;
 }
 
 /** What the node reports counts, not what was issued. */
-function hasGoneOver({ description }: RotatingNode, rotation: RootRotation): boolean {
+function usesNewRoot({ description }: RotatingNode, rotation: RootRotation): boolean {
   if (description === undefined) return false;
   const { certIssuerSubject, certIssuerPublicKey } = description.tls;
   return (

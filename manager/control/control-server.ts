@@ -32,14 +32,14 @@ import { isNodeLocalSpec, parseNetworkSpec } from "./network-rules.ts";
 import { createNetwork, removeNetwork } from "./network-writes.ts";
 import {
   leaveNode,
-  type Membership,
   parseNodeSpec,
+  type RaftGroupView,
   removeNode,
   updateNode,
 } from "./node-writes.ts";
 import type {
   CreateRequest,
-  Decoded,
+  DecodedRequest,
   LiveUsageRequest,
   ReachTaskRequest,
   RemoveRequest,
@@ -64,9 +64,9 @@ export interface LeaderControl {
 }
 
 type TaskStreamRequest = skep.v1.TaskStreamRequest.$Properties;
-type CreateResult = Decoded<skep.v1.CreateResponse.$Properties>;
-type UpdateResult = Decoded<skep.v1.UpdateResponse.$Properties>;
-type UsageResult = Decoded<skep.v1.UsageAnswer.$Properties>;
+type CreateResult = DecodedRequest<skep.v1.CreateResponse.$Properties>;
+type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
+type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 
 export interface ControlPorts {
   readonly store: Store;
@@ -317,7 +317,7 @@ export class Control {
     throw new ClusterError("ABORTED", `${words} is not connected to the leader`);
   }
 
-  #membership(): Membership {
+  #membership(): RaftGroupView {
     const { consensus } = this.#ports;
     return {
       members: consensus.status().members,
@@ -333,15 +333,15 @@ export class Control {
     method: Method<Request, Response>,
     request: Request,
     signal: AbortSignal,
-    here: (signal: AbortSignal) => Promise<Decoded<Response>>,
-  ): Promise<Decoded<Response>> {
+    here: (signal: AbortSignal) => Promise<DecodedRequest<Response>>,
+  ): Promise<DecodedRequest<Response>> {
     const bounded = withTimeout(signal, REQUEST_TIMEOUT_MS);
     while (true) {
       try {
         const leader = await this.#findLeader(bounded);
         if (leader === "here") return await here(bounded);
         const response = await this.#ports.leader.call(leader, method, request, bounded);
-        return response as Decoded<Response>;
+        return response as DecodedRequest<Response>;
       } catch (error) {
         if (!(error instanceof ClusterError) || error.code !== "ABORTED") throw error;
         await sleep(systemClock, ASK_AGAIN_MS, bounded);

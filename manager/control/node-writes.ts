@@ -16,7 +16,7 @@ const DEFAULT_CERTIFICATE_MS = 90 * DAY_MS;
 /** A removed node is remembered for this long after its certificate has expired. */
 const REMOVED_NODE_GRACE_MS = 7 * DAY_MS;
 
-export interface Membership {
+export interface RaftGroupView {
   readonly members: readonly RaftMember[];
   canRemove(raftId: number): boolean;
 }
@@ -36,14 +36,14 @@ export function updateNode(
   id: NodeId,
   versionIndex: number,
   spec: NodeSpec,
-  raft: Membership,
+  raft: RaftGroupView,
 ): void {
   const node = find(tx, "node", id);
   if (node.spec.Role === "manager" && spec.Role === "worker") checkDemotion(tx, node, raft);
   tx.update("node", { ...node, ...decidedOn(tx, node, versionIndex), spec });
 }
 
-function checkDemotion(tx: ReadTx, node: Node, raft: Membership): void {
+function checkDemotion(tx: ReadTx, node: Node, raft: RaftGroupView): void {
   const managers = [...tx.all("node")].filter((other) => other.spec.Role === "manager");
   if (managers.length <= 1) {
     refuse("", "attempting to demote the last manager of the swarm", "FAILED_PRECONDITION");
@@ -64,7 +64,7 @@ export function removeNode(
   id: NodeId,
   force: boolean,
   now: Instant,
-  raft: Membership,
+  raft: RaftGroupView,
 ): void {
   const node = find(tx, "node", id);
   const isManager = node.spec.Role === "manager" || node.manager !== undefined;

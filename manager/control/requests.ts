@@ -8,31 +8,31 @@ type Removed = (typeof CREATED)[number] | "node";
 const REMOVED: readonly Removed[] = [...CREATED, "node"];
 
 /** Decoded messages have every field. */
-export type Decoded<Message> = {
+export type DecodedRequest<Message> = {
   readonly [Field in Exclude<keyof Message, "$unknowns">]-?: NonNullable<Message[Field]>;
 };
 
-export interface CreateRequest extends Decoded<skep.v1.CreateRequest.$Properties> {
+export interface CreateRequest extends DecodedRequest<skep.v1.CreateRequest.$Properties> {
   readonly kind: (typeof CREATED)[number];
 }
 
-export interface UpdateRequest extends Decoded<skep.v1.UpdateRequest.$Properties> {
+export interface UpdateRequest extends DecodedRequest<skep.v1.UpdateRequest.$Properties> {
   readonly kind: (typeof UPDATED)[number];
   readonly registryAuthFrom: "spec" | "previous-spec";
   readonly rollback: "" | "previous";
 }
 
-export interface RemoveRequest extends Decoded<skep.v1.RemoveRequest.$Properties> {
+export interface RemoveRequest extends DecodedRequest<skep.v1.RemoveRequest.$Properties> {
   readonly kind: Removed;
 }
 
-export type UsageRequest = Decoded<skep.v1.UsageQuery.$Properties>;
+export type UsageRequest = DecodedRequest<skep.v1.UsageQuery.$Properties>;
 
-export type LiveUsageRequest = Decoded<skep.v1.LiveUsageQuery.$Properties>;
+export type LiveUsageRequest = DecodedRequest<skep.v1.LiveUsageQuery.$Properties>;
 
-export type ServiceActionRequest = Decoded<skep.v1.ServiceActionRequest.$Properties>;
+export type ServiceActionRequest = DecodedRequest<skep.v1.ServiceActionRequest.$Properties>;
 
-export type ReachTaskRequest = Decoded<skep.v1.ReachTaskRequest.$Properties>;
+export type ReachTaskRequest = DecodedRequest<skep.v1.ReachTaskRequest.$Properties>;
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
@@ -51,12 +51,16 @@ export function updateRequest(
   };
 }
 
-export function checkCreate(request: Decoded<skep.v1.CreateRequest.$Properties>): CreateRequest {
+export function checkCreate(
+  request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
+): CreateRequest {
   const { kind, specJson, registryAuth } = request;
   return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth };
 }
 
-export function checkUpdate(request: Decoded<skep.v1.UpdateRequest.$Properties>): UpdateRequest {
+export function checkUpdate(
+  request: DecodedRequest<skep.v1.UpdateRequest.$Properties>,
+): UpdateRequest {
   const { kind, id, versionIndex, specJson, registryAuthFrom, rollback } = request;
   return updateRequest({
     ...request,
@@ -72,7 +76,9 @@ export function checkUpdate(request: Decoded<skep.v1.UpdateRequest.$Properties>)
   });
 }
 
-export function checkRemove(request: Decoded<skep.v1.RemoveRequest.$Properties>): RemoveRequest {
+export function checkRemove(
+  request: DecodedRequest<skep.v1.RemoveRequest.$Properties>,
+): RemoveRequest {
   const { kind, id, force } = request;
   return { kind: oneOf("kind", kind, REMOVED), id: id || refuse("id", "expected a value"), force };
 }

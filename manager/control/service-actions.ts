@@ -106,7 +106,7 @@ function runNow(tx: WriteTx, service: Service, now: Instant): void {
   const schedule = scheduleIn(service);
   const isBusy = currentRun(schedule) !== undefined;
   if (isBusy && scheduleRulesOf(service.spec)?.overlap !== "replace") {
-    refuse("", `${service.spec.Name}: the last run still goes on`, "FAILED_PRECONDITION");
+    refuse("", `${service.spec.Name}: the last run is still in progress`, "FAILED_PRECONDITION");
   }
   tx.update("service", startedJob(service, schedule, now));
 }

@@ -17,8 +17,8 @@ import { updateRequest } from "./requests.ts";
 const ID = "cluster" as ClusterId;
 const NOW = 1_700_000_000_000;
 const { signal } = new AbortController();
-const nobody = (): never => {
-  throw new Error("nobody is asked");
+const unexpected = (): never => {
+  throw new Error("unexpected call");
 };
 
 let root: KeyPair;
@@ -39,14 +39,14 @@ async function swarm(prepare: ControlPorts["prepareRotation"] = prepared): Promi
   const control = new Control({
     store,
     consensus,
-    leader: { call: nobody },
+    leader: { call: unexpected },
     rng: seededRng(1),
     hostNetworks: () => [],
     freshSecrets: () => ({ workerSecret: "w", managerSecret: "m", unlockKey: new Uint8Array() }),
     prepareRotation: prepare,
-    usage: nobody,
-    liveUsage: nobody,
-    sendTaskStream: nobody,
+    usage: unexpected,
+    liveUsage: unexpected,
+    sendTaskStream: unexpected,
     now: () => NOW,
   });
   await store.update((tx) => {
@@ -56,7 +56,7 @@ async function swarm(prepare: ControlPorts["prepareRotation"] = prepared): Promi
       specSince: tx.index,
     });
   });
-  const cluster = (): Cluster => store.view((tx) => [...tx.all("cluster")][0]) ?? nobody();
+  const cluster = (): Cluster => store.view((tx) => [...tx.all("cluster")][0]) ?? unexpected();
   return {
     ca: () => cluster().rootCa,
     spec: () => cluster().spec,

@@ -58,7 +58,7 @@ function rotateRoot(
 ): RootCa {
   if (wantedRoot(cluster, change.spec) === undefined) return ca;
   if (prepared?.basis !== rotationBasis(cluster.rootCa)) {
-    throw new ClusterError("ABORTED", "the root certificate changed meanwhile");
+    throw new ClusterError("ABORTED", "the root certificate changed during the request");
   }
   const lastForcedRotation = change.spec.CAConfig?.ForceRotate ?? ca.lastForcedRotation;
   const { rotation } = prepared;

@@ -24,7 +24,7 @@ export function pauseUpdate(tx: WriteTx, service: Service, now: Instant): void {
     return;
   }
   const isWaiting = service.canary?.phase === "waiting";
-  if (state !== "updating" && !isWaiting) refuseState(service, "an update that goes on");
+  if (state !== "updating" && !isWaiting) refuseState(service, "an update in progress");
   const paused = withStatus(service, "paused", message, now);
   tx.update("service", isWaiting ? { ...paused, canary: { phase: "replacing" } } : paused);
 }

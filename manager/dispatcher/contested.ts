@@ -13,7 +13,7 @@ export interface Claimed {
   readonly addresses?: NodeAddresses;
 }
 
-export interface Settled {
+export interface SettledClaims {
   readonly description: NodeDescription;
   /** Why that differs from the node's own description, or "". */
   readonly contested: string;
@@ -23,7 +23,7 @@ export function settle(
   tx: Pick<ReadTx, "by" | "all">,
   node: Node,
   { description: told, addresses = node.status }: Claimed,
-): Settled {
+): SettledClaims {
   const reasons: string[] = [];
   let description = told;
   const known = node.description?.hostname ?? "";

@@ -23,8 +23,8 @@ import { restarting, shutDown } from "./node-writes.ts";
 import { Outgoing } from "./outgoing-loop.ts";
 import { ReportLoop } from "./report-loop.ts";
 import {
-  AgentSession,
   type AgentStream,
+  DispatcherSession,
   type LogSubscription,
   type SessionSource,
 } from "./session-loop.ts";
@@ -52,13 +52,13 @@ const UNKNOWN_MESSAGE = 'Node moved to "unknown" state due to leadership change 
 export class LeaderLoop {
   readonly #options: DispatcherOptions;
   readonly #lead: AbortSignal;
-  readonly #sessions = new Map<NodeId, AgentSession>();
-  readonly #bySession = new Map<string, AgentSession>();
-  readonly #stopping = new Map<NodeId, AgentSession>();
+  readonly #sessions = new Map<NodeId, DispatcherSession>();
+  readonly #bySession = new Map<string, DispatcherSession>();
+  readonly #stopping = new Map<NodeId, DispatcherSession>();
   readonly #outgoing: Outgoing;
-  readonly #window = new DispatchWindow<AgentSession>((session) => this.#wake(session));
+  readonly #window = new DispatchWindow<DispatcherSession>((session) => this.#wake(session));
   /** The sessions that the current log entry gives new assignments. */
-  readonly #assigned = new Map<ServiceId, Set<AgentSession>>();
+  readonly #assigned = new Map<ServiceId, Set<DispatcherSession>>();
   readonly #reports: ReportLoop;
   readonly #incoming: Incoming;
   readonly #specs: SpecSource;
@@ -143,7 +143,7 @@ export class LeaderLoop {
     wire: skep.v1.AgentHello.$Properties,
     stream: AgentStream,
     peer: string,
-  ): AgentSession {
+  ): DispatcherSession {
     const { store, logger } = this.#options;
     checkProtocol(wire.protocolVersion);
     const node = store.view((tx) => tx.get("node", nodeId));
@@ -164,11 +164,11 @@ export class LeaderLoop {
     return session;
   }
 
-  #welcome(node: Node, stream: AgentStream): AgentSession {
+  #welcome(node: Node, stream: AgentStream): DispatcherSession {
     const { id: nodeId } = node;
     const view = this.#views.of(node);
     const id = newId<string>(this.#options.rng);
-    const session = new AgentSession(nodeId, id, stream, view, (one) => this.#wake(one));
+    const session = new DispatcherSession(nodeId, id, stream, view, (one) => this.#wake(one));
     this.#sessions.set(nodeId, session);
     this.#bySession.set(id, session);
     this.#liveness.connect(nodeId, id, this.#now());
@@ -185,7 +185,7 @@ export class LeaderLoop {
     return session;
   }
 
-  #replace(earlier: AgentSession, previousSession: string): void {
+  #replace(earlier: DispatcherSession, previousSession: string): void {
     if (previousSession !== earlier.id) {
       // An agent that can't name its previous session has lost its state, or is a copy.
       this.#options.logger.warn(
@@ -197,17 +197,17 @@ export class LeaderLoop {
     earlier.fail(new ClusterError("ABORTED", "replaced by a newer session of the same node"));
   }
 
-  #loadTasks(session: AgentSession): void {
+  #loadTasks(session: DispatcherSession): void {
     const tasks = this.#options.store.view((tx) => tx.by("task", "node", session.nodeId));
     for (const task of tasks) session.assignments.note(task.id, task);
     this.#wake(session);
   }
 
-  #openNetworks(session: AgentSession): void {
+  #openNetworks(session: DispatcherSession): void {
     session.networks = this.#networks.open(session.nodeId, () => this.#wake(session));
   }
 
-  receive(session: AgentSession, message: skep.v1.AgentMessage.$Properties): void {
+  receive(session: DispatcherSession, message: skep.v1.AgentMessage.$Properties): void {
     const { nodeId, id } = session;
     if (this.#sessions.get(nodeId) !== session) return;
     this.#liveness.heard(nodeId, id, this.#now());
@@ -233,7 +233,7 @@ export class LeaderLoop {
   }
 
   /** The agent waits until the node's new state is written. */
-  #agentStops(session: AgentSession, tasksRunOn: boolean): void {
+  #agentStops(session: DispatcherSession, tasksRunOn: boolean): void {
     const { nodeId } = session;
     const { restartMs } = this.#timing;
     this.#drop(session);
@@ -244,14 +244,14 @@ export class LeaderLoop {
     this.#reports.node(nodeId, { state: tasksRunOn ? restarting(at, restartMs) : shutDown(at) });
   }
 
-  detach(session: AgentSession): void {
+  detach(session: DispatcherSession): void {
     if (this.#stopping.get(session.nodeId) === session) this.#stopping.delete(session.nodeId);
     if (this.#sessions.get(session.nodeId) !== session) return;
     this.#drop(session);
     this.#liveness.disconnect(session.nodeId, session.id, this.#now());
   }
 
-  #drop(session: AgentSession): void {
+  #drop(session: DispatcherSession): void {
     this.#sessions.delete(session.nodeId);
     this.#bySession.delete(session.id);
     this.#outgoing.forget(session);
@@ -384,12 +384,12 @@ export class LeaderLoop {
     for (const session of this.#sessions.values()) session.viewChanged();
   }
 
-  #wake(session: AgentSession): void {
+  #wake(session: DispatcherSession): void {
     if (this.#lead.aborted || this.#sessions.get(session.nodeId) !== session) return;
     this.#outgoing.wake(session);
   }
 
-  #flush(sessions: readonly AgentSession[]): void {
+  #flush(sessions: readonly DispatcherSession[]): void {
     this.#options.store.view((tx) => {
       const source = this.#source(tx);
       for (const session of sessions) session.flush(source);

@@ -3,7 +3,7 @@ import { dispatcherService } from "../../proto/gen/services.ts";
 import { asClusterError, ClusterError } from "../../shared/errors.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import { type DispatcherOptions, LeaderLoop, redirectTo } from "./dispatcher-loop.ts";
-import type { AgentSession, AgentStream } from "./session-loop.ts";
+import type { AgentStream, DispatcherSession } from "./session-loop.ts";
 
 const HELLO_TIMEOUT_MS = 5_000;
 
@@ -43,7 +43,7 @@ export class Dispatcher {
       stream.fail(new ClusterError("PERMISSION_DENIED", "a session needs a node's certificate"));
       return;
     }
-    let state: { readonly loop: LeaderLoop; readonly session: AgentSession } | undefined;
+    let state: { readonly loop: LeaderLoop; readonly session: DispatcherSession } | undefined;
     const timeout = this.#options.clock.after(HELLO_TIMEOUT_MS, () => {
       stream.fail(new ClusterError("DEADLINE_EXCEEDED", "no hello within 5 s"));
     });

@@ -16,7 +16,7 @@ import type { NodeUpdate } from "./node-writes.ts";
 import { parseDescription } from "./parse-description.ts";
 import { type AgentReport, parseMessage, weightOf } from "./parse-message.ts";
 import type { ReportLoop } from "./report-loop.ts";
-import type { AgentSession } from "./session-loop.ts";
+import type { DispatcherSession } from "./session-loop.ts";
 
 export interface IncomingOptions {
   readonly store: Pick<Store, "view">;
@@ -25,7 +25,7 @@ export interface IncomingOptions {
   readonly telemetry: Pick<TelemetryStore, "recordUsage" | "recordHealth">;
   readonly reports: ReportLoop;
   /** Such a pause must not count as the node's silence. */
-  readonly onSlowed: (session: AgentSession, forMs: number) => void;
+  readonly onSlowed: (session: DispatcherSession, forMs: number) => void;
   /** No pause may be longer. */
   readonly timeoutMs: () => number;
 }
@@ -69,7 +69,10 @@ export class Incoming {
   }
 
   /** Returns undefined for reports that it handled itself. */
-  take(session: AgentSession, wire: skep.v1.AgentMessage.$Properties): AgentReport | undefined {
+  take(
+    session: DispatcherSession,
+    wire: skep.v1.AgentMessage.$Properties,
+  ): AgentReport | undefined {
     const { nodeId } = session;
     const report = this.#orRefuse(nodeId, () => parseMessage(wire));
     const { telemetry, reports, timeoutMs, clock } = this.#options;
@@ -118,7 +121,7 @@ export class Incoming {
     return this.#allowances.spend(nodeId, amount, this.#options.clock.now());
   }
 
-  #slowDown(session: AgentSession, forMs: number): void {
+  #slowDown(session: DispatcherSession, forMs: number): void {
     const { clock, onSlowed } = this.#options;
     this.complain(session.nodeId, "sends more than the managers accept, and is slowed down");
     session.pause();

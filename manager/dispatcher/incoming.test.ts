@@ -5,7 +5,7 @@ import { node, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { Incoming } from "./incoming-loop.ts";
 import { ReportLoop } from "./report-loop.ts";
-import type { AgentSession } from "./session-loop.ts";
+import type { DispatcherSession } from "./session-loop.ts";
 
 const [n1, n2] = ["n1" as NodeId, "n2" as NodeId];
 const TIMEOUT_MS = 3_000;
@@ -17,7 +17,7 @@ let reports: ReportLoop;
 let warnings: string[];
 let pauses: string[];
 
-function session(nodeId: NodeId): AgentSession {
+function session(nodeId: NodeId): DispatcherSession {
   const note = (what: string) => () => void pauses.push(`${nodeId} ${what} ${clock.now()}`);
   const faked = {
     nodeId,
@@ -26,7 +26,7 @@ function session(nodeId: NodeId): AgentSession {
     pause: note("pause"),
     resume: note("resume"),
   };
-  return faked as unknown as AgentSession;
+  return faked as unknown as DispatcherSession;
 }
 
 beforeEach(async () => {

@@ -26,7 +26,7 @@ const ROW_BYTES = 200;
 /** With two, the agent always has the next one. */
 const MAX_UNACKED = 2;
 /** Then updates continue without an answer, since an agent may hang on one network only. */
-const PATIENCE_MS = 1_000;
+const ACK_TIMEOUT_MS = 1_000;
 
 /** After a timeout, an agent must give this many answers before others wait for it again. */
 const AMENDS = 10;
@@ -145,7 +145,7 @@ export class NetworkCursor implements Asked {
 
   #hasRoom(now: Instant): boolean {
     const oldest = this.#sent[this.#sent.length - MAX_UNACKED];
-    return oldest === undefined || now - oldest.at >= PATIENCE_MS;
+    return oldest === undefined || now - oldest.at >= ACK_TIMEOUT_MS;
   }
 
   get #idle(): boolean {

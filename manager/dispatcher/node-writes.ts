@@ -69,13 +69,13 @@ export function applyNodeUpdate(tx: WriteTx, nodeId: NodeId, news: NodeUpdate): 
   const node = tx.get("node", nodeId);
   if (node === undefined) return "";
   const settled = news.description && settle(tx, node, { ...news, description: news.description });
-  const next = withNews(node, settled === undefined ? news : { ...news, ...settled });
+  const next = withUpdate(node, settled === undefined ? news : { ...news, ...settled });
   if (next !== node) tx.update("node", next);
   return settled?.contested ?? "";
 }
 
 /** Returns the same object when nothing changes. */
-export function withNews(node: Node, news: NodeUpdate & { readonly contested?: string }): Node {
+export function withUpdate(node: Node, news: NodeUpdate & { readonly contested?: string }): Node {
   const { state, addresses, description } = news;
   const { addr, dataAddr } = addresses ?? node.status;
   const moves =

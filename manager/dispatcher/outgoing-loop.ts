@@ -1,28 +1,28 @@
 /** Lets the sessions that have something to say send it, a few in each turn of the event loop. */
 import type { Clock, Timer } from "../../shared/clock.ts";
-import type { AgentSession } from "./session-loop.ts";
+import type { DispatcherSession } from "./session-loop.ts";
 
 /** Some milliseconds of work. */
 const SESSIONS_A_TURN = 128;
 
 export class Outgoing {
   readonly #clock: Clock;
-  readonly #flush: (sessions: readonly AgentSession[]) => void;
+  readonly #flush: (sessions: readonly DispatcherSession[]) => void;
   /** In the order in which they woke. */
-  readonly #awake = new Set<AgentSession>();
+  readonly #awake = new Set<DispatcherSession>();
   #timer: Timer | undefined;
 
-  constructor(clock: Clock, flush: (sessions: readonly AgentSession[]) => void) {
+  constructor(clock: Clock, flush: (sessions: readonly DispatcherSession[]) => void) {
     this.#clock = clock;
     this.#flush = flush;
   }
 
-  wake(session: AgentSession): void {
+  wake(session: DispatcherSession): void {
     this.#awake.add(session);
     this.#flushSoon();
   }
 
-  forget(session: AgentSession): void {
+  forget(session: DispatcherSession): void {
     this.#awake.delete(session);
   }
 

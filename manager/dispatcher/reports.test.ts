@@ -4,7 +4,7 @@ import type { TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { node, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
-import { type NodeUpdate, NodeWrites, withNews } from "./node-writes.ts";
+import { type NodeUpdate, NodeWrites, withUpdate } from "./node-writes.ts";
 import { applyStatuses, StatusQueue } from "./statuses.ts";
 
 const n1 = "n1" as NodeId;
@@ -100,13 +100,13 @@ describe("a node update", () => {
     ],
   ];
   test.each(rows)("%s", (_, before, news, expected) => {
-    const after = withNews(before, news);
+    const after = withUpdate(before, news);
     if (expected === "same") expect(after).toBe(before);
     else expect(after).toEqual({ ...before, ...expected });
   });
 
   test("to ready clears the time when the node went down", () => {
-    const after = withNews(down, { state: { state: "ready", message: "", at: 9 } });
+    const after = withUpdate(down, { state: { state: "ready", message: "", at: 9 } });
     expect(after.status).toEqual({ state: "ready", message: "", addr: "10.0.0.1" });
     expect("downSinceMs" in after).toBe(false);
   });

@@ -21,7 +21,7 @@ export interface SessionSource extends AssignmentSource {
   clusterView(nodeId: NodeId): AgentView | undefined;
   networkRows(networkHost: string): NetworkRows;
   /** Its assignments wait for their turn (dispatch-window.ts). */
-  holdsBack(session: AgentSession): boolean;
+  holdsBack(session: DispatcherSession): boolean;
   readonly now: Instant;
 }
 
@@ -34,11 +34,11 @@ const MAX_UNACKED_SETS = 1;
 const MAX_UNACKED_BATCHES = 4;
 const MAX_SUBSCRIPTIONS = 1_000;
 
-export class AgentSession {
+export class DispatcherSession {
   readonly nodeId: NodeId;
   readonly id: string;
   readonly #stream: AgentStream;
-  readonly #wake: (session: AgentSession) => void;
+  readonly #wake: (session: DispatcherSession) => void;
   assignments: AssignmentSet = new AssignmentSet();
   networks: NetworkCursor | undefined;
   #blocked = false;
@@ -58,7 +58,7 @@ export class AgentSession {
     id: string,
     stream: AgentStream,
     view: AgentView,
-    wake: (session: AgentSession) => void,
+    wake: (session: DispatcherSession) => void,
   ) {
     this.nodeId = nodeId;
     this.id = id;

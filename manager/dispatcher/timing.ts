@@ -25,7 +25,7 @@ const RESTART_MS = 120_000;
 const MIN_PERIOD_MS = 100;
 /** Beyond this, the period grows. */
 const MAX_HEARTBEATS_PER_SECOND = 2_500;
-/** Every agent is told of a new period, so it must not change with each node that joins. */
+/** The leader sends a new period to every agent, so it must not change with each join. */
 const NODES_A_STEP = 250;
 
 export function timingOf(heartbeatPeriodNs: number | undefined, nodes: number): Timing {

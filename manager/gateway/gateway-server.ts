@@ -21,7 +21,10 @@ export function createGateway(ports: GatewayPorts): RequestListener {
   return (request, response) => {
     serve(find, ports, request, response).catch((error: unknown) => {
       // The answer has begun, so only the connection can end.
-      ports.logger.warn({ error: messageOf(error), url: request.url }, "an answer broke off");
+      ports.logger.warn(
+        { error: messageOf(error), url: request.url },
+        "a response was interrupted",
+      );
       response.destroy();
     });
   };
@@ -34,7 +37,9 @@ async function serve(
   response: ServerResponse,
 ): Promise<void> {
   const gone = new AbortController();
-  response.once("close", () => gone.abort(new ClusterError("CANCELLED", "the client is gone")));
+  response.once("close", () =>
+    gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
+  );
   response.setHeader("Api-Version", formatApiVersion(MAX_API_VERSION));
   response.setHeader("Server", "Skep (linux)");
   response.setHeader("Ostype", "linux");
@@ -86,7 +91,7 @@ async function readBody(request: IncomingMessage): Promise<Uint8Array> {
     }
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    throw new ClusterError("INVALID_ARGUMENT", `body: broke off: ${messageOf(error)}`, {
+    throw new ClusterError("INVALID_ARGUMENT", `body: interrupted: ${messageOf(error)}`, {
       cause: error,
     });
   } finally {

@@ -96,7 +96,7 @@ describe("services", () => {
     };
     const schedule = async () => (await client.ask("GET", "/skep/v1/schedules/job")).json;
     expect(await act("run")).toBe("done");
-    expect(await act("run")).toBe("job: the last run still goes on");
+    expect(await act("run")).toBe("job: the last run is still in progress");
     expect(await act("pause-schedule")).toBe("done");
     expect(await schedule()).toMatchObject({ Paused: true, Runs: [{ Result: "running" }] });
     expect(await schedule()).not.toHaveProperty("NextRun");

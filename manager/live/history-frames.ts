@@ -8,7 +8,7 @@ import type { Cipher, Ciphers } from "../raft/log/cipher.ts";
 
 const HEAD_BYTES = 16;
 
-export interface Frame {
+export interface HistoryFrame {
   readonly atMs: Instant;
   readonly keyId: number;
   readonly sealed: Buffer;
@@ -33,7 +33,7 @@ export function encodeFrame(
 }
 
 /** Ends before a torn frame. */
-export function* framesIn(bytes: Buffer): Generator<Frame> {
+export function* framesIn(bytes: Buffer): Generator<HistoryFrame> {
   let at = 0;
   while (bytes.length - at >= HEAD_BYTES) {
     const start = at + HEAD_BYTES;
@@ -49,7 +49,7 @@ export function* framesIn(bytes: Buffer): Generator<Frame> {
 export function decodeFrame(
   ciphers: Ciphers,
   file: string,
-  { keyId, sealed }: Frame,
+  { keyId, sealed }: HistoryFrame,
 ): Buffer | undefined {
   const plain = ciphers.byId(keyId)?.open(sealed, Buffer.from(file));
   return plain && inflateRawSync(plain);

@@ -9,14 +9,14 @@ import {
 import type { LiveChanges, LiveNode, LiveState, Patch } from "../../shared/live/protocol.ts";
 import type { LiveBatch, ManagersSeen } from "./feed-messages.ts";
 
-const NOBODY: ManagersSeen = { leader: undefined, term: 0, reachable: {}, isBehind: false };
+const NO_MANAGERS: ManagersSeen = { leader: undefined, term: 0, reachable: {}, isBehind: false };
 const NONE: LiveChanges = {};
 
 export class LiveCluster {
   index = 0;
   atMs: Instant = 0;
   #maps: LiveMaps = emptyMaps();
-  #seen: ManagersSeen = NOBODY;
+  #seen: ManagersSeen = NO_MANAGERS;
 
   get maps(): LiveMaps {
     return this.#maps;

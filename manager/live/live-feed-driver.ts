@@ -137,7 +137,7 @@ export class LiveFeed {
       }
       const { table, before, after } = first;
       const fields = { error: messageOf(error), table, id: (after ?? before).id };
-      this.#options.logger.error(fields, "the live state lacks a change");
+      this.#options.logger.error(fields, "the live state missed a change");
       return {};
     }
   }

@@ -14,7 +14,7 @@ import type { ChangesLine, StateLine } from "./history-segments.ts";
 import { LiveCluster } from "./live-cluster.ts";
 import { encodeLine, LiveStream } from "./live-stream-server.ts";
 import { type Election, electionEvent, happeningsOf } from "./timeline-events.ts";
-import { type AskUsage, UsageLoop } from "./usage-loop.ts";
+import { type AskUsage, LiveUsageLoop } from "./usage-loop.ts";
 
 const GROUP_MS = 200;
 const ALIVE_MS = 5_000;
@@ -36,7 +36,7 @@ export interface LiveLoopOptions {
 
 export class LiveLoop {
   readonly stream: LiveStream;
-  readonly usage: UsageLoop;
+  readonly usage: LiveUsageLoop;
   readonly #options: LiveLoopOptions;
   readonly #cluster = new LiveCluster();
   #arriving = emptyMaps();
@@ -70,7 +70,7 @@ export class LiveLoop {
     } catch (error) {
       options.log("warn", `the cluster's history cannot be read: ${messageOf(error)}`);
     }
-    this.usage = new UsageLoop({
+    this.usage = new LiveUsageLoop({
       clock: options.clock,
       stream: this.stream,
       history: () => this.#history,

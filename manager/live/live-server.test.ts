@@ -104,7 +104,7 @@ describe("GET /skep/v1/live", () => {
     expect(ahead[0]?.kind).toBe("state");
   });
 
-  it("cuts off a reader that falls behind, and nobody else", async () => {
+  it("cuts off a reader that falls behind, and no other", async () => {
     const quick = await read("/skep/v1/live");
     const slow = await ask("/skep/v1/live");
     slow.pause();
@@ -172,8 +172,8 @@ it("draws recorded usage", async () => {
   const range = `from=${START}&to=${START + 120_000}`;
   const chart = JSON.parse(String(await bodyOf(await ask(`/skep/v1/live/usage?${range}&node=n1`))));
   expect(chart.lines).toEqual([{ id: "n1", cpu: [0.5, 0.5, 0.5], memoryBytes: [100, 100, 100] }]);
-  const nobody = await bodyOf(await ask(`/skep/v1/live/usage?${range}&service=constructor`));
-  expect(JSON.parse(String(nobody)).lines).toEqual([]);
+  const unknown = await bodyOf(await ask(`/skep/v1/live/usage?${range}&service=constructor`));
+  expect(JSON.parse(String(unknown)).lines).toEqual([]);
   const past = JSON.parse(
     String(await bodyOf(await ask(`/skep/v1/live/at?time=${START + 50_000}`))),
   );
@@ -207,7 +207,7 @@ it("compresses a large state", async () => {
   expect(JSON.parse(String(gunzipSync(await bodyOf(response)))).state.tasks).toHaveLength(1_000);
 });
 
-it("answers about the past in turn, and forgets whoever has gone", async () => {
+it("answers history queries in turn, and drops those of disconnected clients", async () => {
   write(1);
   const paths = [1, 2, 3, 4].map((more) => `/skep/v1/live/at?time=${START + more}`);
   const gone = request({ socketPath: join(folder, "s"), path: paths[0] });

@@ -88,7 +88,7 @@ async function inTurn(
   answerIt: () => void | Promise<void>,
 ): Promise<void> {
   const waiting = new AbortController();
-  const message = "too many questions about the past: try again later";
+  const message = "too many history queries: try again later";
   const giveUp = (): void => waiting.abort(new ClusterError("UNAVAILABLE", message));
   const timer = setTimeout(giveUp, MAX_WAIT_MS);
   response.once("close", giveUp);

@@ -41,7 +41,7 @@ async function openKeys(): Promise<KeyRing | undefined> {
       return await open().catch((error: unknown) => {
         // A full disk, for example, has not locked anything.
         if (!(error instanceof ClusterError)) throw error;
-        log("warn", `the cluster's history is locked, and begins anew: ${messageOf(error)}`);
+        log("warn", `the cluster's history is locked; starting a new one: ${messageOf(error)}`);
         remove();
         return open();
       });

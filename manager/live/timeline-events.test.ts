@@ -90,7 +90,7 @@ describe("the timeline", () => {
     expect(happeningsOf(gone, task({ state: "failed" }), 5)).toEqual([]);
   });
 
-  it("says who led before, and how long nobody did", () => {
+  it("names the previous leader and the time without one", () => {
     const election = { term: 7, node: "n2" };
     const textOf = (before: string | undefined, withoutMs = 0): string =>
       electionEvent(

@@ -19,7 +19,7 @@ const NEAR_MS = 2 * MAX_RECORD_MS;
 
 export type AskUsage = (request: LiveUsageRequest) => Promise<Uint8Array>;
 
-export interface UsageLoopOptions {
+export interface LiveUsageLoopOptions {
   readonly clock: Clock;
   readonly stream: LiveStream;
   readonly history: () => History | undefined;
@@ -31,14 +31,14 @@ export type ChartOf =
   | { readonly kind: "cluster" | "nodes" | "services" }
   | { readonly kind: "node" | "service" | "tasks"; readonly id: string };
 
-export class UsageLoop {
-  readonly #options: UsageLoopOptions;
+export class LiveUsageLoop {
+  readonly #options: LiveUsageLoopOptions;
   #recordedMs: Instant = 0;
   #recordPeriodMs = 0;
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(options: UsageLoopOptions) {
+  constructor(options: LiveUsageLoopOptions) {
     this.#options = options;
     this.#again();
   }

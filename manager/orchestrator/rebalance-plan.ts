@@ -26,7 +26,7 @@ export function obstacleOf({ spec, updateStatus }: Service): string | undefined 
   if (modeOf(spec) !== "replicated") return "only replicated services can be rebalanced";
   if (restartRulesOf(spec).condition === "none") return "its tasks must run only once";
   const state = updateStatus?.state ?? "completed";
-  // An update has the scheduler place the tasks anew anyway.
+  // An update has the scheduler place the tasks again anyway.
   return state.endsWith("completed") ? undefined : "its update has not ended";
 }
 

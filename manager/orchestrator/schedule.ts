@@ -1,6 +1,6 @@
 /**
  * Decides when a job with the label `skep.cron` runs. A run is an iteration of the job. It is written
- * in one transaction with the next tick, so every tick is decided once, whoever leads.
+ * in one transaction with the next tick, so every tick is decided once, even across failovers.
  */
 import type { Instant } from "../../shared/clock.ts";
 import { type CronTimes, parseCron } from "../../shared/cron.ts";

@@ -1,6 +1,6 @@
 /**
- * The order of first starts: a service with the label `skep.after` waits for others. Its tasks exist
- * meanwhile, and the scheduler gives them no node.
+ * Orders first starts: a service with the label `skep.after` waits for others. Its tasks exist
+ * while it waits, but the scheduler gives them no node.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";

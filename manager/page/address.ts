@@ -7,7 +7,7 @@ export interface Address {
 }
 
 /** The first part of a path names the view, the second what it shows. */
-export interface Route {
+export interface ViewRoute {
   readonly view: string;
   readonly name: string;
 }
@@ -21,7 +21,7 @@ export function formatAddress({ path, params }: Address): string {
   return search === "" ? path : `${path}?${search}`;
 }
 
-export function routeOf({ path }: Address): Route {
+export function routeOf({ path }: Address): ViewRoute {
   const [view = "", ...name] = path.replace(/^\//, "").split("/");
   return { view, name: decode(name.join("/")) };
 }

@@ -13,7 +13,7 @@ import type {
   Usage,
   UsageTotals,
 } from "../../shared/live/protocol.ts";
-import type { Changed } from "./live-state.ts";
+import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";
 
 export const nodes: LiveTable<LiveNode> = new LiveTable();
@@ -75,7 +75,7 @@ export function showAll(from: LiveMaps): void {
   });
 }
 
-export function showObjects(from: LiveMaps, changed: Changed): void {
+export function showObjects(from: LiveMaps, changed: ChangedIds): void {
   batch(() => {
     nodes.change(chosen(from.nodes, changed.nodes));
     services.change(chosen(from.services, changed.services));

@@ -9,18 +9,18 @@ import {
 import type { LiveChanges, LiveState, LiveTables } from "../../shared/live/protocol.ts";
 
 /** Ids that were set or removed. */
-export type Changed = { readonly [T in keyof LiveTables]: Set<string> };
+export type ChangedIds = { readonly [T in keyof LiveTables]: Set<string> };
 
 export class LiveObjects {
   #tables: LiveMaps = emptyMaps();
-  #changed: Changed = none();
+  #changed: ChangedIds = none();
 
   get tables(): LiveMaps {
     return this.#tables;
   }
 
   /** What changed since it was last taken. */
-  takeChanged(): Changed {
+  takeChanged(): ChangedIds {
     const changed = this.#changed;
     this.#changed = none();
     return changed;
@@ -44,6 +44,6 @@ export class LiveObjects {
   }
 }
 
-function none(): Changed {
+function none(): ChangedIds {
   return { nodes: new Set(), services: new Set(), tasks: new Set() };
 }

@@ -27,7 +27,7 @@ test("a change wakes only the readers of its object", () => {
   expect([a(), b()]).toEqual([2, 1]);
 });
 
-test("an equal object wakes nobody", () => {
+test("an equal object notifies no subscriber", () => {
   const table = tableOf("a");
   const runs = runsOf(() => [table.get("a"), table.all.value]);
   table.change(new Map([["a", liveTask({ id: "a" })]]));

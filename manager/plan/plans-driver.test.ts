@@ -5,7 +5,7 @@ import { HandClock, settle } from "../../test/lib/hand-clock.ts";
 import { storeForTest } from "../store/testing.ts";
 import { PlanThreads } from "./plans-driver.ts";
 
-test("a manager has few plans open, and closes those that nobody asks", async () => {
+test("a manager limits its open plans, and closes idle ones", async () => {
   const clock = new HandClock();
   const { store, consensus } = storeForTest();
   const plans = new PlanThreads({

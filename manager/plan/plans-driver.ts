@@ -66,7 +66,7 @@ export class PlanThreads implements Plans {
     this.#open.set(id, { plan, idle: this.#closeLater(id) });
     try {
       await plan;
-      // Nobody knows its ID.
+      // No client knows its ID.
       signal.throwIfAborted();
     } catch (error) {
       await this.close(id);

@@ -4,14 +4,14 @@ import { changeEntry, decideChange } from "./log/member-entry.ts";
 import {
   decodeMembership,
   type MemberChange,
-  type Membership,
+  type MemberList,
   NO_MEMBERS,
   raftAddress,
 } from "./membership.ts";
 
 const address = { raftId: 1, nodeId: "a", addr: "10.0.0.1:2377", raftPort: 7946 };
 const other = { ...address, raftId: 2, nodeId: "b" };
-const GROUP: Membership = {
+const GROUP: MemberList = {
   members: [{ ...address, learner: false }],
   removed: [{ raftId: 9, nodeId: "z" }],
 };
@@ -22,7 +22,11 @@ describe("a conf-change entry is applied or refused", () => {
     ["moves a member", { kind: "update", member: { ...address, addr: "h:1" } }, undefined],
     ["removes the last voter", { kind: "remove", raftId: 1 }, "no voter"],
     ["makes a learner of it", { kind: "add-learner", member: address }, "no voter"],
-    ["gives its raft id away", { kind: "add-voter", member: { ...other, raftId: 1 } }, "of node a"],
+    [
+      "gives its raft id away",
+      { kind: "add-voter", member: { ...other, raftId: 1 } },
+      "belongs to node a",
+    ],
     ["brings a removed id back", { kind: "add-voter", member: { ...other, raftId: 9 } }, "removed"],
   ];
   test.each(rows)("%s", (_what, change, refused) => {
@@ -46,7 +50,7 @@ describe("a conf-change entry is applied or refused", () => {
     ["leaving a joint configuration", encodeConfChange({ changes: [] })],
   ])("refuses %s", (_what, { type, data }) => {
     const decided = decideChange(GROUP, { type, data, term: 1, index: 5 });
-    expect(decided).toEqual({ refused: "it is no change of a member" });
+    expect(decided).toEqual({ refused: "it is not a membership change" });
   });
 });
 

@@ -28,12 +28,12 @@ export interface RemovedMember {
 }
 
 /** INVARIANT: sorted by raft id; a removed id never comes back. */
-export interface Membership {
+export interface MemberList {
   readonly members: readonly Member[];
   readonly removed: readonly RemovedMember[];
 }
 
-export const NO_MEMBERS: Membership = { members: [], removed: [] };
+export const NO_MEMBERS: MemberList = { members: [], removed: [] };
 /** Removed members learn of their removal when they come back. */
 const REMEMBERED = 1000;
 /** Swarm advises at most 7. */
@@ -43,11 +43,11 @@ const MAX_NODE_ID_LENGTH = 64;
 const MAX_ADDR_LENGTH = 300;
 const UNPRINTABLE = /[^\x21-\x7e]/;
 
-export function findMember(membership: Membership, raftId: number): Member | undefined {
+export function findMember(membership: MemberList, raftId: number): Member | undefined {
   return membership.members.find((member) => member.raftId === raftId);
 }
 
-export function isRemoved({ removed }: Membership, raftId: number): boolean {
+export function isRemoved({ removed }: MemberList, raftId: number): boolean {
   return removed.some((one) => one.raftId === raftId);
 }
 
@@ -59,7 +59,7 @@ export function raftAddress(
   return `${colon < 0 ? addr : addr.slice(0, colon)}:${raftPort || ownPort}`;
 }
 
-export function applyMemberChange(membership: Membership, change: MemberChange): Membership {
+export function applyMemberChange(membership: MemberList, change: MemberChange): MemberList {
   const { members, removed } = membership;
   if (change.kind === "remove") {
     const { raftId } = change;
@@ -79,11 +79,12 @@ export function applyMemberChange(membership: Membership, change: MemberChange):
   return { members: [...others, member].sort((a, b) => a.raftId - b.raftId), removed };
 }
 
-export function refuseChange(membership: Membership, change: MemberChange): string | undefined {
+export function refuseChange(membership: MemberList, change: MemberChange): string | undefined {
   if (change.kind !== "remove") {
     const { raftId, nodeId } = change.member;
     const owner = findMember(membership, raftId)?.nodeId;
-    if (owner !== undefined && owner !== nodeId) return `raft id ${raftId} is of node ${owner}`;
+    if (owner !== undefined && owner !== nodeId)
+      return `raft id ${raftId} belongs to node ${owner}`;
     if (isRemoved(membership, raftId)) return `raft id ${raftId} was removed`;
   }
   const after = applyMemberChange(membership, change);
@@ -93,7 +94,7 @@ export function refuseChange(membership: Membership, change: MemberChange): stri
 
 /** Whether the other reachable voters are still a quorum, as Swarm requires. */
 export function survivesRemoval(
-  membership: Membership,
+  membership: MemberList,
   raftId: number,
   reachable: (raftId: number) => boolean,
 ): boolean {
@@ -104,7 +105,7 @@ export function survivesRemoval(
   return rest.length > 0 && alive >= Math.floor(rest.length / 2) + 1;
 }
 
-export function agrees({ members }: Membership, confState: ConfState): boolean {
+export function agrees({ members }: MemberList, confState: ConfState): boolean {
   const idsOf = (learner: boolean): readonly number[] =>
     members.filter((one) => one.learner === learner).map((one) => one.raftId);
   const same = (a: readonly number[], b: readonly number[]): boolean =>
@@ -112,11 +113,11 @@ export function agrees({ members }: Membership, confState: ConfState): boolean {
   return same(confState.voters, idsOf(false)) && same(confState.learners, idsOf(true));
 }
 
-export function encodeMembership(membership: Membership): Uint8Array {
+export function encodeMembership(membership: MemberList): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(membership));
 }
 
-export function decodeMembership(bytes: Uint8Array): Membership | undefined {
+export function decodeMembership(bytes: Uint8Array): MemberList | undefined {
   if (bytes.length === 0) return NO_MEMBERS;
   try {
     return parseMembership(JSON.parse(new TextDecoder().decode(bytes)));
@@ -127,8 +128,8 @@ export function decodeMembership(bytes: Uint8Array): Membership | undefined {
 }
 
 /** Version 0.1.0 stored no Raft port, and removed members as bare raft ids. */
-export function parseMembership(value: unknown): Membership | undefined {
-  const { members, removed } = (value ?? {}) as Partial<Record<keyof Membership, unknown>>;
+export function parseMembership(value: unknown): MemberList | undefined {
+  const { members, removed } = (value ?? {}) as Partial<Record<keyof MemberList, unknown>>;
   if (!Array.isArray(members) || !Array.isArray(removed)) return undefined;
   if (members.length > MAX_MEMBERS || removed.length > REMEMBERED) return undefined;
   const parsed: Member[] = [];

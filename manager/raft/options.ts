@@ -49,7 +49,7 @@ export const DEFAULT_LOG_POLICY: LogPolicy = {
 };
 
 /** Followers replace a silent leader after `electionTicks` and up to `electionSpreadTicks` more. */
-export interface Timing {
+export interface RaftTiming {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
@@ -57,7 +57,7 @@ export interface Timing {
 }
 
 /** 500 to 800 ms. FastFailover settles split votes. */
-export const DEFAULT_TIMING: Timing = {
+export const DEFAULT_TIMING: RaftTiming = {
   tickMs: 50,
   heartbeatTicks: 2,
   electionTicks: 10,
@@ -81,7 +81,7 @@ export interface ConsensusOptions {
   readonly storeEntries?: boolean;
   readonly logger: Logger;
   readonly logPolicy?: LogPolicy;
-  readonly timing?: Timing;
+  readonly timing?: RaftTiming;
   readonly signal?: AbortSignal;
 }
 

@@ -56,7 +56,7 @@ export interface WrittenEntry {
   readonly tasks: readonly (Task | undefined)[];
 }
 
-export interface Mark {
+export interface WriterPosition {
   readonly bytes: number;
   readonly actions: number;
 }
@@ -75,11 +75,11 @@ export class EntryWriter {
     return this.#ends.length;
   }
 
-  mark(): Mark {
+  mark(): WriterPosition {
     return { bytes: this.#at, actions: this.#ends.length };
   }
 
-  rewind({ bytes, actions }: Mark): void {
+  rewind({ bytes, actions }: WriterPosition): void {
     this.#at = bytes;
     this.#ends.length = actions;
     this.#tasks.length = actions;

@@ -38,7 +38,7 @@ interface Undo {
   readonly written: AnyObject | null | undefined;
 }
 
-export class Overlay implements WriteTx {
+export class OverlayTx implements WriteTx {
   readonly #base: State;
   readonly #nowMs: number;
   readonly #nextPendingVersion: () => number;

@@ -6,7 +6,7 @@ import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raf
 import { type AppliedEntry, applyBatch, applyWritten } from "./actions.ts";
 import { EntryWriter, type Origin, type WrittenEntry } from "./entry-writer.ts";
 import { imageChunks, objectsOf, readImage } from "./image.ts";
-import { Overlay, WriteTooLarge } from "./overlay.ts";
+import { OverlayTx, WriteTooLarge } from "./overlay.ts";
 import { State } from "./state.ts";
 import type {
   ChangeBatch,
@@ -176,7 +176,7 @@ export class RaftStore implements Store, StateMachine {
     }
     const entry = new EntryWriter();
     const nextVersion = (): number => --this.#pendingVersion;
-    const overlay = new Overlay(this.#state, entry, this.#clock.now(), nextVersion);
+    const overlay = new OverlayTx(this.#state, entry, this.#clock.now(), nextVersion);
     const done: { readonly job: Job; readonly result: unknown }[] = [];
     let at = from;
     for (; at < queue.length && !isFull(entry); at++) {
@@ -230,7 +230,7 @@ function notLeader(): ClusterError {
 }
 
 function cancelled(signal: AbortSignal | undefined): ClusterError {
-  return new ClusterError("CANCELLED", "the write was given up; it may still take effect", {
+  return new ClusterError("CANCELLED", "the write was cancelled; it may still take effect", {
     cause: signal?.reason,
   });
 }

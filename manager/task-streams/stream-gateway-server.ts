@@ -33,7 +33,7 @@ type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) 
 export function createStreamGateway(options: StreamGatewayOptions): UpgradeListener {
   return (request, socket, head) => {
     const gone = new AbortController();
-    const reason = new ClusterError("CANCELLED", "the client is gone");
+    const reason = new ClusterError("CANCELLED", "the client disconnected");
     socket.on("error", () => socket.destroy());
     socket.once("close", () => gone.abort(reason));
     connect(options, request.url ?? "", gone.signal).then(

@@ -34,7 +34,7 @@ const desiredStates: ReadonlySet<string> = new Set(DESIRED_STATES);
 export function decodeDesiredState(number: number | null | undefined): DesiredState {
   const state = decodeState(number);
   if (!desiredStates.has(state)) {
-    throw new ClusterError("DATA_LOSS", `desired state ${state}: not one that may be desired`);
+    throw new ClusterError("DATA_LOSS", `desired state ${state}: not a valid desired state`);
   }
   return state as DesiredState;
 }

@@ -26,10 +26,14 @@ test.each([1, 7, 4096, 1 << 20])("reads a backup in pieces of %d bytes", async (
 
 test.each<[string, Uint8Array, string]>([
   ["nothing", new Uint8Array(), "it ends too early"],
-  ["some other file", new TextEncoder().encode("PK\u0003\u0004 and more of it"), "it is not one"],
+  [
+    "some other file",
+    new TextEncoder().encode("PK\u0003\u0004 and more of it"),
+    "it is not a backup file",
+  ],
   ["another version", Buffer.concat([WHOLE.subarray(0, 8), Buffer.from([9, 0, 0, 0])]), "is 9"],
   ["its end is missing", WHOLE.subarray(0, -37), "it ends too early"],
-  ["something behind it", Buffer.concat([WHOLE, Buffer.from("x")]), "bytes behind its end"],
+  ["something behind it", Buffer.concat([WHOLE, Buffer.from("x")]), "trailing bytes"],
 ])("refuses a backup: %s", async (_name, bytes, why) => {
   await expect(verifyBackup(inPieces(bytes, 100))).rejects.toMatchObject({
     code: "INVALID_ARGUMENT",
@@ -47,7 +51,7 @@ test("detects any flipped bit or missing byte", async () => {
         const bytes = Buffer.from(WHOLE);
         bytes[at] = (bytes[at] ?? 0) ^ (1 << bit);
         const broken = cut ? WHOLE.subarray(0, at) : bytes;
-        await expect(verifyBackup(inPieces(broken, 64))).rejects.toThrow("no backup");
+        await expect(verifyBackup(inPieces(broken, 64))).rejects.toThrow("cannot be restored");
       },
     ),
   );

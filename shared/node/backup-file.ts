@@ -58,7 +58,7 @@ function frame(kind: number, payload: Uint8Array): Uint8Array {
 export async function verifyBackup(source: AsyncIterable<Uint8Array>): Promise<BackupFacts> {
   let facts: BackupFacts | undefined;
   for await (const part of backupParts(source)) if (part.kind === "facts") facts = part.facts;
-  if (facts === undefined) throw damaged("it says nothing of its cluster");
+  if (facts === undefined) throw damaged("it has no cluster metadata");
   return facts;
 }
 
@@ -84,34 +84,34 @@ async function* backupParts(source: AsyncIterable<Uint8Array>): AsyncGenerator<P
     while (true) {
       const { kind, head, payload } = await readFrame(bytes);
       if (kind === END) {
-        if (!payload.equals(hash.digest())) throw damaged("its checksum is not that of its bytes");
+        if (!payload.equals(hash.digest())) throw damaged("its checksum does not match");
         break;
       }
       if (kind !== CHUNK) throw damaged(`it has a part of kind ${kind}`);
       hash.update(head).update(payload);
       yield { kind: "chunk", chunk: payload };
     }
-    if (!(await bytes.ended())) throw damaged("there are bytes behind its end");
+    if (!(await bytes.ended())) throw damaged("it has trailing bytes");
   } finally {
     await bytes.close();
   }
 }
 
 function checkHeader(header: Buffer): void {
-  if (!header.subarray(0, MAGIC.length).equals(MAGIC)) throw damaged("it is not one");
+  if (!header.subarray(0, MAGIC.length).equals(MAGIC)) throw damaged("it is not a backup file");
   const version = header.readUInt32LE(MAGIC.length);
   if (version !== VERSION) throw damaged(`its version is ${version}, expected ${VERSION}`);
 }
 
 async function readFacts(bytes: ByteReader, hash: Hash): Promise<BackupFacts> {
   const { kind, head, payload } = await readFrame(bytes);
-  if (kind !== FACTS) throw damaged("it says nothing of its cluster");
+  if (kind !== FACTS) throw damaged("it has no cluster metadata");
   hash.update(head).update(payload);
   let value: Partial<Record<keyof BackupFacts, unknown>>;
   try {
     value = JSON.parse(payload.toString("utf8")) ?? {};
   } catch (error) {
-    throw damaged("what it says of its cluster is no JSON", error);
+    throw damaged("its cluster metadata is not JSON", error);
   }
   const { clusterId, index, term, createdMs, skepVersion } = value;
   if (typeof clusterId !== "string" || typeof skepVersion !== "string") {
@@ -119,7 +119,7 @@ async function readFacts(bytes: ByteReader, hash: Hash): Promise<BackupFacts> {
   }
   const numbers = [index, term, createdMs];
   if (!numbers.every((one): one is number => Number.isSafeInteger(one) && Number(one) >= 0)) {
-    throw damaged("it does not say when it was made");
+    throw damaged("it has no creation time");
   }
   return { clusterId, skepVersion, index, term, createdMs } as BackupFacts;
 }
@@ -177,6 +177,6 @@ class ByteReader {
 }
 
 function damaged(why: string, cause?: unknown): ClusterError {
-  const message = `this is no backup that can be restored: ${why}`;
+  const message = `this backup cannot be restored: ${why}`;
   return new ClusterError("INVALID_ARGUMENT", message, cause === undefined ? {} : { cause });
 }

@@ -1,21 +1,21 @@
 /** Tests which requests from browsers are refused. */
 import { describe, expect, it } from "vitest";
-import { type Arrival, refuseForeignPages } from "./foreign-pages.ts";
+import { type RequestSource, refuseForeignPages } from "./foreign-pages.ts";
 
-const UNIX: Arrival = {
+const UNIX: RequestSource = {
   address: undefined,
   encrypted: false,
   hostname: "box.lan",
   readOnly: false,
 };
-const LOOPBACK: Arrival = { ...UNIX, address: "127.0.0.1" };
-const LAN: Arrival = { ...UNIX, address: "192.0.2.1" };
-const TLS: Arrival = { ...LAN, encrypted: true };
-const METRICS: Arrival = { ...LOOPBACK, readOnly: true };
+const LOOPBACK: RequestSource = { ...UNIX, address: "127.0.0.1" };
+const LAN: RequestSource = { ...UNIX, address: "192.0.2.1" };
+const TLS: RequestSource = { ...LAN, encrypted: true };
+const METRICS: RequestSource = { ...LOOPBACK, readOnly: true };
 
 type Headers = Readonly<Record<string, string | readonly string[]>>;
 
-function refusalOf(headers: Headers, arrival: Arrival): string | undefined {
+function refusalOf(headers: Headers, arrival: RequestSource): string | undefined {
   const distinct = Object.entries(headers).map(([name, value]) => [name, [value].flat()] as const);
   try {
     refuseForeignPages(Object.fromEntries(distinct), arrival);
@@ -30,7 +30,7 @@ const local = "127.0.0.1:2375";
 const evil = "evil.example:2375";
 
 describe("refuses", () => {
-  it.each<[string, Headers, Arrival, RegExp]>([
+  it.each<[string, Headers, RequestSource, RegExp]>([
     ["a page's POST", { host: local, origin: "http://evil.example" }, LOOPBACK, /Origin/],
     ["a sandboxed page's POST", { host: local, origin: "null" }, LOOPBACK, /Origin/],
     ["a page of another local port", { host: local, origin: "http://127.0.0.1" }, LOOPBACK, /Or/],
@@ -61,7 +61,7 @@ describe("refuses", () => {
 });
 
 describe("allows", () => {
-  it.each<[string, Headers, Arrival]>([
+  it.each<[string, Headers, RequestSource]>([
     ["docker on a unix socket", { host: "api.moby.localhost" }, UNIX],
     ["an older docker", { host: "docker" }, UNIX],
     ["docker over ssh", { host: "docker.example.com" }, UNIX],

@@ -8,7 +8,7 @@ import { ClusterError } from "../../shared/errors.ts";
 
 export type HeaderValues = Readonly<Record<string, readonly string[] | undefined>>;
 
-export interface Arrival {
+export interface RequestSource {
   /** This machine's address; undefined on a unix socket. */
   readonly address: string | undefined;
   /** A TLS certificate's name stops DNS rebinding. */
@@ -25,7 +25,7 @@ const UNSPECIFIED: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 const ADDRESS = /^(?:\d{1,3}(?:\.\d{1,3}){3}|[0-9a-f:.]*:[0-9a-f:.]*)$/;
 const HOST = /^(?:\[([0-9a-f:.]+)\]|([^\s:[\]/\\?#@]*))(?::\d{1,5})?$/;
 
-export function refuseForeignPages(headers: HeaderValues, arrival: Arrival): void {
+export function refuseForeignPages(headers: HeaderValues, arrival: RequestSource): void {
   const host = onlyValue(headers, "host").toLowerCase();
   const [, ipv6, other = ""] = HOST.exec(host) ?? refuse("Host", host, "expected NAME:PORT");
   const name = ipv6 ?? other.replace(/\.$/, "");

@@ -29,7 +29,7 @@ test("creates a folder and accepts it again later", () => {
 });
 
 test.each<[string, (path: string) => void, RegExp]>([
-  ["a link", (path) => symlinkSync("/", path), /is no directory/],
+  ["a link", (path) => symlinkSync("/", path), /is not a directory/],
   [
     "a folder that others can write to",
     (path) => {

@@ -40,7 +40,7 @@ function realPathOf(path: string): string {
 }
 
 function requireOwn(folder: string, found: Stats): void {
-  if (!found.isDirectory()) refuse(folder, "is no directory");
+  if (!found.isDirectory()) refuse(folder, "is not a directory");
   if (found.uid !== userId()) refuse(folder, `belongs to user ${found.uid}, not to ${userId()}`);
   if (othersMayWrite(found)) refuse(folder, "can be written to by other users");
   for (let above = dirname(folder); ; above = dirname(above)) {

@@ -219,12 +219,12 @@ describe("an operator's root", () => {
     [
       "no CA",
       () => opensslRoot("leaf", P256, "basicConstraints=CA:FALSE"),
-      `${CERT}this certificate is no CA`,
+      `${CERT}this certificate is not a CA`,
     ],
     [
       "a CA that may not sign",
       () => opensslRoot("mute", P256, CA, "keyUsage=digitalSignature"),
-      `${CERT}this certificate is no CA`,
+      `${CERT}this certificate is not a CA`,
     ],
     [
       "no room below it",
@@ -261,7 +261,7 @@ describe("an operator's root", () => {
     const [old, next] = [await createRoot(now), await createRoot(now)];
     const certPem = await crossSign(old, next, now);
     expect(() => parseRoot({ ...next, certPem }, now)).toThrow(
-      `${CERT}this certificate is no root`,
+      `${CERT}this certificate is not a root`,
     );
   });
 

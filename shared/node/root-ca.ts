@@ -51,10 +51,10 @@ function parseRootCertificate(text: string, now: Instant): string {
   }
   const uses = certificate.getExtension(x509.KeyUsagesExtension)?.usages;
   if (!node.ca || (uses !== undefined && (uses & x509.KeyUsageFlags.keyCertSign) === 0)) {
-    refuse(CERT_FIELD, "this certificate is no CA: it may not sign others");
+    refuse(CERT_FIELD, "this certificate is not a CA: it may not sign others");
   }
   if (!(node.checkIssued(node) && node.verify(node.publicKey))) {
-    refuse(CERT_FIELD, "this certificate is no root: another CA has signed it");
+    refuse(CERT_FIELD, "this certificate is not a root: another CA has signed it");
   }
   // A rotation needs an intermediate certificate.
   if (certificate.getExtension(x509.BasicConstraintsExtension)?.pathLength === 0) {

@@ -135,7 +135,7 @@ async function damageAndRejoin(
   await follower.api("/swarm/leave", { method: "POST", query: { force: true } });
   await eventually("it is out of the swarm", 30_000, () => retire(other, swarm.NodeID));
   await rejoin(follower, other);
-  note("joined anew");
+  note("joined again");
   return refused;
 }
 

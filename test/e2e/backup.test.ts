@@ -109,7 +109,7 @@ describe.skipIf(unavailable("docker"))("backup and restore", () => {
     truncateSync(damaged, statSync(damaged).size - 40);
     const node = cluster.named("manager-2");
     const local = await node.skep("backup", "restore", damaged);
-    expect(local.stderr).toContain("this is no backup that can be restored: it ends too early");
+    expect(local.stderr).toContain("this backup cannot be restored: it ends too early");
     const sent = await runCommand("curl", [
       ...["-sS", "--unix-socket", node.plan.socket, "-X", "POST", "--data-binary", `@${damaged}`],
       "http://skep/skep/v1/restore",

@@ -117,7 +117,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
   }
 
   /** 200 datagrams a second from each host to the next. */
-  async function flowing<T>(meanwhile: () => Promise<T>): Promise<T> {
+  async function flowing<T>(disturbance: () => Promise<T>): Promise<T> {
     const servers = await Promise.all(
       hosts.nodes.map(async (host) =>
         serveDatagrams(await spaceOf(host, "secret-web"), DATAGRAMS, host.name, hosts.folder),
@@ -129,7 +129,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
         const to = await addressOf(hosts.node((at + 1) % 3), "secret-web");
         flows.push(startFlow(await spaceOf(host, "secret-probe"), to, DATAGRAMS, hosts.folder));
       }
-      const result = await meanwhile();
+      const result = await disturbance();
       for (const [at, flow] of flows.splice(0).entries()) {
         const { sent, lost } = await flow.stop();
         expect(sent, "of a flow that flows").toBeGreaterThan(100);
@@ -219,11 +219,11 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     const processes = async (): Promise<readonly string[]> =>
       (await host.runOk("pgrep", "-f", device)).split("\n");
     const kept = (): number => host.log().split("manages the network host").length;
-    const [pids, keepers] = [await processes(), kept()];
+    const [pids, ownersBefore] = [await processes(), kept()];
     await flowing(async () => {
       await host.crash();
       await host.start();
-      await eventually("the next one keeps the networks", BOUND_MS, () => kept() > keepers);
+      await eventually("the next one keeps the networks", BOUND_MS, () => kept() > ownersBefore);
       await allAnswer("secret");
     });
     expect((await tunnelOf(host)).space).toBe(space);

@@ -35,7 +35,7 @@ describe.skipIf(unavailable("docker"))("service logs", () => {
 
   test("warn that a killed node's lines are missing", async () => {
     await cluster.named("worker-1").crash();
-    await eventually("the gap is told", 10_000, async () => {
+    await eventually("the gap is reported", 10_000, async () => {
       const { stdout, stderr } = await cluster.first.docker("service", "logs", "talk");
       return `${stdout}${stderr}`.includes("incomplete log stream");
     });

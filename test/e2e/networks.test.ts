@@ -11,7 +11,7 @@ const DATAGRAMS = 9000;
 /** Usually reaches all three tasks. */
 const ANY_PORTS = Array.from({ length: 20 }, () => 0);
 /** Allows for a busy machine. */
-const PATIENT = ["--max-time", "30"];
+const LONG_TIMEOUT = ["--max-time", "30"];
 /** `/cgi-bin/client` returns the client's address. */
 const SERVE = [
   "printf '#!/bin/sh\\nprintf \"Content-Type: text/plain\\\\n\\\\n\";echo $REMOTE_ADDR'",
@@ -164,9 +164,15 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       for (const who of [hosts.client, hosts.outsider, ...others]) {
         // Tasks take turns, so this reaches all.
         for (let n = 0; n < hosts.nodes.length; n++) {
-          const seen = await who.curl(`http://${host.address}:8000/cgi-bin/client`, ...PATIENT);
+          const seen = await who.curl(
+            `http://${host.address}:8000/cgi-bin/client`,
+            ...LONG_TIMEOUT,
+          );
           expect(seen.replace("::ffff:", "").replace(/[[\]]/g, "")).toBe(who.address);
-          const seen6 = await who.curl(`http://[${host.address6}]:8000/cgi-bin/client`, ...PATIENT);
+          const seen6 = await who.curl(
+            `http://[${host.address6}]:8000/cgi-bin/client`,
+            ...LONG_TIMEOUT,
+          );
           expect(seen6.replace(/[[\]]/g, "")).toBe(who.address6);
         }
       }
@@ -176,7 +182,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
   test("every host answers a load balancer in front of all hosts", async () => {
     for (let n = 0; n < 60; n++) {
       const host = hosts.node(n % hosts.nodes.length);
-      const answer = await hosts.client.curl(`http://${host.address}:8000${WHO}`, ...PATIENT);
+      const answer = await hosts.client.curl(`http://${host.address}:8000${WHO}`, ...LONG_TIMEOUT);
       expect(all()).toContain(answer);
     }
   });
@@ -234,7 +240,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       for (let n = 0; n < 10; n++) seen.add(await ask());
       return seen.size;
     };
-    const atPort = (): Promise<string> => client.curl(`${at(first)}${WHO}`, ...PATIENT);
+    const atPort = (): Promise<string> => client.curl(`${at(first)}${WHO}`, ...LONG_TIMEOUT);
     const atName = (): Promise<string> =>
       inTask(first, "probe", `wget -qO- http://labels:8080${WHO}`);
 
@@ -247,7 +253,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       return (await answers(atPort)) === 3 && (await answers(atName)) === 3;
     });
 
-    const seenAs = (): Promise<string> => client.curl(`${at(first)}/cgi-bin/client`, ...PATIENT);
+    const seenAs = (): Promise<string> =>
+      client.curl(`${at(first)}/cgi-bin/client`, ...LONG_TIMEOUT);
     await change("--label-add", "skep.ingress.client-ip=off");
     await eventually("tasks see the host that was asked", BOUND_MS, async () => {
       const seen = [await seenAs(), await seenAs(), await seenAs()];

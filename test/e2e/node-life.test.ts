@@ -10,9 +10,9 @@ import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type {
   InitRequest,
-  JoinRequest,
-  Membership,
+  JoinedNode,
   StopReason,
+  SwarmJoinRequest,
 } from "../../agent/node/lifecycle.ts";
 import { NodeLifecycle } from "../../agent/node/node-loop.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -51,14 +51,14 @@ interface TestNode {
   readonly stateDir: string;
   readonly listenAddr: string;
   /** The membership that the agent's parts last started with. */
-  membership(): Membership;
+  membership(): JoinedNode;
   readonly stops: StopReason[];
 }
 
 function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
   const stateDir = join(dir, name);
   const listenAddr = `127.77.${process.pid % 250}.${nextHost++}:2377`;
-  let membership: Membership | undefined;
+  let membership: JoinedNode | undefined;
   const stops: StopReason[] = [];
   const life = new NodeLifecycle({
     stateDir,
@@ -84,7 +84,7 @@ function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
     requestTimeoutMs,
   });
   lives.push(life);
-  const known = (): Membership => {
+  const known = (): JoinedNode => {
     if (membership === undefined) throw new Error(`${name}: the agent's parts never started`);
     return membership;
   };
@@ -113,7 +113,7 @@ function initRequest(listenAddr: string, change: Partial<InitRequest> = {}): Ini
   };
 }
 
-function joinRequest(to: TestNode, listenAddr: string, joinToken: string): JoinRequest {
+function joinRequest(to: TestNode, listenAddr: string, joinToken: string): SwarmJoinRequest {
   const remoteAddrs = [to.listenAddr];
   return {
     listenAddr,
@@ -215,10 +215,10 @@ test("a join that times out reports that the manager's port is taken", async () 
 });
 
 test("a join without a token is pending while no manager answers", async () => {
-  const nobody = machine("one");
+  const unreachable = machine("one");
   const node = machine("two", 500);
   await node.life.start();
-  const joining = node.life.join(joinRequest(nobody, node.listenAddr, ""));
+  const joining = node.life.join(joinRequest(unreachable, node.listenAddr, ""));
   await expect(joining).rejects.toThrow("Timeout was reached before node joined");
   expect(node.life.status().state).toBe("pending");
   await node.life.leave(true);

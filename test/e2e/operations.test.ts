@@ -100,7 +100,7 @@ describe.skipIf(unavailable("docker"))("operations", () => {
     const create = ["service", "create", "--name", "web", "--update-monitor", "100ms"];
     await leader.dockerOk(...create, "host", "sleep", "100000");
     for (let n = 0; n < 3; n++) await leader.dockerOk("service", "update", "--force", "web");
-    await eventually("one task of before is left", 15_000, async () => {
+    await eventually("one old task is left", 15_000, async () => {
       const lines = await leader.dockerOk("service", "ps", "web", "--format", "{{.DesiredState}}");
       return lines.split("\n").sort().join() === "Running,Shutdown";
     });
@@ -114,7 +114,7 @@ describe.skipIf(unavailable("docker"))("operations", () => {
     const token = await leader.dockerOk("swarm", "join-token", "-q", "worker");
     const to = leader.controlAddr;
     await worker.dockerOk("swarm", "join", "--token", token, ...addressFlags(worker), to);
-    await eventually("its node of before is gone", 20_000, async () => {
+    await eventually("its previous node is gone", 20_000, async () => {
       const lines = await leader.dockerOk("node", "ls", "--format", "{{.ID}} {{.Status}}");
       const down = lines
         .split("\n")
@@ -283,7 +283,7 @@ describe.skipIf(unavailable("docker"))("operations", () => {
     const key = await leader.dockerOk("swarm", "unlock-key", "--rotate", "-q");
     expect(key).not.toBe(old);
     await eventually(
-      "the other has sealed its keys anew",
+      "the other has sealed its keys again",
       15_000,
       () => readFileSync(keyFile, "utf8") !== sealed && other.log().split("unlock key").length > 2,
     );

@@ -214,8 +214,8 @@ describe("skep", () => {
     });
     expect((await skep("nonsense")).code).toBe(2);
     expect((await skep("service", "create", "--name", "web", "host")).code).toBe(1);
-    const nobody = ["-H", "unix:///nonexistent.sock", "node", "ls"];
-    const lost = await runCommand(process.execPath, [SKEP, ...nobody]);
+    const unreachable = ["-H", "unix:///nonexistent.sock", "node", "ls"];
+    const lost = await runCommand(process.execPath, [SKEP, ...unreachable]);
     expect(lost.code).toBe(4);
     expect(lost.stderr).toContain("Is it running?");
     const stuck = ["service", "create", "--name", "stuck", "--constraint", "node.labels.x==y"];

@@ -20,7 +20,7 @@ export interface WrkResult {
 }
 
 /** By default wrk counts answers after 2 s as lost. */
-const PATIENT = ["--timeout", "30s"];
+const LONG_TIMEOUT = ["--timeout", "30s"];
 
 /** @param enter a command prefix, such as nsenter */
 export async function wrk(
@@ -29,7 +29,7 @@ export async function wrk(
   run: WrkRun,
   enter: readonly string[] = [],
 ): Promise<WrkResult> {
-  const flags = ["-t1", `-c${run.connections}`, `-d${run.seconds}s`, "--latency", ...PATIENT];
+  const flags = ["-t1", `-c${run.connections}`, `-d${run.seconds}s`, "--latency", ...LONG_TIMEOUT];
   if (run.close === true) flags.push("-H", "Connection: close");
   const [command = "", ...words] = [...enter, "wrk", ...flags, url];
   return parseWrk(await from.runOk(command, ...words));

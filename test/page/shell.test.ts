@@ -70,7 +70,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     expect(await time.getAttribute("aria-valuetext")).toBe("now");
   });
 
-  test("a lost connection and a lost quorum are told, and end", async () => {
+  test("shows a lost connection and a lost quorum until they recover", async () => {
     server.hasLeader = false;
     server.dropReaders();
     await page.getByText("No connection for").waitFor();

@@ -71,9 +71,9 @@ describe.skipIf(unavailable("docker"))("a manager's certificate", () => {
       return (await triesAll(open)).every((code) => code === REFUSED);
     });
     for (const node of cluster.nodes.filter((one) => one !== victim)) {
-      const anew = dialAs(stolen, node.controlAddr);
-      expect(await triesAll(anew), node.name).not.toContain("done");
-      anew.close();
+      const redialed = dialAs(stolen, node.controlAddr);
+      expect(await triesAll(redialed), node.name).not.toContain("done");
+      redialed.close();
     }
   });
 

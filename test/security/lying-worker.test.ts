@@ -157,7 +157,7 @@ describe("a worker that lies", () => {
     const publish = ["--publish", "18080:80", "--detach", "--name", "mesh"];
     await manager.dockerOk("service", "create", ...publish, "host", "sleep", "100000");
     const peersOf = async (agent: PosingAgent): Promise<readonly string[]> => {
-      const peers = await heardBy(agent, "peers are told", ({ networkState }) =>
+      const peers = await heardBy(agent, "the peers arrive", ({ networkState }) =>
         networkState?.peers?.length ? networkState.peers : undefined,
       );
       return peers.map(({ networkHost }) => networkHost ?? "");

@@ -192,7 +192,7 @@ describe.skipIf(unavailable("docker"))("the web page of managers", () => {
     await eventually("there is a prompt", SOON_MS, () => terminal.bytes !== "");
     await other.crash();
     const { code, reason } = await terminal.closed;
-    expect([code, reason]).toEqual([4503, expect.stringContaining("no quorum of managers")]);
+    expect([code, reason]).toEqual([4503, expect.stringContaining("until a quorum of managers")]);
     const late = pageOf(manager);
     expect((await late.logIn(Token)).status).toBe(200);
     const live = late.open("/stream/skep/v1/live");

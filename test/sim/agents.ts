@@ -2,7 +2,7 @@
 import { FakeRuntime } from "../../agent/runtime/fake/fake-runtime.ts";
 import type { Runtime } from "../../agent/runtime/runtime.ts";
 import { AgentSession, type ManagerConnection } from "../../agent/session/session-loop.ts";
-import { replay, type SavedTasks, type TaskDb, type TaskRecord } from "../../agent/task/task-db.ts";
+import { replay, type SavedTasks, type StoredTask, type TaskDb } from "../../agent/task/task-db.ts";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { skep } from "../../proto/messages.ts";
 import type { Clock } from "../../shared/clock.ts";
@@ -38,7 +38,7 @@ export class AgentHost {
   readonly name: string;
   readonly runtime: FakeRuntime;
   readonly #ports: AgentPorts;
-  #records: TaskRecord[] = [];
+  #records: StoredTask[] = [];
   #life: Life;
   #session: AgentSession | undefined;
   #generation = 0;
@@ -159,7 +159,7 @@ export class AgentHost {
     return {
       session: client,
       publishLogs: () => {
-        throw new ClusterError("UNAVAILABLE", "nobody reads logs here");
+        throw new ClusterError("UNAVAILABLE", "the simulation has no log readers");
       },
       close: () => client.fail(new ClusterError("CANCELLED", "closed")),
     };

@@ -45,7 +45,7 @@ interface Act {
 /** Cuts the new leader off, so that only it has its first entry. */
 function overthrow(stage: Stage, { old, usurper, mend }: Act): void {
   const { world, managers } = stage;
-  world.note(`figure 8: ${usurper.name} writes what nobody gets`);
+  world.note(`figure 8: ${usurper.name} writes entries that reach no peer`);
   const others = managers.hosts.filter((host) => host !== usurper);
   const mendUsurper = part(stage, [usurper], others);
   world.after(world.between(30, 100), () => {

@@ -234,7 +234,7 @@ export class NetworkChurn {
   unrest(): string | undefined {
     if (!this.#managers.whole()) return "managers are not whole";
     const leader = this.#managers.leader?.process;
-    if (leader === undefined) return "nobody leads";
+    if (leader === undefined) return "no manager leads";
     return this.#services.unrest() ?? this.#networkUnrest(leader);
   }
 

@@ -228,7 +228,7 @@ export class RaftTransport implements Transport {
     const { network } = this.#ports;
     return new Promise((resolve, reject) => {
       const unavailable = (): void =>
-        reject(new ClusterError("UNAVAILABLE", `nobody answers at ${addr}`));
+        reject(new ClusterError("UNAVAILABLE", `no answer at ${addr}`));
       const timer = this.life.after(JOIN_TIMEOUT_MS, unavailable);
       this.life.after(network.delayMs(), () => {
         const endpoint = this.#ports.at(addr);

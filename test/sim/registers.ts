@@ -34,7 +34,7 @@ export class RegisterClients {
 
   async prepare(): Promise<void> {
     const leader = this.#ports.managers.leader?.process;
-    if (leader === undefined) throw new Error("nobody leads");
+    if (leader === undefined) throw new Error("no manager leads");
     await leader.store.update((tx) => {
       for (const key of REGISTERS) {
         const spec = { Name: key, Labels: { [LABEL]: "" } };

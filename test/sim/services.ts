@@ -72,7 +72,7 @@ export class Services {
   /** What is not yet as it should be. */
   unrest(): string | undefined {
     const leader = this.#ports.managers.leader?.process;
-    if (leader === undefined) return "nobody leads";
+    if (leader === undefined) return "no manager leads";
     const { members } = leader.consensus.status();
     return leader.store.view((tx) => this.#misplaced(tx, members) ?? this.#unrest(tx));
   }

@@ -17,7 +17,7 @@ import type { Finding } from "../../network/doctor/finding.ts";
 import { type NodeLife, swarmHeader } from "../../node/lifecycle.ts";
 import type { NodePage } from "../../page/node-page-driver.ts";
 import { buildPruneQuery, loweredTarget } from "../lowering.ts";
-import type { HostFacts } from "../swarm-info.ts";
+import type { HostInfo } from "../swarm-info.ts";
 import { forward } from "./forward.ts";
 import type { PageGuard } from "./page-guard.ts";
 import type { EnginePing, Upstream, UpstreamAddress } from "./upstream.ts";
@@ -28,7 +28,7 @@ export interface EngineProxyOptions {
   readonly life: NodeLife;
   /** Undefined where tasks run as processes. */
   readonly engine: UpstreamAddress | undefined;
-  readonly host: HostFacts;
+  readonly host: HostInfo;
   readonly networks?: () => NetworkAccess | undefined;
   /** Undefined without a web page on this node. */
   readonly page?: () => NodePage | undefined;

@@ -47,7 +47,7 @@ async function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
   const parts: Buffer[] = [];
   let size = 0;
   const inTime = AbortSignal.timeout(BODY_TIMEOUT_MS);
-  const stop = (): unknown => incoming.destroy(new Error(`not whole after ${BODY_TIMEOUT_MS} ms`));
+  const stop = (): unknown => incoming.destroy(new Error(`incomplete after ${BODY_TIMEOUT_MS} ms`));
   inTime.addEventListener("abort", stop);
   try {
     for await (const part of incoming.iterator({ destroyOnReturn: false })) {
@@ -60,7 +60,7 @@ async function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
     }
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    throw new ClusterError("INVALID_ARGUMENT", `body: broke off: ${messageOf(error)}`);
+    throw new ClusterError("INVALID_ARGUMENT", `body: interrupted: ${messageOf(error)}`);
   } finally {
     inTime.removeEventListener("abort", stop);
   }

@@ -56,7 +56,7 @@ async function listOf(
 function textOf(value: unknown): string {
   return typeof value === "object" && value !== null && "message" in value
     ? String(value.message)
-    : "the answer was not understood";
+    : "cannot parse the response";
 }
 
 /** Spares the bridges of overlays, because only the swarm knows whether it needs them. */
@@ -228,7 +228,7 @@ async function connectAll(
     if (status === 200) continue;
     const remove = loweredTarget(target.version, `/containers/${id}`, "?force=1&v=1", version);
     await engine.json({ method: "DELETE", target: remove, signal }).catch((error: unknown) => {
-      throw new ClusterError("INTERNAL", `container ${id} is left behind: ${messageOf(error)}`);
+      throw new ClusterError("INTERNAL", `cannot remove container ${id}: ${messageOf(error)}`);
     });
     const why =
       typeof value === "object" && value !== null && "message" in value ? value.message : "";

@@ -47,5 +47,5 @@ async function refusalIn(answer: IncomingMessage): Promise<ClusterError> {
   for await (const part of answer) parts.push(part);
   const { message } = JSON.parse(Buffer.concat(parts).toString()) as { readonly message?: string };
   const code = answer.statusCode === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE";
-  return new ClusterError(code, message ?? "the manager's answer was not understood");
+  return new ClusterError(code, message ?? "cannot parse the manager's response");
 }

@@ -116,5 +116,5 @@ function logCall(
   const client = clientOf(parts, incoming) ?? "the unix socket";
   const level = FREQUENT.has(action) ? "debug" : "info";
   const fields = { client, action, container, task: taskId, ...(command && { command }) };
-  parts.logger[level](fields, "a client reaches a task on another node");
+  parts.logger[level](fields, "a client connects to a task on another node");
 }

@@ -118,7 +118,7 @@ export function readUpgradeBody(
     };
     const onClose = (): void => {
       clearTimeout(limit);
-      reject(new ClusterError("CANCELLED", "the client is gone"));
+      reject(new ClusterError("CANCELLED", "the client disconnected"));
     };
     const onData = (part: Buffer): void => {
       got = Buffer.concat([got, part]);

@@ -154,7 +154,7 @@ export class Upstream {
     };
     const version = parseApiVersion(header("api-version"));
     if (version === undefined) {
-      throw new ClusterError("UNAVAILABLE", `${this.#what} did not tell its API version`);
+      throw new ClusterError("UNAVAILABLE", `${this.#what} did not report its API version`);
     }
     return {
       version,

@@ -23,7 +23,7 @@ export async function pruneVolumes(
   }
   const usage = await engine.json({ method: "GET", target: to("/system/df"), signal });
   if (usage.status !== 200) {
-    throw new ClusterError("UNAVAILABLE", `the engine does not list its volumes: ${usage.status}`);
+    throw new ClusterError("UNAVAILABLE", `cannot list the engine's volumes: ${usage.status}`);
   }
   const removed: string[] = [];
   let bytes = 0;

@@ -13,7 +13,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import type { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { atSomeManager } from "../../node/adapters/ca-client.ts";
-import type { Membership } from "../../node/lifecycle.ts";
+import type { JoinedNode } from "../../node/lifecycle.ts";
 import {
   type EngineClient,
   EngineError,
@@ -28,7 +28,7 @@ import { LocalNames } from "./local-names-driver.ts";
 import { type EngineContainer, matchAttachments } from "./plan-attachments.ts";
 
 export interface AttachmentsOptions {
-  readonly membership: Pick<Membership, "managers" | "identity" | "nodeId">;
+  readonly membership: Pick<JoinedNode, "managers" | "identity" | "nodeId">;
   readonly client: EngineClient;
   readonly network: Pick<NodeNetwork, "attach" | "beside" | "started" | "release">;
   readonly model: NetworkModel;

@@ -19,7 +19,7 @@ export function encryptionFindings(facts: EncryptionFacts): readonly Finding[] {
   const { lacking, failing, networks, kind, ports, peers } = facts;
   const subject = "encryption";
   if (lacking !== "") {
-    const why = `no encrypted network can be here: ${lacking}`;
+    const why = `encrypted networks are unavailable: ${lacking}`;
     return [(networks.length === 0 ? warning : problem)(subject, why)];
   }
   if (networks.length === 0) return [];

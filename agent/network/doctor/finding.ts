@@ -1,8 +1,8 @@
 /** One result of `skep network doctor`. */
-export type Level = "ok" | "warning" | "problem";
+export type FindingLevel = "ok" | "warning" | "problem";
 
 export interface Finding {
-  readonly level: Level;
+  readonly level: FindingLevel;
   /** Such as "kernel" or "peer host-2". */
   readonly subject: string;
   readonly message: string;
@@ -11,7 +11,7 @@ export interface Finding {
 type Maker = (subject: string, message: string) => Finding;
 
 const of =
-  (level: Level): Maker =>
+  (level: FindingLevel): Maker =>
   (subject, message) => ({ level, subject, message });
 
 export const ok: Maker = of("ok");

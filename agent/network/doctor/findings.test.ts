@@ -83,15 +83,15 @@ test.each<[string, DoctorFacts, string]>([
   ["no VXLAN", withKernel({ vxlan: "Operation not supported" }), "no VXLAN devices"],
   ["no nftables", withKernel({ nft: "not found" }), "nftables does not work"],
   ["none for bridges", withKernel({ nftBridge: "not supported" }), "no tables for bridges"],
-  ["no bridge", withNetwork({ hasBridge: false }), "its bridge skbfront is not there"],
-  ["no device", withNetwork({ hasVxlan: false }), "its device skxfront is not there"],
+  ["no bridge", withNetwork({ hasBridge: false }), "its bridge skbfront is missing"],
+  ["no device", withNetwork({ hasVxlan: false }), "its device skxfront is missing"],
   ["MTU too large", withNetwork({ mtu: 1500 }), "do not fit the 1500"],
   ["strict filter", withNetwork({ rpFilter: 1 }), "rp_filter of skbfront is strict"],
   ["MTU too large, encrypted", withNetwork({ mtu: 1371, encrypted: true }), "WireGuard's 130"],
   [
     "no WireGuard",
     encrypted({ lacking: "wireguard-go is not installed" }),
-    "no encrypted network can be here: wireguard-go is not installed",
+    "encrypted networks are unavailable: wireguard-go is not installed",
   ],
   ["a tunnel that fails", encrypted({ failing: "wg: in use" }), "nothing is sent to other nodes"],
   ["a peer without a key", withPeer({ hasKey: false }), "192.0.2.2 has no WireGuard"],
@@ -138,7 +138,7 @@ test.each<[string, DoctorFacts, string]>([
   [
     "a failing pass",
     { ...WELL, failing: "ip: no" },
-    "what the managers say is not in force: ip: no",
+    "the managers' network state is not applied: ip: no",
   ],
   [
     "a network that is not in force",
@@ -161,7 +161,7 @@ test("a peer's invalid address is a warning, not a problem", () => {
   expect(isSick(findings)).toBe(false);
   const warned = findings.filter(({ level }) => level === "warning");
   expect(warned).toEqual([
-    { level: "warning", subject: "node n9", message: `left out here: ${why}` },
+    { level: "warning", subject: "node n9", message: `skipped on this node: ${why}` },
   ]);
 });
 
@@ -175,7 +175,9 @@ test("reports encrypted sessions, and warns early when encryption cannot work", 
     "ok: front: 1 peers have a session (wireguard-go, 7946 and 7947/udp)",
   );
   expect(told(encrypted({ networks: [] }))).toBe("");
-  expect(told(encrypted({ networks: [], lacking: "no wg" }))).toContain("warning: no encrypted");
+  expect(told(encrypted({ networks: [], lacking: "no wg" }))).toContain(
+    "warning: encrypted networks are unavailable",
+  );
 });
 
 test("names a dropping firewall chain when a peer is silent", () => {
@@ -204,7 +206,7 @@ test("finds foreign firewall chains with a DROP policy", () => {
     ],
   });
   expect(droppingChains(ruleset, "input")).toEqual(["chain inet filter c (policy drop)"]);
-  const words = "chain inet filter c (policy drop) drops what nothing in it accepts";
+  const words = "chain inet filter c (policy drop) drops packets by default";
   expect(droppingChains(ruleset, "forward")).toEqual(["chain inet filter c (policy drop)"]);
   const facts = withKernel({ blocking: droppingChains(ruleset, "forward") });
   const warned = findingsOf(facts).filter(({ level }) => level === "warning");

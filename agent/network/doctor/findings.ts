@@ -61,7 +61,7 @@ const WIREGUARD_BYTES = 130;
 export function findingsOf(facts: DoctorFacts): readonly Finding[] {
   if (facts.lacking !== "") {
     return [
-      problem("node", `this node has no networks of the cluster: ${facts.lacking}`),
+      problem("node", `cluster networks are unavailable on this node: ${facts.lacking}`),
       ...facts.managers.map(managerFinding),
     ];
   }
@@ -69,10 +69,10 @@ export function findingsOf(facts: DoctorFacts): readonly Finding[] {
   return [
     ...(kernel === undefined ? [] : kernelFindings(facts, kernel)),
     ...foundBy([
-      failing !== "" && problem("node", `what the managers say is not in force: ${failing}`),
+      failing !== "" && problem("node", `the managers' network state is not applied: ${failing}`),
     ]),
     ...facts.failed.map(({ row, why }) => problem(row, why)),
-    ...facts.leftOut.map(({ row, why }) => warning(row, `left out here: ${why}`)),
+    ...facts.leftOut.map(({ row, why }) => warning(row, `skipped on this node: ${why}`)),
     ...facts.managers.map(managerFinding),
     ...facts.peers.flatMap((peer) => peerFindings(facts, peer)),
     ...(encryption === undefined ? [] : encryptionFindings(encryption)),
@@ -94,7 +94,7 @@ function kernelFindings(
       problem(
         "kernel",
         "nftables has no tables for bridges (CONFIG_NF_TABLES_BRIDGE), so replies of published " +
-          `ports find no way back: ${nftBridge}`,
+          `ports have no return route: ${nftBridge}`,
       ),
     !ipForward &&
       problem("kernel", "net.ipv4.ip_forward is 0: no container reaches another host; set it to 1"),
@@ -103,7 +103,7 @@ function kernelFindings(
     blocking.length > 0 &&
       warning(
         "firewall",
-        `${blocking.join(" and ")} drops what nothing in it accepts: let it accept what comes ` +
+        `${blocking.join(" and ")} drops packets by default: let it accept what comes ` +
           "from or goes to devices skb*, or containers and published ports are cut off",
       ),
   ]);
@@ -128,8 +128,8 @@ function networkFindings(network: NetworkFact, underlayMtu: number): readonly Fi
     : [VXLAN_BYTES, "VXLAN's"];
   const subject = `network ${name}`;
   const findings = foundBy([
-    !hasBridge && problem(subject, `its bridge ${bridge} is not there or down`),
-    !hasVxlan && problem(subject, `its device ${vxlan} is not there or down`),
+    !hasBridge && problem(subject, `its bridge ${bridge} is missing or down`),
+    !hasVxlan && problem(subject, `its device ${vxlan} is missing or down`),
     hasVxlan &&
       mtu > underlayMtu - bytes &&
       problem(
@@ -198,7 +198,10 @@ function namesFindings({ names, kernel }: DoctorFacts): readonly Finding[] {
   const silent = names.probes.filter(({ ms }) => ms === undefined);
   const dropping = kernel?.dropping ?? [];
   const unheard = silent.map(({ network, address }) =>
-    problem("names", `network ${network}: ${address} does not answer, though it is listened on`),
+    problem(
+      "names",
+      `network ${network}: the name server listens on ${address} but does not answer`,
+    ),
   );
   const shut = foundBy([
     // Most firewalls accept the host's packets to itself, but not containers'.
@@ -206,7 +209,7 @@ function namesFindings({ names, kernel }: DoctorFacts): readonly Finding[] {
       names.addresses.length > 0 &&
       warning(
         "names",
-        `${dropping.join(" and ")} drops what nothing accepts: containers need port 53 of ` +
+        `${dropping.join(" and ")} drops packets by default: containers need port 53 of ` +
           `${names.addresses.join(", ")}`,
       ),
   ]);

@@ -56,7 +56,7 @@ export class HostNetwork implements NodeNetwork {
       if (uid !== 0) folder = makeOwnFolder(join(tmpdir(), `skep-${uid}`), 0o700);
     } catch (error) {
       // A second agent will find the ports taken.
-      this.#logger.warn({ err: messageOf(error) }, "no lock for published ports");
+      this.#logger.warn({ err: messageOf(error) }, "cannot take the lock for published ports");
       return undefined;
     }
     return new Ownership({

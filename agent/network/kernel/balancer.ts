@@ -77,7 +77,7 @@ export interface Balanced {
 }
 
 /** By the map's name. */
-export type Slots = ReadonlyMap<CommandText, readonly CommandText[]>;
+export type BalancerSlots = ReadonlyMap<CommandText, readonly CommandText[]>;
 
 /**
  * A slot's key is its number and the constant address family. nftables 1.1.7 stores a lone number
@@ -91,10 +91,10 @@ const FIRST_SLOT = cmd`numgen inc mod 1 . meta nfproto`;
 export class Balancer {
   readonly sets: Map<CommandText, NftSet> = new Map();
   readonly slots: Map<CommandText, readonly CommandText[]> = new Map();
-  readonly #before: Slots;
+  readonly #before: BalancerSlots;
   readonly #salt: string;
 
-  constructor(before: Slots, salt: string) {
+  constructor(before: BalancerSlots, salt: string) {
     this.#before = before;
     this.#salt = salt;
   }

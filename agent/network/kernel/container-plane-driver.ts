@@ -6,7 +6,7 @@ import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { namespaceInode } from "../network-namespace-driver.ts";
 import type { LeftOut } from "../parse-rows.ts";
-import { Turns } from "../turns.ts";
+import { SerialQueue } from "../serial-queue.ts";
 import { cmd } from "./command-text.ts";
 import { enterProcess, NetCommands } from "./commands-driver.ts";
 import type { EngineNetworks } from "./engine-networks-driver.ts";
@@ -18,7 +18,7 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 import { ASK, askedServers, ROUTE_LOOPBACK, resolverChains, resolverOf } from "./plan-resolver.ts";
 import { type ContainerRoute, planRoutes, routeWords } from "./plan-routes.ts";
 import { NO_VIRTUAL, planVirtual, type VirtualPlan } from "./plan-virtual.ts";
-import { isIpv6, type Member, type Topology } from "./topology.ts";
+import { isIpv6, type Topology, type TopologyMember } from "./topology.ts";
 
 /** Has one task per network that the container was attached to separately. */
 interface Container {
@@ -33,14 +33,14 @@ interface Container {
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
   stopping: boolean;
   /** Serializes changes to the namespace. */
-  readonly turns: Turns;
+  readonly turns: SerialQueue;
 }
 
 export interface InForce {
   readonly overlays: readonly OverlayPlan[];
   readonly topology: Topology;
   /** Members by task. */
-  readonly placesOf: ReadonlyMap<string, readonly Member[]>;
+  readonly placesOf: ReadonlyMap<string, readonly TopologyMember[]>;
 }
 
 /** The exit status says whether our table is whole. */
@@ -86,7 +86,12 @@ export class ContainerPlane {
       return;
     }
     const commands = new NetCommands(enterProcess(pid));
-    const fresh = { plan: NO_VIRTUAL, table: null, interfaces: undefined, turns: new Turns() };
+    const fresh = {
+      plan: NO_VIRTUAL,
+      table: null,
+      interfaces: undefined,
+      turns: new SerialQueue(),
+    };
     const tasks = new Set([taskId]);
     this.#containers.set(namespace, { pid, namespace, commands, tasks, stopping: false, ...fresh });
   }
@@ -246,7 +251,7 @@ export class ContainerPlane {
   /** Sets the hardware addresses that other nodes send to. */
   async #address(
     commands: NetCommands,
-    places: readonly Member[],
+    places: readonly TopologyMember[],
     links: readonly LinkView[],
     signal: AbortSignal,
   ): Promise<readonly string[]> {

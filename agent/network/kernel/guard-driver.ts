@@ -4,7 +4,7 @@
  */
 import { tunnelAddress } from "../tunnel/tunnel-address.ts";
 import type { NetCommands } from "./commands-driver.ts";
-import { LiveTables } from "./live-tables.ts";
+import { LiveNftTables } from "./live-tables.ts";
 import { GUARD_TABLE, ZONES_TABLE } from "./names.ts";
 import { NO_ZONES, planEntryZones } from "./plan-entry-zones.ts";
 import { planGuard } from "./plan-guard.ts";
@@ -12,15 +12,15 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 import type { Topology } from "./topology.ts";
 
 export class Guard {
-  readonly #host: LiveTables;
+  readonly #host: LiveNftTables;
   /** Missing while no network is encrypted. */
-  readonly #tunnels: LiveTables;
+  readonly #tunnels: LiveNftTables;
   readonly #networkHost: string;
 
   constructor(host: NetCommands, tunnels: NetCommands, networkHost: string) {
     this.#networkHost = networkHost;
-    this.#host = new LiveTables(host);
-    this.#tunnels = new LiveTables(tunnels);
+    this.#host = new LiveNftTables(host);
+    this.#tunnels = new LiveNftTables(tunnels);
   }
 
   async apply(

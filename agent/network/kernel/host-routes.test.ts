@@ -19,8 +19,8 @@ test.each<[string, string, string | undefined]>([
   ["a manager", "10.0.7.0/24", "10.0.7.9 (a manager)"],
   ["the host itself", "10.0.5.0/24", "10.0.5.7 (this host's own, of eth0)"],
   ["the host's IPv6 address", "fd00:1::/64", "fd00:1::7 (this host's own, of eth0)"],
-  ["nobody, though it is part of the host's network", "10.0.9.0/24", undefined],
-  ["nobody but the overlay itself", "10.9.0.0/24", undefined],
+  ["nothing, though it is part of the host's network", "10.0.9.0/24", undefined],
+  ["nothing but the overlay itself", "10.9.0.0/24", undefined],
 ])("checks an overlay whose subnet contains %s", (_what, subnet, address) => {
   const reason = blockedBy({ subnets: [{ subnet: parsed(subnet), gateway: "" }] }, WAYS);
   if (address === undefined) expect(reason).toBeUndefined();

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ip, ips, subnet } from "../../../test/lib/network-values.ts";
 import type { Overlay } from "../segments.ts";
 import { withIngressIpv6 } from "./ingress-ipv6.ts";
-import type { Member, Topology } from "./topology.ts";
+import type { Topology, TopologyMember } from "./topology.ts";
 
 const INGRESS = {
   id: "ing",
@@ -11,9 +11,9 @@ const INGRESS = {
   subnets: [{ subnet: subnet("10.0.0.0/24"), gateway: ip("10.0.0.2") }],
 } as unknown as Overlay;
 const FRONT = { ...INGRESS, id: "front", ingress: false };
-const member = (networkId: string, addresses: readonly string[]): Member =>
-  ({ id: `t/${networkId}`, networkId, addresses: ips(...addresses) }) as unknown as Member;
-const topology = (networks: readonly Overlay[], members: readonly Member[]): Topology => ({
+const member = (networkId: string, addresses: readonly string[]): TopologyMember =>
+  ({ id: `t/${networkId}`, networkId, addresses: ips(...addresses) }) as unknown as TopologyMember;
+const topology = (networks: readonly Overlay[], members: readonly TopologyMember[]): Topology => ({
   networks,
   members,
   services: [],

@@ -158,7 +158,7 @@ export class KernelNetwork implements NodeNetwork {
       signal.throwIfAborted();
       if (bound.aborted) {
         const ids = wanted.map(({ networkId }) => networkId).join(", ");
-        throw new ClusterError("UNAVAILABLE", `networks ${ids}: not in force on this node yet`);
+        throw new ClusterError("UNAVAILABLE", `networks ${ids}: not applied on this node yet`);
       }
       const [refused] = wanted.flatMap(({ networkId }) => this.#refused.get(networkId) ?? []);
       if (refused !== undefined && ++refusals > REFUSALS) {
@@ -232,7 +232,10 @@ export class KernelNetwork implements NodeNetwork {
   async removeAll(signal: AbortSignal): Promise<void> {
     this.#end.abort(new Error("the node leaves its cluster"));
     await this.#containers.removeAll(signal).catch((error: unknown) => {
-      this.#options.logger.warn({ err: messageOf(error) }, "a container keeps our rules");
+      this.#options.logger.warn(
+        { err: messageOf(error) },
+        "cannot remove Skep's rules from a container",
+      );
     });
     // Other agents keep using the host's networks.
     if (this.#owner === null || (await this.#owner.handOver())) {
@@ -433,7 +436,10 @@ export class KernelNetwork implements NodeNetwork {
       lacking = plans.find((plan) => vxlanState(plan, links) === "absent");
     }
     if (lacking === undefined) return;
-    throw new ClusterError("UNAVAILABLE", `network ${lacking.name}: its owner has not made it yet`);
+    throw new ClusterError(
+      "UNAVAILABLE",
+      `network ${lacking.name}: its owner has not created it yet`,
+    );
   }
 
   /** Removes networks after their last container. */

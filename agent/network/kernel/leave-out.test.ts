@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ip, ips, subnet } from "../../../test/lib/network-values.ts";
 import type { Overlay } from "../segments.ts";
 import { leaveOut } from "./leave-out.ts";
-import type { Member, Peer, Topology } from "./topology.ts";
+import type { Peer, Topology, TopologyMember } from "./topology.ts";
 
 const INGRESS = {
   ...{ id: "in", networkId: "in", name: "ingress" },
@@ -17,13 +17,13 @@ const peer = (nodeId: string, addr: string, gateway = "10.0.0.9"): Peer => ({
   ...{ nodeId, networkHost: nodeId, addr: ip(addr), keys: [] },
   gateways: [{ overlayId: "in", addresses: ips(gateway) }],
 });
-const member = (nodeId: string, more: Partial<Member> = {}): Member =>
+const member = (nodeId: string, more: Partial<TopologyMember> = {}): TopologyMember =>
   ({
     ...{ id: `t-${nodeId}/in`, taskId: `t-${nodeId}`, networkId: "in", overlayId: "in" },
     ...{ nodeId, networkHost: nodeId, addresses: ips("10.0.0.50"), hostAddr: "", hostPorts: [] },
     ...more,
-  }) as Member;
-const topology = (peers: readonly Peer[], members: readonly Member[]): Topology => ({
+  }) as TopologyMember;
+const topology = (peers: readonly Peer[], members: readonly TopologyMember[]): Topology => ({
   ...{ networks: [INGRESS], peers, members, services: [] },
 });
 
@@ -48,7 +48,7 @@ test("accepts peers on loopback addresses when this node has one too", () => {
   expect(leaveOut(given, { ...HOST, onLoopback: true }).leftOut).toEqual([]);
 });
 
-test.each<[string, Partial<Member>, string | undefined]>([
+test.each<[string, Partial<TopologyMember>, string | undefined]>([
   ["at its own host", { hostAddr: ip("192.0.2.2") }, undefined],
   ["at this host, and says that it is another", { hostAddr: ip("192.0.2.1") }, "this host's own"],
   [

@@ -6,7 +6,7 @@ import { contains, type IpAddress, isLoopback, parseCidr, parseIp } from "../../
 import type { LeftOut } from "../parse-rows.ts";
 import type { Overlay } from "../segments.ts";
 import type { HostFacts } from "./host-facts-driver.ts";
-import type { Member, Peer, Topology } from "./topology.ts";
+import type { Peer, Topology, TopologyMember } from "./topology.ts";
 
 type Host = Pick<HostFacts, "addresses" | "onLoopback"> & { readonly networkHost: string };
 
@@ -30,7 +30,12 @@ export function leaveOut(
     ...peer,
     gateways: peer.gateways.filter(({ addresses }) => !addresses.some((one) => own.has(one))),
   });
-  const problemOf = ({ addresses, hostAddr, nodeId, networkHost }: Member): string | undefined => {
+  const problemOf = ({
+    addresses,
+    hostAddr,
+    nodeId,
+    networkHost,
+  }: TopologyMember): string | undefined => {
     if (hostAddr !== "") {
       // A process on this very host.
       if (networkHost === host.networkHost && host.addresses.has(hostAddr)) return undefined;

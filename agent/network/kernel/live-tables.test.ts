@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { raw } from "../../../test/lib/network-values.ts";
-import { LiveTables } from "./live-tables.ts";
+import { LiveNftTables } from "./live-tables.ts";
 import { emptyTable, type NftTable } from "./nft-table.ts";
 
 const EMPTY = emptyTable(raw("inet t"));
@@ -13,7 +13,7 @@ function live() {
   const scripts: string[] = [];
   const { signal } = new AbortController();
   let failure: Error | undefined;
-  const tables = new LiveTables({
+  const tables = new LiveNftTables({
     rulesOf: async () => "",
     nft: async (script) => {
       scripts.push(script);

@@ -3,12 +3,12 @@ import { type CommandText, joined } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
 import { diffTable, emptyTable, type NftTable, removeTable, renderTable } from "./nft-table.ts";
 
-export class LiveTables {
+export class LiveNftTables {
   readonly commands: Pick<NetCommands, "nft" | "rulesOf">;
   /** Undefined: unknown. */
   #written: readonly NftTable[] | undefined;
 
-  constructor(commands: LiveTables["commands"]) {
+  constructor(commands: LiveNftTables["commands"]) {
     this.commands = commands;
   }
 

@@ -4,7 +4,7 @@ import type { LeftOut } from "../parse-rows.ts";
 import type { CommandText } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
 import { findRefused } from "./find-refused.ts";
-import { LiveTables, wholeScript } from "./live-tables.ts";
+import { LiveNftTables, wholeScript } from "./live-tables.ts";
 import { type MeshPlan, meshPorts, NO_MESH, planMesh } from "./plan-mesh.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { listeningPorts } from "./taken-ports.ts";
@@ -16,14 +16,14 @@ export class Mesh {
   readonly #commands: NetCommands;
   readonly #networkHost: string;
   readonly #logger: Logger;
-  readonly #tables: LiveTables;
+  readonly #tables: LiveNftTables;
   #plan: MeshPlan = NO_MESH;
   #refused: ReadonlySet<string> = new Set();
   #taken: ReadonlySet<CommandText> = new Set();
 
   constructor(commands: NetCommands, networkHost: string, logger: Logger) {
     this.#commands = commands;
-    this.#tables = new LiveTables(commands);
+    this.#tables = new LiveNftTables(commands);
     this.#networkHost = networkHost;
     this.#logger = logger;
   }

@@ -105,7 +105,7 @@ const KIND = { set: cmd`set`, map: cmd`map` } as const;
  */
 function assertSameType(before: NftSet, after: NftSet): void {
   if (before.type === after.type && before.kind === after.kind) return;
-  throw new Error(`nft: ${after.kind} ${after.type} cannot take the place of ${before.type}`);
+  throw new Error(`nft: ${after.kind} ${after.type} cannot replace ${before.type}`);
 }
 
 function addSet(table: CommandText, key: CommandText, { kind, type }: NftSet): CommandText {

@@ -8,7 +8,7 @@ import type { MacAddress } from "../../../shared/network/mac.ts";
 import { type CommandText, identifier } from "./command-text.ts";
 import type { LinkView } from "./links.ts";
 import { macOf } from "./plan-overlay.ts";
-import type { Member } from "./topology.ts";
+import type { TopologyMember } from "./topology.ts";
 
 export interface Hardware {
   readonly device: CommandText;
@@ -17,7 +17,7 @@ export interface Hardware {
 }
 
 export function planHardware(
-  places: readonly Pick<Member, "addresses">[],
+  places: readonly Pick<TopologyMember, "addresses">[],
   links: readonly LinkView[],
 ): readonly Hardware[] {
   return places.flatMap(({ addresses }) => {

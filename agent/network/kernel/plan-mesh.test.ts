@@ -6,7 +6,7 @@ import { zoneOf } from "./balancer.ts";
 import { diffTable, emptyTable } from "./nft-table.ts";
 import { type MeshPlan, meshPorts, NO_MESH, planMesh } from "./plan-mesh.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
-import type { Member, PublishedPort, Topology, TopologyService } from "./topology.ts";
+import type { PublishedPort, Topology, TopologyMember, TopologyService } from "./topology.ts";
 
 const INGRESS: OverlayPlan = {
   id: "ing",
@@ -49,7 +49,7 @@ const service = (ports: readonly PublishedPort[], labels = {}): TopologyService 
   ports,
   labels,
 });
-const member = (n: number, more: Partial<Member> = {}): Member => ({
+const member = (n: number, more: Partial<TopologyMember> = {}): TopologyMember => ({
   id: `t${n}/ing`,
   taskId: `t${n}`,
   networkId: "ing",
@@ -65,7 +65,7 @@ const member = (n: number, more: Partial<Member> = {}): Member => ({
 });
 const topology = (
   ports: readonly PublishedPort[],
-  members: readonly Member[],
+  members: readonly TopologyMember[],
   labels = {},
 ): Topology => ({
   networks: [],

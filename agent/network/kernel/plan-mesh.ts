@@ -6,7 +6,7 @@
  */
 import { type IpAddress, parseIp, parseIpAddress } from "../../../shared/ip.ts";
 import { groupBy } from "../group-by.ts";
-import { Balancer, type Slots, slotMap, zoneOf } from "./balancer.ts";
+import { Balancer, type BalancerSlots, slotMap, zoneOf } from "./balancer.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "./families.ts";
 import { MARK_FORWARDED, MARK_MASK, MARK_MASQUERADED, MARK_RETURN, TABLE } from "./names.ts";
@@ -23,7 +23,7 @@ import {
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 import { isSticky } from "./plan-virtual.ts";
-import type { Member, PublishedPort, Topology, TopologyService } from "./topology.ts";
+import type { PublishedPort, Topology, TopologyMember, TopologyService } from "./topology.ts";
 
 export const CLIENT_IP_LABEL = "skep.ingress.client-ip";
 /** The host's address to publish ingress ports on, such as `127.0.0.1`. */
@@ -34,7 +34,7 @@ export interface MeshPlan {
   readonly returns: NftTable;
   /** Includes taken ports. */
   readonly ports: ReadonlySet<CommandText>;
-  readonly slots: Slots;
+  readonly slots: BalancerSlots;
 }
 
 export interface DesiredMesh {
@@ -130,7 +130,7 @@ function openPorts(
  */
 function groupsOf(
   ports: readonly PublishedPort[],
-  members: readonly Member[],
+  members: readonly TopologyMember[],
 ): readonly PortGroup[] {
   if (members.some(({ hostAddr }) => hostAddr !== "")) return ports.map((port) => [port]);
   const byProtocol = [...groupBy(ports, ({ protocol }) => protocol).values()];
@@ -140,7 +140,7 @@ function groupsOf(
 function planGroup(
   service: TopologyService,
   ports: PortGroup,
-  members: readonly Member[],
+  members: readonly TopologyMember[],
   balancer: Balancer,
 ): Pick<OpenPorts, "name" | "rules" | "zones"> {
   const [port] = ports;
@@ -307,13 +307,13 @@ function stickTo(port: PublishedPort, sticky: boolean, family: Family): CommandT
   return port.protocol === "udp" ? cmd`${client} . udp sport` : undefined;
 }
 
-function addressesOf(members: readonly Member[], family: Family): readonly CommandText[] {
+function addressesOf(members: readonly TopologyMember[], family: Family): readonly CommandText[] {
   const all = members.flatMap(({ addresses }) => addresses);
   return all.filter((address) => familyOf(address) === family).map((address) => cmd`${address}`);
 }
 
 function targetsOf(
-  members: readonly Member[],
+  members: readonly TopologyMember[],
   port: PublishedPort,
   family: Family,
 ): readonly CommandText[] {

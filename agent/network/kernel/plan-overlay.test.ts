@@ -16,7 +16,7 @@ import {
   SOURCE_PORTS,
   type Underlay,
 } from "./plan-overlay.ts";
-import type { Member, Peer, Topology } from "./topology.ts";
+import type { Peer, Topology, TopologyMember } from "./topology.ts";
 
 const OVERLAY: Overlay = {
   id: "front",
@@ -38,7 +38,7 @@ const peer = (n: number, networkHost = "there"): Peer => ({
   keys: [],
   gateways: [{ overlayId: "front", addresses: ips(`10.0.1.20${n}`) }],
 });
-const member = (n: number, node: number, networkHost = "there", ready = true): Member => ({
+const member = (n: number, node: number, networkHost = "there", ready = true): TopologyMember => ({
   id: `t${n}/front`,
   taskId: `t${n}`,
   networkId: "front",
@@ -51,7 +51,7 @@ const member = (n: number, node: number, networkHost = "there", ready = true): M
   hostAddr: "",
   hostPorts: [],
 });
-const topology = (peers: readonly Peer[], members: readonly Member[]): Topology => ({
+const topology = (peers: readonly Peer[], members: readonly TopologyMember[]): Topology => ({
   networks: [OVERLAY],
   peers,
   members,

@@ -219,12 +219,12 @@ export function rightBridge({ bridge, mac, subnets }: OverlayPlan): readonly Com
 export const SOURCE_PORTS = { low: 860, high: 1023 } as const;
 
 /** Tells the device that peers' addresses are IPv6. */
-const NOBODY = cmd` remote fd00::`;
+const PLACEHOLDER_REMOTE = cmd` remote fd00::`;
 
 export function addVxlan(plan: OverlayPlan, host: CommandText): CommandText {
   const { vxlan, vni, port, local, mtu, encrypted } = plan;
   const from = local === "" ? cmd`` : cmd` local ${local}`;
-  const to = encrypted ? NOBODY : from;
+  const to = encrypted ? PLACEHOLDER_REMOTE : from;
   const where = encrypted ? cmd` netns ${host}` : cmd``;
   const { low, high } = SOURCE_PORTS;
   const ports = cmd`dstport ${port} srcport ${low} ${high}`;

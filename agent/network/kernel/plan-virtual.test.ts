@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { ip, ips, raw } from "../../../test/lib/network-values.ts";
 import { diffTable, emptyTable } from "./nft-table.ts";
 import { NO_VIRTUAL, planVirtual, type VirtualPlan } from "./plan-virtual.ts";
-import type { Member, Topology } from "./topology.ts";
+import type { Topology, TopologyMember } from "./topology.ts";
 
 const VIP = ip("10.0.1.100");
-const member = (n: number, more: Partial<Member> = {}): Member => ({
+const member = (n: number, more: Partial<TopologyMember> = {}): TopologyMember => ({
   id: `t${n}/front`,
   taskId: `t${n}`,
   networkId: "front",
@@ -20,7 +20,7 @@ const member = (n: number, more: Partial<Member> = {}): Member => ({
   hostPorts: [],
   ...more,
 });
-const onHost = (n: number): Member =>
+const onHost = (n: number): TopologyMember =>
   member(n, {
     addresses: [],
     hostAddr: ip("192.0.2.9"),
@@ -28,7 +28,7 @@ const onHost = (n: number): Member =>
       { protocol: "tcp", targetPort: 80, publishedPort: 31_000 + n, publishMode: "host" },
     ],
   });
-const topology = (members: readonly Member[], labels = {}, addr = VIP): Topology => ({
+const topology = (members: readonly TopologyMember[], labels = {}, addr = VIP): Topology => ({
   networks: [],
   peers: [],
   members,

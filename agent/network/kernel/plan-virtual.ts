@@ -4,7 +4,7 @@
  */
 import type { IpAddress } from "../../../shared/ip.ts";
 import { groupBy } from "../group-by.ts";
-import { Balancer, type Slots, zoneOf } from "./balancer.ts";
+import { Balancer, type BalancerSlots, zoneOf } from "./balancer.ts";
 import { type CommandText, cmd, identifier } from "./command-text.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "./families.ts";
 import { TABLE } from "./names.ts";
@@ -18,13 +18,13 @@ import {
   nftMap,
   nftSet,
 } from "./nft-table.ts";
-import { byId, type Member, type Topology, type TopologyService } from "./topology.ts";
+import { byId, type Topology, type TopologyMember, type TopologyService } from "./topology.ts";
 
 export const STICKY_LABEL = "skep.lb.sticky";
 
 export interface VirtualPlan {
   readonly table: NftTable;
-  readonly slots: Slots;
+  readonly slots: BalancerSlots;
 }
 
 export interface DesiredVirtualIps {
@@ -81,7 +81,7 @@ function planVirtualIp(
   addr: IpAddress,
   networkId: string,
   service: TopologyService,
-  backends: readonly Member[],
+  backends: readonly TopologyMember[],
   balancer: Balancer,
 ): VirtualIp {
   const family = familyOf(addr);

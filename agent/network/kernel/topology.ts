@@ -8,7 +8,7 @@ import { type Overlay, overlaysOf, SegmentIndex } from "../segments.ts";
 export interface Topology {
   readonly networks: readonly Overlay[];
   readonly peers: readonly Peer[];
-  readonly members: readonly Member[];
+  readonly members: readonly TopologyMember[];
   readonly services: readonly TopologyService[];
 }
 
@@ -26,7 +26,7 @@ export interface Peer {
 
 type Ids = "taskId" | "networkId" | "overlayId" | "serviceId" | "nodeId";
 
-export interface Member
+export interface TopologyMember
   extends Pick<NetworkMember, "id" | "networkHost" | "addresses" | "ready" | "hostAddr">,
     Readonly<Record<Ids, string>> {
   readonly hostPorts: readonly PublishedPort[];

@@ -9,7 +9,7 @@ import type { Clock, Timer } from "../../../shared/clock.ts";
 import { frame, readFrames } from "./frames.ts";
 import { answersQuestion, isFailure } from "./message.ts";
 
-export type Transport = "udp" | "tcp";
+export type DnsTransport = "udp" | "tcp";
 
 export interface Resolver {
   readonly host: string;
@@ -26,7 +26,7 @@ const ROUNDS = 2;
 export function forwardQuestion(
   question: Buffer,
   resolvers: readonly Resolver[],
-  transport: Transport,
+  transport: DnsTransport,
   clock: Clock,
 ): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
@@ -73,7 +73,7 @@ export function forwardQuestion(
 function askOne(
   question: Buffer,
   resolver: Resolver,
-  transport: Transport,
+  transport: DnsTransport,
   done: (answer: Buffer | undefined) => void,
 ): () => void {
   const asked = Buffer.from(question);

@@ -68,7 +68,7 @@ function hear(message: ToNameServer): void {
 for (const event of ["uncaughtException", "unhandledRejection"] as const) {
   process.on(event, (error: unknown) => {
     const message = sourceStack(error) ?? String(error);
-    tell({ kind: "warning", message: `the name server ends: a bug: ${message}` });
+    tell({ kind: "warning", message: `the name server exits on an internal error: ${message}` });
     systemClock.after(LAST_WORDS_MS, () => process.exit(1));
   });
 }

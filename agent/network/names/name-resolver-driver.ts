@@ -3,7 +3,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { NetworkUpdate } from "../model.ts";
-import type { Resolver, Transport } from "./forward-driver.ts";
+import type { DnsTransport, Resolver } from "./forward-driver.ts";
 import { type Query, readQuery, writeReply } from "./message.ts";
 import { NameIndex, plainAddress } from "./name-index.ts";
 import type { TaskFacts } from "./protocol.ts";
@@ -21,14 +21,14 @@ export interface NameResolverOptions {
   readonly forward: (
     question: Buffer,
     resolvers: readonly Resolver[],
-    transport: Transport,
+    transport: DnsTransport,
   ) => Promise<Buffer | undefined>;
 }
 
 export interface Place {
   readonly source: string;
   readonly askedAt: string;
-  readonly transport: Transport;
+  readonly transport: DnsTransport;
 }
 
 /**
@@ -158,7 +158,7 @@ export class NameResolver {
     query: Query,
     bytes: Buffer,
     asker: Asker,
-    transport: Transport,
+    transport: DnsTransport,
   ): Promise<Buffer | undefined> {
     const resolvers = this.#resolversOf(asker);
     if (resolvers.length === 0 || this.#forwarded >= MAX_FORWARDED) {

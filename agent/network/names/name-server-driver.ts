@@ -130,7 +130,7 @@ export class NameServer {
     this.#child = undefined;
     this.#status = DOWN;
     if (!this.#wanted) return;
-    this.#options.logger.warn({ why }, "the name server ended, starting it again");
+    this.#options.logger.warn({ why }, "the name server exited, restarting it");
     this.#restart = this.#options.clock.after(RESTART_MS, () => this.#launch());
   }
 

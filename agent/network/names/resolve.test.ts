@@ -3,7 +3,7 @@ import type { skep } from "../../../proto/messages.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import { networkUpdate } from "../../../test/lib/network-values.ts";
 import { NameIndex } from "./name-index.ts";
-import { askerOf, resolve, taskAsker, type Verdict } from "./resolve.ts";
+import { askerOf, type Resolution, resolve, taskAsker } from "./resolve.ts";
 
 type State = skep.v1.NetworkState.$Properties;
 
@@ -78,7 +78,7 @@ function indexOf(...states: readonly State[]): NameIndex {
   return index;
 }
 
-function shown(verdict: Verdict): string {
+function shown(verdict: Resolution): string {
   if (verdict.kind !== "answer") return verdict.kind;
   return verdict.records.map(({ data }) => data).join(" ");
 }

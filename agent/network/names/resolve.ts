@@ -38,7 +38,7 @@ export interface NameRecord {
   readonly ttl: number;
 }
 
-export type Verdict =
+export type Resolution =
   | { readonly kind: "answer"; readonly records: readonly NameRecord[] }
   /** The name exists, but not with this type. */
   | { readonly kind: "no-data" }
@@ -48,8 +48,8 @@ export type Verdict =
 const VIRTUAL_IP_TTL = 5;
 /** Tasks may end at any time. */
 const TASK_TTL = 1;
-const NO_DATA: Verdict = { kind: "no-data" };
-const NO_NAME: Verdict = { kind: "no-name" };
+const NO_DATA: Resolution = { kind: "no-data" };
+const NO_NAME: Resolution = { kind: "no-name" };
 const TASKS = "tasks.";
 
 /** @param askedAt our own address that received the query */
@@ -93,7 +93,7 @@ export function resolve(
   asker: Asker,
   question: { readonly name: string; readonly type: string },
   turn: number,
-): Verdict {
+): Resolution {
   const name = plainName(question.name);
   const { type } = question;
   const reversed = addressOfReverse(name);
@@ -111,7 +111,7 @@ function resolveName(
   name: string,
   type: string,
   turn: number,
-): Verdict | undefined {
+): Resolution | undefined {
   let known = false;
   for (const { network, plain } of placesOf(asker, name)) {
     const found =
@@ -192,7 +192,7 @@ function resolveAddress(
   asker: Asker,
   address: string,
   type: string,
-): Verdict | undefined {
+): Resolution | undefined {
   const networks = asker.networks.filter(({ subnets }) =>
     subnets.some((subnet) => isWithin(subnet, address)),
   );

@@ -9,13 +9,13 @@ import type { Instant } from "../../../shared/clock.ts";
 import { parseWireguardKey } from "../../../shared/network/values.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { createShared, SHARED_FOLDER } from "../shared-file-driver.ts";
-import { type KeyPair, type Keyring, newRing, parseRing } from "./keyring.ts";
+import { type Keyring, newRing, parseRing, type WireGuardKeyPair } from "./keyring.ts";
 import { inodeOf } from "./plan-tunnel.ts";
 
 const OWN_FILE = "swarm-wireguard.json";
 const OWNER_ONLY = 0o600;
 
-export function newKeyPair(): KeyPair {
+export function newKeyPair(): WireGuardKeyPair {
   const { privateKey, publicKey } = generateKeyPairSync("x25519");
   const { d = "" } = privateKey.export({ format: "jwk" });
   const { x = "" } = publicKey.export({ format: "jwk" });
@@ -45,7 +45,7 @@ export class KeyStore {
   }
 
   get ring(): Keyring {
-    if (this.#ring === undefined) throw new Error("keys are asked for before they were read");
+    if (this.#ring === undefined) throw new Error("the keys are not loaded yet");
     return this.#ring;
   }
 

@@ -24,9 +24,9 @@ const key = (n: number, slot: 0 | 1, since: number): TunnelKey => ({ ...pair(n),
 const CURRENT = key(10, 0, 0);
 const NEXT = key(20, 1, HOUR);
 const PREVIOUS = key(30, 1, -HOUR);
-const nobody: ReadonlySet<string> = new Set();
+const noPeers: ReadonlySet<string> = new Set();
 const facts = (more: Partial<RotationFacts>): RotationFacts => ({
-  ...{ now: 0, periodMs: HOUR, known: "", answering: { 0: nobody, 1: nobody } },
+  ...{ now: 0, periodMs: HOUR, known: "", answering: { 0: noPeers, 1: noPeers } },
   ...more,
 });
 const both = new Set(["b", "c"]);

@@ -9,12 +9,12 @@ import type { Instant } from "../../../shared/clock.ts";
 import type { WireguardKey } from "../../../shared/network/values.ts";
 
 /** Index of the device and of the port. */
-export type Slot = 0 | 1;
+export type KeySlot = 0 | 1;
 
 export interface TunnelKey {
   readonly privateKey: WireguardKey;
   readonly publicKey: WireguardKey;
-  readonly slot: Slot;
+  readonly slot: KeySlot;
   /** When it came into use; for `next`, when it was made. */
   readonly since: Instant;
 }
@@ -27,7 +27,7 @@ export interface Keyring {
   readonly previous?: TunnelKey;
 }
 
-export type KeyPair = Pick<TunnelKey, "privateKey" | "publicKey">;
+export type WireGuardKeyPair = Pick<TunnelKey, "privateKey" | "publicKey">;
 
 export interface RotationFacts {
   readonly now: Instant;
@@ -35,7 +35,7 @@ export interface RotationFacts {
   /** Our key that all peers have, according to the managers. */
   readonly known: string;
   /** Keys of peers with a recent handshake. */
-  readonly answering: Readonly<Record<Slot, ReadonlySet<string>>>;
+  readonly answering: Readonly<Record<KeySlot, ReadonlySet<string>>>;
 }
 
 export const ROTATIONS = ["announce", "switch", "retire"] as const;
@@ -48,7 +48,7 @@ const LATER_MS = 10_000;
 /** Timers can't run for weeks, and clocks may be reset. */
 const LATEST_MS = 3_600_000;
 
-export function newRing(pair: KeyPair, now: Instant): Keyring {
+export function newRing(pair: WireGuardKeyPair, now: Instant): Keyring {
   return { current: { ...pair, slot: 0, since: now } };
 }
 
@@ -84,7 +84,12 @@ export function lookAt({ current, next, previous }: Keyring, facts: RotationFact
 }
 
 /** @param fresh the key pair to announce */
-export function rotate(ring: Keyring, step: Rotation, now: Instant, fresh: KeyPair): Keyring {
+export function rotate(
+  ring: Keyring,
+  step: Rotation,
+  now: Instant,
+  fresh: WireGuardKeyPair,
+): Keyring {
   const { current, next } = ring;
   switch (step) {
     case "announce":

@@ -225,7 +225,7 @@ describe("updating a WireGuard device", () => {
       `peer ${wireguardKey(9)} allowed-ips fd09::/128`,
     ],
     [
-      "a peer that nobody wants",
+      "an unwanted peer",
       dump([PEER, PEER.replace(wireguardKey(9), wireguardKey(8))]),
       `peer ${wireguardKey(8)} remove`,
     ],

@@ -7,7 +7,7 @@ import type { WireguardKey } from "../../../shared/network/values.ts";
 import { groupBy } from "../group-by.ts";
 import { type CommandText, cmd, identifier } from "../kernel/command-text.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";
-import { type Keyring, keysOf, SESSION_MS, type Slot } from "./keyring.ts";
+import { type Keyring, type KeySlot, keysOf, SESSION_MS } from "./keyring.ts";
 import { tunnelAddress } from "./tunnel-address.ts";
 
 export interface TunnelPlan {
@@ -52,7 +52,7 @@ const LEAST_MTU = 1280;
 
 export const inodeOf = (networkHost: string): string => networkHost.split("/")[1] ?? "0";
 /** The inode keeps names of wireguard-go's sockets unique. */
-export const tunnelDevice = (networkHost: string, slot: Slot): CommandText =>
+export const tunnelDevice = (networkHost: string, slot: KeySlot): CommandText =>
   identifier(`skw${inodeOf(networkHost)}${slot === 0 ? "a" : "b"}`);
 export const tunnelNamespace = (networkHost: string): string => `sk-${inodeOf(networkHost)}`;
 

@@ -10,16 +10,16 @@ import type { NetCommands } from "../kernel/commands-driver.ts";
 import type { Underlay } from "../kernel/plan-overlay.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";
 import type { EncryptionStatus, NetworkDescription } from "../network.ts";
-import { Turns } from "../turns.ts";
+import { SerialQueue } from "../serial-queue.ts";
 import { type TunnelAbility, tunnelAbility } from "./ability-driver.ts";
 import { KeyStore, newKeyPair } from "./key-store-driver.ts";
 import {
   decideRotation,
   type Keyring,
+  type KeySlot,
   lookAt,
   type RotationFacts,
   rotate,
-  type Slot,
 } from "./keyring.ts";
 import { answering, planTunnel, type TunnelPlan, tunnelDevice, tunnelMtu } from "./plan-tunnel.ts";
 import { TunnelSpace } from "./space-driver.ts";
@@ -55,11 +55,11 @@ export class Tunnels {
   readonly #keys: KeyStore;
   readonly #tunnel: Tunnel;
   readonly space: TunnelSpace;
-  #ability: TunnelAbility = { kind: "none", why: "not looked at yet" };
+  #ability: TunnelAbility = { kind: "none", why: "not checked yet" };
   #known = "";
   #want: TunnelWant | undefined;
   /** Passes and rotations would undo each other's work. */
-  readonly #turns = new Turns();
+  readonly #turns = new SerialQueue();
   #inForce = "";
   #failing = "";
   /** Aborted to stop watching the devices. */
@@ -213,7 +213,7 @@ export class Tunnels {
       await this.#keys.open(this.#options.clock.now());
       return undefined;
     } catch (error) {
-      return { kind: "none", why: `keys cannot be kept: ${messageOf(error)}` };
+      return { kind: "none", why: `cannot store the keys: ${messageOf(error)}` };
     }
   }
 
@@ -238,7 +238,7 @@ export class Tunnels {
   async #facts(): Promise<RotationFacts> {
     const { networkHost, clock, keyPeriodMs } = this.#options;
     const now = clock.now();
-    const of = async (slot: Slot): Promise<ReadonlySet<string>> =>
+    const of = async (slot: KeySlot): Promise<ReadonlySet<string>> =>
       answering(await this.#tunnel.look(tunnelDevice(networkHost, slot), NEVER), now);
     const [first, second] = [await of(0), await of(1)];
     return { now, periodMs: keyPeriodMs, known: this.#known, answering: { 0: first, 1: second } };

@@ -50,7 +50,7 @@ export async function endUserspace(device: string): Promise<void> {
     const pids = processesOf(device);
     if (pids.length === 0) break;
     if (performance.now() > untilMs) {
-      throw new ClusterError("UNAVAILABLE", `${USERSPACE} ${device}: does not end`);
+      throw new ClusterError("UNAVAILABLE", `${USERSPACE} ${device}: does not exit`);
     }
     for (const pid of pids) {
       try {

@@ -21,12 +21,12 @@ export function notePid(stateDir: string, pid: number): void {
 export async function endOrphan(stateDir: string, graceMs: number, log: Logger): Promise<void> {
   const pid = Number(await readFileIfAny(pidFileIn(stateDir)));
   if (Number.isSafeInteger(pid) && pid > 1 && isManagerOf(stateDir, pid)) {
-    log.info({ pid }, "waiting for the manager that the last skepd left");
+    log.info({ pid }, "waiting for the previous skepd's manager to exit");
     const killAt = performance.now() + graceMs;
     let killed = false;
     while (isManagerOf(stateDir, pid)) {
       if (!killed && performance.now() >= killAt) {
-        log.warn({ pid, graceMs }, "it did not end, killing it");
+        log.warn({ pid, graceMs }, "the previous manager did not exit, killing it");
         process.kill(pid, "SIGKILL");
         killed = true;
       }

@@ -24,7 +24,7 @@ export function runProbe(
 ): Promise<ProbeOutcome> {
   const init = launch.namespaces ? namespaceInit(started.pid) : null;
   if (launch.namespaces && (init === null || !isSetUp(place.folder))) {
-    return Promise.resolve({ exitCode: -1, output: "the process is not in its place yet" });
+    return Promise.resolve({ exitCode: -1, output: "the process is not confined yet" });
   }
   const [command = "", ...args] = besideCommand(launch, place, init, launch.health?.argv ?? []);
   return new Promise((resolve) => {

@@ -245,7 +245,7 @@ export class ProcessRuntime implements Runtime {
     }
     await this.#shim.call({ op: "kill", taskId });
     if (await this.#exitWithin(taskId, KILL_BOUND_MS, signal)) return;
-    throw new ClusterError("DEADLINE_EXCEEDED", `task ${taskId} does not end after KILL`);
+    throw new ClusterError("DEADLINE_EXCEEDED", `task ${taskId} did not exit after KILL`);
   }
 
   async #exitWithin(taskId: TaskId, boundMs: number, signal: AbortSignal): Promise<boolean> {
@@ -293,7 +293,7 @@ export class ProcessRuntime implements Runtime {
       if (removeCgroup(taskId)) return;
       await sleep(this.#options.clock, CGROUP_PAUSE_MS);
     }
-    this.#options.logger.warn({ taskId }, "a task's cgroup is still held and stays behind");
+    this.#options.logger.warn({ taskId }, "cannot remove a task's cgroup: it is still in use");
   }
 
   async list(nodeId: NodeId): Promise<readonly Observed[]> {

@@ -66,7 +66,7 @@ export class ShimLink {
       this.#waiting.set(id, { resolve, reject });
     });
     const timer = this.#options.clock.after(REQUEST_BOUND_MS, () => {
-      const late = new ClusterError("DEADLINE_EXCEEDED", "the shim of processes does not answer");
+      const late = new ClusterError("DEADLINE_EXCEEDED", "the process shim does not answer");
       this.#waiting.get(id)?.reject(late);
     });
     socket.write(`${JSON.stringify({ ...request, id })}\n`);
@@ -115,12 +115,12 @@ export class ShimLink {
       if (clock.now() > untilMs) {
         throw new ClusterError(
           "UNAVAILABLE",
-          `the shim of processes did not come up; see ${join(root, SHIM_LOG)}`,
+          `the process shim did not start; see ${join(root, SHIM_LOG)}`,
         );
       }
       await sleep(clock, CONNECT_POLL_MS);
     }
-    if (this.#socket === null) throw new ClusterError("UNAVAILABLE", "the shim went away");
+    if (this.#socket === null) throw new ClusterError("UNAVAILABLE", "the shim disconnected");
     return this.#socket;
   }
 
@@ -133,7 +133,7 @@ export class ShimLink {
     receive<ShimMessage>(socket, (message) => this.#hear(message));
     socket.on("close", () => {
       if (this.#socket === socket) this.#socket = null;
-      const lost = new ClusterError("UNAVAILABLE", "the shim of processes went away");
+      const lost = new ClusterError("UNAVAILABLE", "the process shim disconnected");
       for (const waiting of this.#waiting.values()) waiting.reject(lost);
       if (!this.#closed) this.#options.onLost();
     });

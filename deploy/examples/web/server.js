@@ -2,7 +2,7 @@
 import { createServer } from "node:http";
 import { hostname } from "node:os";
 
-// A task of the process runtime is told its port; in a container it is the container's own.
+// The process runtime passes the port to the task; a container uses a fixed one.
 const port = Number(process.env.PORT ?? 8080);
 const started = Date.now();
 let served = 0;

@@ -39,7 +39,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Service {{ $labels.service }} is short of {{ $value }} replica(s)."
-          description: Its tasks have been fewer than wanted for five minutes; `docker service ps` says why.
+          description: Too few tasks have run for five minutes; see `docker service ps`.
 
       - alert: SkepServiceCrashLoop
         expr: max by (service) (increase(skep_service_restarts_total[10m])) > 5
@@ -60,7 +60,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The job {{ $labels.service }} has {{ $labels.result }} a run."
-          description: The schedule goes on; `skep cron history` lists the last runs.
+          description: The schedule continues; `skep cron history` lists the last runs.
 
       - alert: SkepSchedulingSlow
         expr: >-
@@ -69,7 +69,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Tasks take long to run.
+          summary: Tasks are slow to start.
           description: One in twenty takes more than nine seconds from creation to running.
 
   - name: skep-managers
@@ -103,7 +103,7 @@ groups:
         expr: sum(increase(skep_raft_elections_total[15m])) > 3
         labels: { severity: warning }
         annotations:
-          summary: The lead changes often.
+          summary: The leader changes often.
           description: "{{ $value }} elections within 15 minutes."
 
       - alert: SkepEventLoopBlocked
@@ -120,7 +120,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Redis cannot be reached from {{ $labels.instance }}."
-          description: Usage, health and event history have a gap. Scheduling goes on.
+          description: Usage, health and event history have a gap. Scheduling continues.
 
   - name: skep-tasks
     rules:
@@ -137,16 +137,16 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "What runs containers on {{ $labels.node }} does not answer."
-          description: Tasks there can be neither started nor stopped nor looked at.
+          summary: "The runtime on {{ $labels.node }} does not answer."
+          description: The node cannot start, stop or inspect tasks.
 
       - alert: SkepCertificateEnds
         expr: skep_node_certificate_expiry_seconds - time() < 86400
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends within a day."
-          description: It is renewed long before that; the managers could not be reached for it.
+          summary: "The certificate of {{ $labels.instance }} expires within a day."
+          description: Renewal is overdue because the node could not reach the managers.
 
       - alert: SkepMemoryNearLimit
         expr: >-
@@ -155,4 +155,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Task {{ $labels.task }} on {{ $labels.node }} is near its memory limit."
-          description: It uses {{ $value | humanizePercentage }} of what it may.
+          description: It uses {{ $value | humanizePercentage }} of its limit.

@@ -41,7 +41,7 @@ tests:
           - exp_labels: { severity: warning, service: web }
             exp_annotations:
               summary: Service web is short of 2 replica(s).
-              description: Its tasks have been fewer than wanted for five minutes; `docker service ps` says why.
+              description: Too few tasks have run for five minutes; see `docker service ps`.
   - interval: 1m
     input_series:
       - series: skep_job_runs_total{service="backup",result="failed",instance="a"}
@@ -58,4 +58,4 @@ tests:
           - exp_labels: { severity: warning, service: backup, result: failed }
             exp_annotations:
               summary: The job backup has failed a run.
-              description: The schedule goes on; `skep cron history` lists the last runs.
+              description: The schedule continues; `skep cron history` lists the last runs.

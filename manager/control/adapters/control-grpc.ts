@@ -12,7 +12,7 @@ import {
   checkLiveUsage,
   checkRemove,
   checkUpdate,
-  type Decoded,
+  type DecodedRequest,
 } from "../requests.ts";
 
 export function serveControl(
@@ -23,7 +23,7 @@ export function serveControl(
   const serve = <Request extends object, Response extends object>(
     method: Method<Request, Response>,
     answer: (
-      request: Decoded<Request>,
+      request: DecodedRequest<Request>,
       signal: AbortSignal,
       from: CallContext,
     ) => Promise<Response>,
@@ -33,7 +33,7 @@ export function serveControl(
         throw new ClusterError("ABORTED", "this manager does not lead the swarm: please try again");
       }
       const signal = withTimeout(context.signal, REQUEST_TIMEOUT_MS);
-      return answer(request as Decoded<Request>, signal, context);
+      return answer(request as DecodedRequest<Request>, signal, context);
     });
   serve(controlService.create, (request, signal) =>
     control.createHere(checkCreate(request), signal),

@@ -124,7 +124,7 @@ export class LogBroker {
       this.#subscriptions.delete(id);
       for (const nodeId of reading.nodes) agents.sendSubscription(nodeId, { id, close: true });
       for (const stream of subscription.publishers.values()) {
-        stream.fail(new ClusterError("CANCELLED", "the reader is gone"));
+        stream.fail(new ClusterError("CANCELLED", "the reader disconnected"));
       }
     }
   }
@@ -269,7 +269,7 @@ async function* readFrom(stream: ReadStream, request: ReadLogs): AsyncGenerator<
   try {
     yield* queue.read();
   } finally {
-    stream.fail(new ClusterError("CANCELLED", "the reader is gone"));
+    stream.fail(new ClusterError("CANCELLED", "the reader disconnected"));
   }
 }
 

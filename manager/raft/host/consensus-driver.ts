@@ -43,7 +43,7 @@ export async function startConsensusThread(
       reject(error);
     });
     options.signal?.addEventListener("abort", () => {
-      reject(new ClusterError("CANCELLED", "the start was given up"));
+      reject(new ClusterError("CANCELLED", "the start was cancelled"));
     });
   });
   refused.catch(() => {});

@@ -292,7 +292,7 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
 
   #onLeadLost(): void {
     if (this.leadership() !== undefined) {
-      this.endLead(new ClusterError("UNAVAILABLE", "this manager leads no more"));
+      this.endLead(new ClusterError("UNAVAILABLE", "this manager no longer leads"));
     } else if (this.#inbox.some((message) => message.kind === "lead")) {
       this.#lostInInbox++;
     }
@@ -392,11 +392,11 @@ function toError(error: WireError): ClusterError {
 }
 
 function gone({ kind }: StopCause): ClusterError {
-  const Gone = kind === "removed" ? RemovedError : ClusterError;
-  return new Gone("UNAVAILABLE", "this manager takes no part in raft any more");
+  const ErrorClass = kind === "removed" ? RemovedError : ClusterError;
+  return new ErrorClass("UNAVAILABLE", "this manager no longer takes part in raft");
 }
 
 function cancelled(signal: AbortSignal | undefined): ClusterError {
   const cause: unknown = signal?.reason;
-  return new ClusterError("CANCELLED", "the wait was given up: outcome unknown", { cause });
+  return new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", { cause });
 }

@@ -145,5 +145,5 @@ function notLeader(): ClusterError {
 }
 
 function cancelled(signal: AbortSignal): ClusterError {
-  return new ClusterError("CANCELLED", "the wait was given up", { cause: signal.reason });
+  return new ClusterError("CANCELLED", "the wait was cancelled", { cause: signal.reason });
 }

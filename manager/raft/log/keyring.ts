@@ -192,7 +192,7 @@ function parseRingFile(bytes: Uint8Array): RingFile {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
-  throw damaged("it is no key ring of version 1");
+  throw damaged("it is not a version 1 key ring");
 }
 
 function isSealed(value: unknown): value is Sealed {

@@ -7,7 +7,7 @@ import {
   tryDecodeConfChange,
 } from "raft-ts";
 import { skep } from "../../../proto/messages.ts";
-import { type MemberChange, type Membership, parseMember, refuseChange } from "../membership.ts";
+import { type MemberChange, type MemberList, parseMember, refuseChange } from "../membership.ts";
 
 const KINDS: Readonly<Record<ConfChangeType, MemberChange["kind"]>> = {
   [ConfChangeType.AddNode]: "add-voter",
@@ -66,9 +66,9 @@ export type DecidedChange =
  * Depends on the log alone, so that all managers skip the same entries. An error here would end
  * every manager, again and again.
  */
-export function decideChange(membership: Membership, entry: Entry): DecidedChange {
+export function decideChange(membership: MemberList, entry: Entry): DecidedChange {
   const change = decodeChange(entry);
-  if (change === undefined) return { refused: "it is no change of a member" };
+  if (change === undefined) return { refused: "it is not a membership change" };
   const refused = refuseChange(membership, change);
   return refused === undefined ? { change } : { refused };
 }

@@ -4,12 +4,12 @@
  * last the number of chunks and the state's crc. A file without its last frame is invalid.
  */
 import type { SnapshotMeta as RaftSnapshotMeta } from "raft-ts";
-import { type Membership, parseMembership } from "../membership.ts";
+import { type MemberList, parseMembership } from "../membership.ts";
 import { crc32 } from "./adapters/crc32.ts";
 import { encodeFileHeader, readFileHeader, u32s } from "./file-header.ts";
 
 export interface SnapshotMeta extends RaftSnapshotMeta {
-  readonly membership: Membership;
+  readonly membership: MemberList;
 }
 
 export const HEADER_BYTES = 32;

@@ -55,7 +55,7 @@ const ROWS: readonly {
   { name: "the older one serves", kept: [5, 9], damaged: [9], log: logOf(6, 12, [5, 9]), from: 5 },
   {
     ...{ name: "the log has a gap behind the older one", kept: [5, 9], damaged: [9] },
-    ...{ log: logOf(7, 12, [5, 9]), from: "no older one is kept that the log still follows on" },
+    ...{ log: logOf(7, 12, [5, 9]), from: "the log continues from no older snapshot" },
   },
   {
     ...{ name: "the log ends before what the damaged one had", kept: [5, 9], damaged: [9] },
@@ -66,7 +66,7 @@ const ROWS: readonly {
     kept: [5, 9],
     damaged: [5, 9],
     log: logOf(2, 12, [5, 9]),
-    from: "no older one",
+    from: "no older snapshot",
   },
   { name: "the log has it all", kept: [9], damaged: [9], log: logOf(1, 12, [9]), from: 0 },
   {
@@ -74,7 +74,7 @@ const ROWS: readonly {
     kept: [9],
     damaged: [9],
     log: logOf(2, 12, [5, 9]),
-    from: "no older one",
+    from: "no older snapshot",
   },
 ];
 

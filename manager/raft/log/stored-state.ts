@@ -10,7 +10,7 @@ import {
   findMember,
   type MemberAddress,
   type MemberChange,
-  type Membership,
+  type MemberList,
   NO_MEMBERS,
   parseMember,
 } from "../membership.ts";
@@ -58,7 +58,7 @@ export async function readIdentity(disk: Disk, dir: string): Promise<Identity | 
   }
   throw new ClusterError(
     "DATA_LOSS",
-    `${join(dir, IDENTITY_FILE)} is damaged, it is no identity of version 1: ${WAY_OUT}`,
+    `${join(dir, IDENTITY_FILE)} is damaged, it is not a version 1 identity: ${WAY_OUT}`,
   );
 }
 
@@ -85,7 +85,7 @@ export interface LoadedState {
   readonly storage: MemoryStorage;
   readonly hardState: StoredLog["hardState"];
   /** As of the snapshot; later entries are applied again. */
-  readonly membership: Membership;
+  readonly membership: MemberList;
   readonly snapshot: SnapshotMeta | undefined;
 }
 
@@ -160,7 +160,7 @@ async function newestIntact(
   }
   throw new ClusterError(
     "DATA_LOSS",
-    `${damage.message}, and no older one is kept that the log still follows on: ${WAY_OUT}`,
+    `${damage.message}, and the log continues from no older snapshot: ${WAY_OUT}`,
     { cause: damage },
   );
 }
@@ -173,11 +173,11 @@ function covers({ entries, marks }: StoredLog, index: number): boolean {
 
 function tellFallback(logger: Logger, damage: ClusterError, from: number): void {
   const what = from === 0 ? "the beginning of the log" : `the older snapshot at entry ${from}`;
-  logger.error({ reason: damage.message, from }, `a snapshot is damaged: going on from ${what}`);
+  logger.error({ reason: damage.message, from }, `a snapshot is damaged: recovering from ${what}`);
 }
 
 function lost(what: string): ClusterError {
-  return new ClusterError("DATA_LOSS", `the write-ahead log is not whole: ${what}; ${WAY_OUT}`);
+  return new ClusterError("DATA_LOSS", `the write-ahead log is incomplete: ${what}; ${WAY_OUT}`);
 }
 
 export function bootstrapRecords(self: MemberAddress): WalRecord[] {
@@ -206,7 +206,7 @@ export function soleSurvivorRecords(state: LoadedState, self: MemberAddress): Wa
   ];
 }
 
-export function membershipAt({ storage, membership }: LoadedState, index: number): Membership {
+export function membershipAt({ storage, membership }: LoadedState, index: number): MemberList {
   const entries = storage.entries(storage.firstIndex(), index + 1, Infinity);
   let result = membership;
   for (const entry of typeof entries === "string" ? [] : entries) {

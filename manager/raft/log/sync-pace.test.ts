@@ -13,7 +13,7 @@ const FEW = [0.2, 0.2, 0.2];
 const quickFor = (minutes: number): readonly number[] => Array.from({ length: minutes }, () => 0.3);
 
 test.each<[string, readonly number[], boolean]>([
-  ["a disk that nobody has seen", [], false],
+  ["a disk without samples", [], false],
   ["a disk that syncs at once", FEW, true],
   ["a disk that turns", [8, 9, 8, 10, 7, 8, 9, 8, 9], false],
   ["a quick disk whose syncs end while the processors are busy", [0.2, 5, 7, 0.4, 12, 6], true],

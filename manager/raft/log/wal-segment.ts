@@ -27,7 +27,7 @@ export interface SegmentHeader {
   readonly previousEnd: number;
 }
 
-export interface Frame {
+export interface WalFrame {
   readonly offset: number;
   readonly batchStart: number;
   readonly payload: Uint8Array;
@@ -37,7 +37,7 @@ export type SegmentScan =
   | {
       readonly kind: "frames";
       readonly header: SegmentHeader;
-      readonly frames: readonly Frame[];
+      readonly frames: readonly WalFrame[];
       readonly end: number;
       readonly torn: boolean;
     }
@@ -115,7 +115,7 @@ export function scanSegment(bytes: Uint8Array, seq: number): SegmentScan {
     const used = laterBatchBehind(bytes, view, HEADER_BYTES, seq);
     return used ? { kind: "damaged", offset: 0 } : { kind: "unused" };
   }
-  const frames: Frame[] = [];
+  const frames: WalFrame[] = [];
   let at = HEADER_BYTES;
   for (;;) {
     const frame = frameAt(bytes, view, at, seq);
@@ -158,7 +158,7 @@ function isZeros(bytes: Uint8Array, from: number, to: number): boolean {
   return bytes.subarray(from, to).every((byte) => byte === 0);
 }
 
-function frameAt(bytes: Uint8Array, view: DataView, at: number, seq: number): Frame | undefined {
+function frameAt(bytes: Uint8Array, view: DataView, at: number, seq: number): WalFrame | undefined {
   if (at + FRAME_HEAD > bytes.length || view.getUint16(at, true) !== FRAME_MAGIC) return undefined;
   const length = view.getUint32(at + 4, true);
   if (at + FRAME_HEAD + length > bytes.length) return undefined;

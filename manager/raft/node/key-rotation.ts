@@ -23,7 +23,7 @@ export class KeyRotation {
     this.#retiring = new Reconciler({
       ...{ clock, signal, retryMs: RETRY_MS, pass: () => this.#retire() },
       onFailure: (error) => {
-        logger.warn({ error }, "could not reseal what old data keys open; trying again later");
+        logger.warn({ error }, "could not re-encrypt data that uses old keys; trying again later");
       },
     });
   }

@@ -23,7 +23,7 @@ export async function transferLead(
   const deadlineMs = clock.now() + forMs;
   while (isLeader(loop)) {
     if (signal.aborted || clock.now() >= deadlineMs) {
-      throw new ClusterError("DEADLINE_EXCEEDED", "the lead could not be handed over in time");
+      throw new ClusterError("DEADLINE_EXCEEDED", "the leadership transfer timed out");
     }
     await sleep(clock, POLL_MS, signal);
   }

@@ -8,7 +8,7 @@ import type { SnapshotStore } from "../log/snapshot-store.ts";
 import type { StateFormat } from "../log/state-format.ts";
 import type { Identity, LoadedState } from "../log/stored-state.ts";
 import type { Wal } from "../log/wal.ts";
-import type { LogPolicy, Timing } from "../options.ts";
+import type { LogPolicy, RaftTiming } from "../options.ts";
 import type { PeerAdmission } from "../peers/peer-admission.ts";
 import type { Transport } from "../peers/transport.ts";
 import type { FromLoop } from "../protocol.ts";
@@ -28,7 +28,7 @@ export interface LoopEnvironment {
   readonly advertiseAddr: string;
   readonly raftPort: number;
   readonly policy: LogPolicy;
-  readonly timing: Timing;
+  readonly timing: RaftTiming;
   /** 0 means one entry per message. */
   readonly maxMessageBytes?: number;
 }

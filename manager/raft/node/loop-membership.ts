@@ -15,7 +15,7 @@ import {
   type Member,
   type MemberAddress,
   type MemberChange,
-  type Membership,
+  type MemberList,
   survivesRemoval,
 } from "../membership.ts";
 import type { JoinRequest, JoinResponse } from "../peers/transport.ts";
@@ -29,7 +29,7 @@ const QUORUM_LOSS = "can't remove member from the raft: this would result in a l
 interface ConfVersion {
   readonly index: number;
   readonly confState: ConfState;
-  readonly membership: Membership;
+  readonly membership: MemberList;
 }
 
 export class MembershipDriver {
@@ -38,7 +38,7 @@ export class MembershipDriver {
   readonly #queue = new ConfQueue();
   readonly #heardMs = new Map<number, number>();
   readonly #removedBy = new Set<number>();
-  #membership: Membership;
+  #membership: MemberList;
   /** Oldest first: a snapshot may need an older one than the newest. */
   #versions: ConfVersion[];
   /** Earlier entries may contain a change, so none is proposed before this index is applied. */
@@ -158,12 +158,12 @@ export class MembershipDriver {
   restored(snapshot: Snapshot): void {
     const { index, confState } = snapshot.meta;
     const membership = decodeMembership(snapshot.data);
-    if (membership === undefined) throw new Error("a snapshot without members was taken over");
+    if (membership === undefined) throw new Error("installed a snapshot without members");
     this.#versions = [];
     this.#set(index, confState, membership);
   }
 
-  #set(index: number, confState: ConfState, membership: Membership): void {
+  #set(index: number, confState: ConfState, membership: MemberList): void {
     assertAgree(confState, membership);
     this.#changesFrom = Math.max(this.#changesFrom, index);
     this.#membership = membership;
@@ -333,7 +333,7 @@ function notLeader(leaderAddr: string | undefined): ClusterError {
   return new ClusterError("UNAVAILABLE", "this manager is not the leader", { leaderAddr });
 }
 
-function assertAgree(confState: ConfState, membership: Membership): void {
+function assertAgree(confState: ConfState, membership: MemberList): void {
   if (agrees(membership, confState)) return;
   const said = JSON.stringify({ confState, members: membership.members });
   throw new Error(`the list of members and Raft's configuration disagree: ${said}`);

@@ -76,7 +76,7 @@ export class ProposalDriver {
     const ids = [...this.#proposed.values()].map(({ id }) => id);
     this.#proposed.clear();
     if (ids.length === 0) return;
-    const message = "the lead was lost before the outcome was known: outcome unknown";
+    const message = "the leadership was lost: outcome unknown";
     this.#loop.emit({ kind: "refused", ids, error: { code: "UNAVAILABLE", message } });
   }
 }

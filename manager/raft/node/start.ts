@@ -62,7 +62,7 @@ export async function startLoop(options: StartOptions): Promise<RaftLoop> {
     );
   }
   if (options.mode.kind === "restart" && options.mode.forceNewCluster) {
-    logger.warn({}, "going on as the only manager of the cluster");
+    logger.warn({}, "continuing as the only manager of the cluster");
     const self = { ...identity, addr: advertiseAddr, raftPort };
     await wal.append(soleSurvivorRecords(state, self));
     await wal.close();
@@ -86,7 +86,7 @@ function checkMode(options: StartOptions, known: Identity | undefined): void {
   const { mode, nodeId, clusterId } = options;
   if (known === undefined) {
     if (mode.kind !== "restart") return;
-    throw new ClusterError("FAILED_PRECONDITION", "there is no raft state to go on from");
+    throw new ClusterError("FAILED_PRECONDITION", "there is no raft state to recover from");
   }
   if (mode.kind === "bootstrap") {
     const message = `there is raft state of cluster ${known.clusterId} already`;
@@ -94,7 +94,7 @@ function checkMode(options: StartOptions, known: Identity | undefined): void {
   }
   if (known.nodeId !== nodeId || known.clusterId !== clusterId) {
     const message =
-      `the raft state is of node ${known.nodeId} in cluster ${known.clusterId}, ` +
+      `the raft state belongs to node ${known.nodeId} in cluster ${known.clusterId}, ` +
       `expected node ${nodeId} in cluster ${clusterId}`;
     throw new ClusterError("FAILED_PRECONDITION", message);
   }

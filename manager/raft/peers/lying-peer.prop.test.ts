@@ -7,7 +7,7 @@ import { EntryType, MessageType } from "raft-ts";
 import { expect, test } from "vitest";
 import { skep } from "../../../proto/messages.ts";
 import { ClusterError } from "../../../shared/errors.ts";
-import { encodeMembership, type Membership } from "../membership.ts";
+import { encodeMembership, type MemberList } from "../membership.ts";
 import { SimCluster, type SimManager } from "../testing/sim-cluster.ts";
 import { parseMessage } from "./raft-messages.ts";
 
@@ -52,7 +52,7 @@ function wireOf(lie: Lie, from: number, to: number, realIds: readonly number[]):
   const { index, term, data } = snapshot;
   const voters = honestMembers ? [...realIds] : snapshot.voters.map(name);
   const learners = honestMembers ? [] : snapshot.learners.map(name);
-  const members: Membership = {
+  const members: MemberList = {
     members: [...realIds]
       .sort((a, b) => a - b)
       .map((raftId) => ({ raftId, nodeId: "m", addr: "m:1", raftPort: 1, learner: false })),

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Member, MemberAddress, Membership } from "../membership.ts";
+import type { Member, MemberAddress, MemberList } from "../membership.ts";
 import { PeerAdmission } from "./peer-admission.ts";
 
 const SELF = 1;
 const member = (raftId: number, nodeId: string): Member => ({
   ...{ raftId, nodeId, addr: "10.0.0.1:2377", raftPort: 7946, learner: false },
 });
-const group = (members: readonly Member[], gone: readonly Member[] = []): Membership => ({
+const group = (members: readonly Member[], gone: readonly Member[] = []): MemberList => ({
   members,
   removed: gone.map(({ raftId, nodeId }) => ({ raftId, nodeId })),
 });
@@ -23,10 +23,15 @@ const says = (nodeId: string, raftId: number): string =>
 describe("admission by node and Raft id", () => {
   test.each([
     ["A: a member under its own raft id", "a", 2, "let in"],
-    ["B: a member under another's", "a", 3, "raft id 3 is of node b, not of node a"],
+    ["B: a member under another's", "a", 3, "raft id 3 belongs to node b, not to node a"],
     ["C: a member that has joined again, which this log does not say yet", "a", 77, "let in"],
-    ["D: a node that is no member", "c", 4, "node c is no raft member that is known here"],
-    ["E: a node that is no member, under a member's raft id", "c", 2, "raft id 2 is of node a"],
+    ["D: a node that is no member", "c", 4, "node c is not a known raft member"],
+    [
+      "E: a node that is no member, under a member's raft id",
+      "c",
+      2,
+      "raft id 2 belongs to node a",
+    ],
   ])("%s", (_row, nodeId, raftId, outcome) => {
     expect(says(nodeId, raftId)).toContain(outcome);
   });
@@ -52,7 +57,7 @@ describe("a new member that is not in the local log yet", () => {
     introduce(fresh);
     expect([says("c", 4), says("b", 4)]).toEqual([
       "let in",
-      "raft id 4 is of node c, not of node b",
+      "raft id 4 belongs to node c, not to node b",
     ]);
     admission.applied(11, group([self, a, b], [fresh]));
     expect(says("c", 4)).toContain("was removed");
@@ -63,7 +68,7 @@ describe("a new member that is not in the local log yet", () => {
     admission.named("c", [member(6, "d")]);
     expect(says("d", 6)).toBe("let in");
     admission.applied(11, group([self, a, b], [fresh]));
-    expect(says("d", 6)).toContain("no raft member");
+    expect(says("d", 6)).toContain("not a known raft member");
   });
 });
 
@@ -72,7 +77,7 @@ test("a joiner uses the leader's member list until the log names members", () =>
   admission = new PeerAdmission({ selfId: SELF, index: 0, known, told: [a] });
   expect(says("a", 2)).toBe("let in");
   admission.applied(5, group([self, b]));
-  expect(says("a", 2)).toContain("no raft member");
+  expect(says("a", 2)).toContain("not a known raft member");
 });
 
 test("replaying old entries after a restart readmits no removed member", () => {

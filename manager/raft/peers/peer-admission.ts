@@ -16,7 +16,7 @@ import {
   isRemoved,
   type Member,
   type MemberAddress,
-  type Membership,
+  type MemberList,
 } from "../membership.ts";
 
 /** A removed member that gets this stops its Raft. */
@@ -28,7 +28,7 @@ export interface AdmissionStart {
   readonly selfId: number;
   /** Committed, but perhaps not applied since the start. */
   readonly index: number;
-  readonly known: Membership;
+  readonly known: MemberList;
   /** The leader named them when this manager joined. */
   readonly told: readonly MemberAddress[];
 }
@@ -36,7 +36,7 @@ export interface AdmissionStart {
 export class PeerAdmission {
   readonly #selfId: number;
   #index: number;
-  #known: Membership;
+  #known: MemberList;
   #coming: readonly MemberAddress[] = [];
   readonly #named = new Map<string, readonly MemberAddress[]>();
 
@@ -53,7 +53,7 @@ export class PeerAdmission {
   }
 
   /** After a start, `index` may be lower than what is known. */
-  applied(index: number, membership: Membership): void {
+  applied(index: number, membership: MemberList): void {
     if (index < this.#index) return;
     this.#index = index;
     this.#known = membership;
@@ -72,7 +72,7 @@ export class PeerAdmission {
   refuseNode(nodeId: string): ClusterError | undefined {
     if (this.#all().some((member) => member.nodeId === nodeId)) return undefined;
     if (this.#known.removed.some((removed) => removed.nodeId === nodeId)) return removedError();
-    return new ClusterError("UNAVAILABLE", `node ${nodeId} is no raft member that is known here`);
+    return new ClusterError("UNAVAILABLE", `node ${nodeId} is not a known raft member`);
   }
 
   /** Undefined if this node may speak as this member. */
@@ -80,7 +80,7 @@ export class PeerAdmission {
     if (this.#isRemoved(raftId)) return removedError();
     const owner = this.#all().find((member) => member.raftId === raftId);
     if (owner !== undefined && owner.nodeId !== nodeId) {
-      const message = `raft id ${raftId} is of node ${owner.nodeId}, not of node ${nodeId}`;
+      const message = `raft id ${raftId} belongs to node ${owner.nodeId}, not to node ${nodeId}`;
       return new ClusterError("PERMISSION_DENIED", message);
     }
     // This log may lack the new id of a member that joined again.

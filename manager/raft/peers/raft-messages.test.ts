@@ -38,8 +38,8 @@ describe("an invalid message", () => {
   const snapshot = { type: Snap, term: 3 };
   type Wire = skep.v1.RaftMessage.$Properties;
   const rows: [Wire, string][] = [
-    [{ type: Prop, entries: [{}] }, "type is 2, expected one that managers send"],
-    [{ type: MessageType.StorageAppend }, "type is 19, expected one that managers send"],
+    [{ type: Prop, entries: [{}] }, "type is 2, expected a type that managers send"],
+    [{ type: MessageType.StorageAppend }, "type is 19, expected a type that managers send"],
     [{ type: Vote }, "term is 0, expected at least 1"],
     [{ type: Vote, term: 2 ** 53 }, "term is 9007199254740992, expected an integer"],
     [{ ...append, commit: -1 }, "commit is -1, expected an integer"],

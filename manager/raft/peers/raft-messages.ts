@@ -82,7 +82,7 @@ function toWireSnapshot(snapshot: Snapshot): skep.v1.RaftSnapshot.$Properties {
 export function parseMessage(wire: WireMessage): Message | undefined {
   const type = wire.type ?? 0;
   if (!isMessageType(type)) return undefined;
-  if (!FROM_PEERS.has(type)) throw invalid("type", type, "one that managers send to each other");
+  if (!FROM_PEERS.has(type)) throw invalid("type", type, "a type that managers send to each other");
   const term = natural("term", wire.term);
   if (term === 0 && type !== MessageType.ReadIndex) throw invalid("term", 0, "at least 1");
   const index = natural("index", wire.index);

@@ -132,7 +132,7 @@ export class SimCluster {
     const leading = (): SimManager | undefined => this.managers.find((one) => one.leads);
     await this.clock.until(() => leading() !== undefined, 20_000, "somebody leads");
     const leader = leading();
-    if (leader === undefined) throw new Error("nobody leads");
+    if (leader === undefined) throw new Error("no manager leads");
     return leader;
   }
 

@@ -119,7 +119,7 @@ export class SimTransport implements Transport {
       clock.after(this.#network.delayMs(), () => {
         const join = this.#network.controlPorts.get(addr);
         if (join === undefined || !this.#network.passes(this.#addr, addr)) {
-          reject(new ClusterError("UNAVAILABLE", `nobody answers at ${addr}`));
+          reject(new ClusterError("UNAVAILABLE", `no answer at ${addr}`));
         } else {
           join(request).then(resolve, reject);
         }

@@ -153,11 +153,11 @@ test("incremental counts equal a full recount", async () => {
           else tx.update("task", { ...current, status: { ...current.status, state } });
         });
       }
-      const anew = new ClusterMetrics();
-      store.view((tx) => anew.load(tx));
+      const reloaded = new ClusterMetrics();
+      store.view((tx) => reloaded.load(tx));
       const gauges = (metrics: ClusterMetrics) =>
         renderFamilies(metrics.families(true).filter(({ type }) => type === "gauge"));
-      expect(gauges(counted)).toBe(gauges(anew));
+      expect(gauges(counted)).toBe(gauges(reloaded));
     }),
     { numRuns: 50 },
   );

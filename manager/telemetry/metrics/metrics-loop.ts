@@ -148,7 +148,7 @@ export class ManagerMetrics {
       ["swarm_store_batch_latency_seconds", "Time of a batch of writes.", this.#batches],
       [
         "swarm_store_memory_store_lock_duration_seconds",
-        "Time that a write had the store to itself.",
+        "Time that a write held the store's lock.",
         this.store.lock,
       ],
     ];
@@ -181,7 +181,7 @@ function telemetryFamilies(state: TelemetryState): readonly MetricFamily[] {
   return [
     gauge("skep_telemetry_connected", "1 while history can be kept.", one(state.connected ? 1 : 0)),
     gauge("skep_telemetry_buffered", "Records that wait for the store.", one(state.buffered)),
-    counter("skep_telemetry_dropped_total", "Records that were given up.", one(state.dropped)),
+    counter("skep_telemetry_dropped_total", "Records dropped.", one(state.dropped)),
   ];
 }
 
@@ -195,7 +195,7 @@ function streamFamilies(streams: { open: number; opened: number }): readonly Met
 function schedulerFamilies(counters: SchedulerCounters): readonly MetricFamily[] {
   return [
     counter("skep_scheduler_placements_total", "Tasks placed.", counters.placed),
-    counter("skep_scheduler_conflicts_total", "Decisions made again.", counters.conflicts),
+    counter("skep_scheduler_conflicts_total", "Decisions retried.", counters.conflicts),
     counter("skep_scheduler_passes_total", "Passes of the scheduler.", counters.passes),
     gauge("skep_scheduler_waiting_groups", "Services with waiting tasks.", counters.pendingGroups),
   ];

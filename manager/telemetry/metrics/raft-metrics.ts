@@ -28,7 +28,7 @@ export function statusFamilies(status: RaftStatus): readonly MetricFamily[] {
     gauge("skep_raft_has_leader", "1 while a leader is known.", status.leader ? 1 : 0),
     gauge("skep_raft_commit_index", "Index of the last committed entry.", status.commit),
     gauge("skep_raft_applied_index", "Index of the last applied entry.", status.applied),
-    gauge("skep_raft_member_reachable", "1 for members that were heard of lately.", members),
+    gauge("skep_raft_member_reachable", "1 for members that were active recently.", members),
   ];
 }
 
@@ -45,11 +45,11 @@ export function detailFamilies(details: RaftDetails): readonly MetricFamily[] {
     gauge("skep_raft_log_bytes", "Size of the log on disk.", details.logBytes),
     gauge("skep_raft_last_index", "Index of the last entry in the log.", details.lastIndex),
     gauge("skep_raft_snapshot_index", "Index of the newest snapshot.", details.snapshotIndex),
-    counter("skep_raft_elections_total", "Elections this manager called.", details.elections),
+    counter("skep_raft_elections_total", "Elections this manager started.", details.elections),
     counter("skep_raft_leader_changes_total", "Changes of leader seen.", details.leaderChanges),
     gauge(
       "skep_raft_leader_gap_seconds",
-      "Longest time without a word from the leader in the last 20 s, on its followers.",
+      "Longest gap between the leader's messages in the last 20 s, on its followers.",
       details.leaderGapMs / 1000,
     ),
     counter(
@@ -59,7 +59,7 @@ export function detailFamilies(details: RaftDetails): readonly MetricFamily[] {
     ),
     gauge("skep_raft_disk_full", "1 while the disk has no room.", details.diskFull ? 1 : 0),
     counter("skep_raft_messages_sent_total", "Messages to peers.", details.messagesSent),
-    counter("skep_raft_messages_received_total", "Messages of peers.", details.messagesReceived),
-    counter("skep_raft_messages_dropped_total", "Messages given up.", details.messagesDropped),
+    counter("skep_raft_messages_received_total", "Messages from peers.", details.messagesReceived),
+    counter("skep_raft_messages_dropped_total", "Messages dropped.", details.messagesDropped),
   ];
 }

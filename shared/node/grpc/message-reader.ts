@@ -84,7 +84,7 @@ export class MessageReader {
     this.#headBytes += taken;
     if (this.#headBytes < HEAD_BYTES) return taken;
     if (this.#head[0] !== 0) {
-      throw new ClusterError("UNIMPLEMENTED", "the request is compressed, expected it as it is");
+      throw new ClusterError("UNIMPLEMENTED", "the request is compressed, expected no compression");
     }
     const length = this.#head.readUInt32BE(1);
     const { maxBytes, memory } = this.#options;

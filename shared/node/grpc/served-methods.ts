@@ -88,7 +88,7 @@ export class ServedMethods {
       context: CallContext,
     ) => void,
   ): void {
-    invariant(!method.requestStream && method.responseStream, `${method.path}: not this shape`);
+    invariant(!method.requestStream && method.responseStream, `${method.path}: wrong call type`);
     this.#register(method, (call, admit) => {
       call.accept();
       readOne(call, (request) => {
@@ -102,7 +102,7 @@ export class ServedMethods {
     method: Method<Request, Response>,
     handler: (stream: MessageStream<Request, never>, context: CallContext) => Promise<Response>,
   ): void {
-    invariant(method.requestStream && !method.responseStream, `${method.path}: not this shape`);
+    invariant(method.requestStream && !method.responseStream, `${method.path}: wrong call type`);
     const serve = async (
       call: ServerCall<Request, Response>,
       context: CallContext,

@@ -1,6 +1,6 @@
 /**
  * The reading part of the registry protocol: `GET /v2/NAME/blobs/DIGEST` and `manifests/DIGEST`.
- * Whoever knows a digest may have the content: it cannot be guessed.
+ * Knowing a digest grants access to its content, because a digest cannot be guessed.
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
@@ -52,7 +52,9 @@ export function serveContent(
     const own = ofNode.get(nodeId) ?? { transfer: new Slots(1), short: new Slots(1) };
     ofNode.set(nodeId, own);
     const gone = new AbortController();
-    response.once("close", () => gone.abort(new ClusterError("CANCELLED", "the node is gone")));
+    response.once("close", () =>
+      gone.abort(new ClusterError("CANCELLED", "the node disconnected")),
+    );
     const path = contentPathOf(request.url ?? "");
     const answer = async (): Promise<void> => {
       if (path === undefined) return sendError(response, 404, "page not found");

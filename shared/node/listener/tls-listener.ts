@@ -79,7 +79,7 @@ export class TlsListener {
     this.#options = options;
     this.#queue = new HandshakeQueue(options.limits ?? LIMITS);
     this.#open = new OpenConnections(options.identity);
-    const crowded = "too many connections that say nothing: the oldest of this address are closed";
+    const crowded = "too many silent connections: closing the oldest from this address";
     this.#crowded = new RepeatedWarning(options.logger, Date.now, crowded);
     this.#tls = createTlsServer({
       requestCert: true,
@@ -161,7 +161,7 @@ export class TlsListener {
 
   #onSocket(socket: Socket): void {
     socket.on("error", (error) =>
-      this.#options.logger.debug({ error: error.message }, "a connection broke"),
+      this.#options.logger.debug({ error: error.message }, "a connection failed"),
     );
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
@@ -205,7 +205,7 @@ export class TlsListener {
 
   #onSecure(socket: TLSSocket): void {
     socket.on("error", (error) =>
-      this.#options.logger.debug({ error: error.message }, "a TLS connection broke"),
+      this.#options.logger.debug({ error: error.message }, "a TLS connection failed"),
     );
     const ends = endsOf(socket);
     const arrival = this.#arrivals.get(ends);

@@ -27,7 +27,7 @@ export async function logIn(
   const { session, login } = await visitors.logIn(incoming.socket, token);
   const { name, role, expiresMs } = login;
   const { remoteAddress: address } = incoming.socket;
-  logger.info({ address, login: name, role }, "somebody logged in to the web page");
+  logger.info({ address, login: name, role }, "a user logged in to the web page");
   sendJson(response, 200, { session, role, expiresMs });
 }
 
@@ -133,7 +133,7 @@ function pick(headers: IncomingHttpHeaders, names: readonly string[]): OutgoingH
 function goneSignal(response: ServerResponse, ...ends: readonly AbortSignal[]): AbortSignal {
   const gone = new AbortController();
   abortWith(gone, ends);
-  const leave = (): void => gone.abort(new ClusterError("CANCELLED", "the client is gone"));
+  const leave = (): void => gone.abort(new ClusterError("CANCELLED", "the client disconnected"));
   if (response.destroyed) leave();
   else response.once("close", leave);
   return gone.signal;

@@ -5,7 +5,7 @@ import type { WebSocket } from "ws";
 import { parseJson, refuse } from "../../document.ts";
 import { ClusterError, messageOf } from "../../errors.ts";
 import { send } from "./stream.ts";
-import { describeError, type Upstream } from "./upstream.ts";
+import { describeError, type PageUpstream } from "./upstream.ts";
 
 type Size = readonly [columns: number, rows: number];
 
@@ -19,7 +19,7 @@ const HANG_UP_PAUSE_MS = 250;
 
 export async function openConsole(
   page: WebSocket,
-  upstream: Upstream,
+  upstream: PageUpstream,
   query: URLSearchParams,
   signal: AbortSignal,
 ): Promise<void> {
@@ -48,7 +48,7 @@ export async function openConsole(
 }
 
 async function createExec(
-  upstream: Upstream,
+  upstream: PageUpstream,
   query: URLSearchParams,
   signal: AbortSignal,
 ): Promise<string> {
@@ -84,7 +84,11 @@ interface ApiTask {
  *
  * @param name an id, SERVICE.SLOT, SERVICE.NODE or SERVICE.SLOT.ID
  */
-async function findTask(upstream: Upstream, name: string, signal: AbortSignal): Promise<string> {
+async function findTask(
+  upstream: PageUpstream,
+  name: string,
+  signal: AbortSignal,
+): Promise<string> {
   if (!/^[\w.-]{1,255}$/.test(name)) {
     refuse("task", `${JSON.stringify(name.slice(0, 80))}: expected a task's name or id`);
   }
@@ -118,7 +122,7 @@ function takeInput(
   for (const event of ["drain", "close"]) terminal.on(event, () => page.resume());
   return new Promise((_resolve, reject) => {
     page.on("message", (data, isBinary) => {
-      // The page is told to close, which it may ignore, and the command may take a second to end.
+      // The page may ignore the request to close, and the command may take a second to end.
       if (signal.aborted) return;
       if (isBinary) {
         // The page waits while the command does not read.
@@ -136,8 +140,8 @@ function takeInput(
   });
 }
 
-/** Sends one size at a time, and of those that come meanwhile only the last. */
-function resizer(upstream: Upstream, id: string, signal: AbortSignal): (size: Size) => void {
+/** Sends one size at a time; of the sizes that arrive during a send, keeps only the last. */
+function resizer(upstream: PageUpstream, id: string, signal: AbortSignal): (size: Size) => void {
   let wanted: Size | undefined;
   let isBusy = false;
   let failures = 0;

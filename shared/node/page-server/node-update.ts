@@ -2,13 +2,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { parseJson } from "../../document.ts";
 import { ClusterError } from "../../errors.ts";
-import type { Upstream } from "./upstream.ts";
+import type { PageUpstream } from "./upstream.ts";
 
 const UPDATE = /^\/nodes\/([^/?]+)\/update(?:\?|$)/;
 
 /** @throws PERMISSION_DENIED for an update of a node that changes anything else */
 export async function requireAvailabilityOnly(
-  upstream: Upstream,
+  upstream: PageUpstream,
   path: string,
   body: Uint8Array,
   signal: AbortSignal,

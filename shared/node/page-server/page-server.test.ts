@@ -166,7 +166,7 @@ describe("the API", () => {
   const connections = (): Promise<number> =>
     new Promise((resolve) => page.api.getConnections((_error, count) => resolve(count)));
 
-  test("is told when the page is gone", async () => {
+  test("notices when the page disconnects", async () => {
     const socket = page.connect("/stream/services/endless/logs", "read-only");
     await once(socket, "message");
     expect(await connections()).toBe(1);
@@ -226,7 +226,7 @@ describe("a WebSocket", () => {
     expect(await page.receive("/stream/services/broken/logs", "read-only")).toEqual({
       messages: ["first"],
       code: 4503,
-      reason: "the answer broke off: aborted",
+      reason: "the response was interrupted: aborted",
     });
   });
 

@@ -11,11 +11,11 @@ import { callApi, logIn, sendAsset, sendRefusal } from "./calls.ts";
 import type { PageFiles } from "./page-files.ts";
 import { PageSockets } from "./sockets.ts";
 import { UnknownConnections } from "./unknown-connections.ts";
-import { describeError, type Upstream } from "./upstream.ts";
+import { describeError, type PageUpstream } from "./upstream.ts";
 import { Visitors, type VisitorsOptions } from "./visitors.ts";
 
 export interface PageOptions extends VisitorsOptions {
-  readonly upstream: Upstream;
+  readonly upstream: PageUpstream;
   /** The page's files, if not the API's. */
   readonly files?: Pick<PageFiles, "send">;
   /** Throws where no page can be served now. */

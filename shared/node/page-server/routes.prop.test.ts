@@ -9,7 +9,7 @@ const piece = fc.oneof(
 );
 const path = fc.array(piece, { maxLength: 6 }).map((pieces) => `/${pieces.join("/")}`);
 
-test("safety: nobody reads an allowed path differently", () => {
+test("safety: no parser reads an allowed path differently", () => {
   let allowed = 0;
   fc.assert(
     fc.property(path, (text) => {

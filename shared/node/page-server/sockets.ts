@@ -51,7 +51,7 @@ export class PageSockets {
 
   async #serve(incoming: IncomingMessage, page: WebSocket): Promise<void> {
     const gone = new AbortController();
-    page.once("close", () => gone.abort(new ClusterError("CANCELLED", "the page is gone")));
+    page.once("close", () => gone.abort(new ClusterError("CANCELLED", "the page disconnected")));
     const session = incoming.headers["sec-websocket-protocol"]?.split(",")[1]?.trim();
     const login = await this.#parts.visitors.identify(incoming.socket, session);
     const { work, ends } = this.#workFor(incoming, page, login);

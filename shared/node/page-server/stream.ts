@@ -1,11 +1,11 @@
 /** Sends an answer of the API over a WebSocket, as fast as the page reads it. */
 import type { WebSocket } from "ws";
 import { ClusterError, messageOf } from "../../errors.ts";
-import type { Upstream } from "./upstream.ts";
+import type { PageUpstream } from "./upstream.ts";
 
 export async function streamTo(
   page: WebSocket,
-  upstream: Upstream,
+  upstream: PageUpstream,
   path: string,
   signal: AbortSignal,
 ): Promise<void> {
@@ -15,7 +15,7 @@ export async function streamTo(
     for await (const chunk of answer as AsyncIterable<Buffer>) await send(page, chunk);
   } catch (error) {
     if (answer.errored === null) throw error;
-    throw new ClusterError("UNAVAILABLE", `the answer broke off: ${messageOf(error)}`);
+    throw new ClusterError("UNAVAILABLE", `the response was interrupted: ${messageOf(error)}`);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Connections without a call of somebody who has logged in. When there are too many, this closes
- * the oldest one of the address with the most, so that a flood keeps nobody else out.
+ * the oldest one of the address with the most, so that a flood cannot lock out other clients.
  */
 import type { Socket } from "node:net";
 import { formatPeer, originOf, type PeerAddress, peerAddress } from "../listener/peer-address.ts";

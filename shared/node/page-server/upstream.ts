@@ -45,7 +45,7 @@ export class ApiRefusal extends Error {
 const MAX_JSON_BYTES = 4 * 1024 * 1024;
 const JSON_TIMEOUT_MS = 30_000;
 
-export class Upstream {
+export class PageUpstream {
   readonly #address: ApiAddress;
   readonly #headers: OutgoingHttpHeaders;
 
@@ -55,8 +55,8 @@ export class Upstream {
   }
 
   /** Tells skepd who asks, for its log and for services' histories. */
-  as(login: string): Upstream {
-    return new Upstream(this.#address, { [CLIENT_HEADER]: login });
+  as(login: string): PageUpstream {
+    return new PageUpstream(this.#address, { [CLIENT_HEADER]: login });
   }
 
   /** Resolves with any answer, also a refusal. */

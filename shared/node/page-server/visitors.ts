@@ -1,6 +1,6 @@
 /**
- * Finds out who sent a request, and bounds what a login costs. Wrong tokens have no limit: nobody
- * guesses 256 random bits, and it would lock out everybody behind the same address or proxy.
+ * Finds out who sent a request, and bounds what a login costs. Wrong tokens have no limit: 256
+ * random bits cannot be guessed, and a limit would lock out all users behind one address or proxy.
  */
 import type { Socket } from "node:net";
 import { Allowance } from "../../allowance.ts";

@@ -53,7 +53,7 @@ describe("an encoded membership change", () => {
   ])("$name is refused", ({ data }) => {
     const entry = { term: 1, index: 1, type: EntryType.ConfChangeV2, data: Uint8Array.from(data) };
     expect(tryDecodeConfChange(entry)).toBeUndefined();
-    expect(() => decodeConfChange(entry)).toThrow("no membership change");
+    expect(() => decodeConfChange(entry)).toThrow("not a membership change");
   });
 
   it("arbitrary bytes never crash the decoder", () => {

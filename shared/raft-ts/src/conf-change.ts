@@ -109,7 +109,7 @@ export function tryDecodeConfChange(entry: Entry): ConfChangeV2 | undefined {
 export function decodeConfChange(entry: Entry): ConfChangeV2 {
   return (
     tryDecodeConfChange(entry) ??
-    fail(`entry ${entry.index} of type ${entry.type} is no membership change`)
+    fail(`entry ${entry.index} of type ${entry.type} is not a membership change`)
   );
 }
 

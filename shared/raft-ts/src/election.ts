@@ -61,7 +61,7 @@ export function startCampaign(raft: Raft, campaign: Campaign): void {
 export function voteResponse(type: MessageType): MessageType {
   if (type === MessageType.Vote) return MessageType.VoteResp;
   if (type === MessageType.PreVote) return MessageType.PreVoteResp;
-  return fail(`message type ${type} asks for no vote`);
+  return fail(`message type ${type} is not a vote request`);
 }
 
 function hasUnappliedConfChange(raft: Raft): boolean {

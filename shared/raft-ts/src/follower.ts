@@ -135,7 +135,10 @@ function restore(raft: Raft, snapshot: Snapshot): boolean {
   const { voters, learners, votersOutgoing } = confState;
   // learnersNext are outgoing voters.
   if (![voters, learners, votersOutgoing].some((ids) => ids.includes(raft.id))) {
-    raft.trace?.("warn", `${raft.name()} was given a snapshot of a group it is no member of`);
+    raft.trace?.(
+      "warn",
+      `${raft.name()} received a snapshot of a group that it is not a member of`,
+    );
     return false;
   }
   if (log.matches({ index, term })) {

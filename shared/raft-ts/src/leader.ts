@@ -54,7 +54,7 @@ function fromMember(handle: (raft: Raft, progress: Progress, m: Message) => void
 /** Without a quorum, another leader may exist. */
 function checkQuorum(raft: Raft): void {
   if (!raft.tracker.quorumActive()) {
-    raft.trace?.("warn", `${raft.name()} steps down: it has not heard of a quorum`);
+    raft.trace?.("warn", `${raft.name()} steps down: it has not heard from a quorum`);
     raft.becomeFollower(raft.term, NONE);
   }
   for (const [id, progress] of raft.tracker.peers) {

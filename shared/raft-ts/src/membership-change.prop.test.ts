@@ -27,7 +27,7 @@ interface Naive {
   readonly autoLeave: boolean;
 }
 
-const NOBODY: Naive = { old: new Map(), next: new Map(), joint: false, autoLeave: false };
+const EMPTY_NAIVE: Naive = { old: new Map(), next: new Map(), joint: false, autoLeave: false };
 
 function partOf(parts: ReadonlyMap<number, Part>, id: number): Part {
   return parts.get(id) ?? "none";
@@ -61,7 +61,7 @@ type Operation =
 
 function naiveStep(state: Naive, operation: Operation): Naive | undefined {
   if (operation.kind === "leave") {
-    return state.joint ? { ...NOBODY, next: state.next } : undefined;
+    return state.joint ? { ...EMPTY_NAIVE, next: state.next } : undefined;
   }
   if (state.joint) return undefined;
   const next = naiveApply(state.next, operation.changes);
@@ -71,7 +71,7 @@ function naiveStep(state: Naive, operation: Operation): Naive | undefined {
     const isVoter = (parts: ReadonlyMap<number, Part>, id: number): boolean =>
       partOf(parts, id) === "voter";
     const changed = [...ids].filter((id) => isVoter(state.next, id) !== isVoter(next, id));
-    return changed.length > 1 ? undefined : { ...NOBODY, next };
+    return changed.length > 1 ? undefined : { ...EMPTY_NAIVE, next };
   }
   if (![...state.next.values()].includes("voter")) return undefined;
   return { old: state.next, next, joint: true, autoLeave: operation.autoLeave };
@@ -117,7 +117,7 @@ function step(group: Group, one: Operation): ChangeResult {
 
 function* walk(list: readonly Operation[]): Generator<[Group, Naive]> {
   let group = EMPTY;
-  let naive = NOBODY;
+  let naive = EMPTY_NAIVE;
   for (const one of list) {
     const result = step(group, one);
     const expected = naiveStep(naive, one);

@@ -133,7 +133,7 @@ describe("§5.2 leader election", () => {
   });
 
   it.each([
-    { name: "nobody yet: grants", vote: 0, from: 2, reject: false },
+    { name: "no vote yet: grants", vote: 0, from: 2, reject: false },
     { name: "this candidate already: grants again", vote: 2, from: 2, reject: false },
     { name: "another: rejects", vote: 3, from: 2, reject: true },
   ])("a follower that has voted for $name", ({ vote, from, reject }) => {

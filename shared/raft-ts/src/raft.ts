@@ -199,7 +199,7 @@ export class Raft {
     this.reset(this.term);
     this.lead = this.id;
     this.role = "leader";
-    const own = this.tracker.progress.get(this.id) ?? fail("a leader is no member");
+    const own = this.tracker.progress.get(this.id) ?? fail("the leader is not a member");
     own.becomeReplicate();
     own.recentActive = true;
     // An unapplied entry may be a membership change.

@@ -32,14 +32,14 @@ describe("a vote request is", () => {
       reject: true,
     },
     {
-      name: "granted for a later term, whoever leads",
+      name: "granted for a later term, regardless of the leader",
       type: Vote,
       term: 3,
       lead: true,
       reject: false,
     },
     {
-      name: "promised for a later term, whoever leads",
+      name: "promised for a later term, regardless of the leader",
       type: PreVote,
       term: 3,
       lead: true,

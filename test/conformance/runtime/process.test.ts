@@ -157,7 +157,7 @@ describe("ProcessRuntime", () => {
       const task = hostTask("sleep 1001");
       await runtime.prepare(task, never);
       await startAndDie(task.task.id);
-      await until({ tick }, "it is told", async () => changed.has(task.task.id));
+      await until({ tick }, "it is reported", async () => changed.has(task.task.id));
       expect(await runtime.inspect(task.task.id)).toMatchObject({ state: "running" });
     });
 

@@ -147,7 +147,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
       await runtime.stop(id, "SIGTERM", 10_000, never);
     });
 
-    test.each([0, 3, 255])("exit code %d is told, with the times", async (code) => {
+    test.each([0, 3, 255])("exit code %d is reported, with the times", async (code) => {
       const exits = task({ kind: "exits", code });
       await run(harness.runtime, exits);
       const observed = await untilExited(harness, exits.task.id);
@@ -226,7 +226,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
   });
 
   describe("events", () => {
-    test("an exit is told to every watcher", async () => {
+    test("an exit is reported to every watcher", async () => {
       const events: RuntimeEvent[] = [];
       const watching = harness.runtime.watch((event) => events.push(event));
       const idle = task({ kind: "idle" });
@@ -234,7 +234,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
       for (let i = 0; i < 4; i++) await harness.tick();
       events.length = 0;
       await harness.runtime.stop(idle.task.id, "SIGTERM", 10_000, never);
-      await until(harness, "the exit is told", () =>
+      await until(harness, "the exit is reported", () =>
         events.some((event) => event.kind === "changed" && event.taskId === idle.task.id),
       );
       watching.close();
@@ -252,7 +252,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
       await until(harness, `it is ${status}`, async () => {
         return (await harness.runtime.inspect(id, never))?.health === status;
       });
-      await until(harness, "the health is told", () =>
+      await until(harness, "the health is reported", () =>
         events.some((event) => event.kind === "health" && event.status === status),
       );
       watching.close();
@@ -324,7 +324,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
     });
   });
 
-  test("usage is told of what runs, and of nothing else", async () => {
+  test("reports usage only for running tasks", async () => {
     const idle = task({ kind: "idle" });
     const exits = task({ kind: "exits", code: 0 });
     await run(harness.runtime, idle);
@@ -347,7 +347,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
     expect(description.resources.memoryBytes).toBeGreaterThan(0);
   });
 
-  test("an agent that comes back finds what runs and what ended meanwhile", async () => {
+  test("a restarted agent finds running tasks and those that ended while it was down", async () => {
     const idle = task({ kind: "idle" });
     const exits = task({ kind: "exits", code: 7 });
     const before = await run(harness.runtime, idle);

@@ -20,7 +20,7 @@ const server = createServer((request, response) => {
 // Longer than any client here is silent.
 server.keepAliveTimeout = 60_000;
 server.listen(8080, "::");
-// Connections that stay are told with their next answer, and a busy client may take its time to ask.
+// Keep-alive connections close with their next response, and a busy client may be slow to ask.
 // Those that came and were not accepted yet, on a busy machine, would be lost with the socket.
 const QUIET = 5;
 let quiet = 0;

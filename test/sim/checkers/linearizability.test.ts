@@ -39,7 +39,7 @@ test.each<[string, Operation[]]>([
     [write("a", 1, 2), swap(["z", "b", "a"], 3, 4), read("a", 5, 6)],
   ],
   [
-    "what nobody saw but a lost swap",
+    "a value that only a lost swap saw",
     [write("a", 1, NEVER), swap(["a", "b", ""], 2, NEVER), read("b", 3, 4)],
   ],
   [

@@ -117,12 +117,12 @@ test("repeats a call whose idle connection the engine had closed", async () => {
   expect(answered).toBe(3);
 });
 
-test("names a connection that breaks in the middle of an answer", async () => {
+test("names a connection that breaks in the middle of a response", async () => {
   const client = await engine((request, response) => {
     response.setHeader("Content-Length", 100).write("{");
     setTimeout(() => request.socket.destroy(), 20);
   });
-  await expect(client.call("GET", "/x", {}, never)).rejects.toThrow("in the middle of an answer");
+  await expect(client.call("GET", "/x", {}, never)).rejects.toThrow("in the middle of a response");
 });
 
 test("streams one document a line until the signal aborts", async () => {

@@ -172,7 +172,7 @@ export class EngineClient {
     try {
       return await text(response);
     } catch (cause) {
-      const error = new Error("the connection broke in the middle of an answer", { cause });
+      const error = new Error("the connection closed in the middle of a response", { cause });
       throw this.#unreachable(error, signal);
     }
   }

@@ -5,7 +5,7 @@ import { encodeRecord, LineCutter } from "../log-record.ts";
 
 const NANOS_STEP = 1;
 
-export class LogWriter {
+export class TaskLogWriter {
   readonly #folder: string;
   readonly #maxBytes: number;
   readonly #cutters = { stdout: new LineCutter(), stderr: new LineCutter() };

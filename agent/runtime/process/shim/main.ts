@@ -35,7 +35,7 @@ import {
   startTicks,
   writeDocument,
 } from "../task-folder-driver.ts";
-import { LogWriter } from "./log-writer-driver.ts";
+import { TaskLogWriter } from "./log-writer-driver.ts";
 import {
   isTaskFolderName,
   receive,
@@ -127,7 +127,7 @@ class Shim {
       writeFileSync(join(folder, name), text, { mode: 0o600 });
     }
     const [command = "", ...args] = launchCommand(launch, place);
-    const writer = new LogWriter(folder, launch.logMaxBytes);
+    const writer = new TaskLogWriter(folder, launch.logMaxBytes);
     const outputs = openOutputs(folder);
     const child = spawn(command, args, {
       // The whole group can be killed, and no terminal reaches it.
@@ -169,7 +169,7 @@ class Shim {
   #follow(
     launch: Launch,
     child: ChildProcess,
-    writer: LogWriter,
+    writer: TaskLogWriter,
     folder: string,
     outputs: Outputs,
   ): void {
@@ -218,7 +218,7 @@ class Shim {
         sendSignal(pid, number);
         return;
       }
-      if (Date.now() > untilMs) throw new Error(`the command of task ${taskId} is not to be found`);
+      if (Date.now() > untilMs) throw new Error(`the command of task ${taskId} was not found`);
       await new Promise((resolve) => setTimeout(resolve, COMMAND_POLL_MS));
     }
   }
@@ -299,7 +299,7 @@ function signalNumber(name: string): number {
     ? name.toUpperCase()
     : `SIG${name.toUpperCase()}`;
   const number = Object.entries(os.signals).find(([known]) => known === full)?.[1];
-  if (number === undefined) throw new Error(`StopSignal: "${name}" is no signal of this system`);
+  if (number === undefined) throw new Error(`StopSignal: "${name}" is not a signal on this system`);
   return number;
 }
 

@@ -7,7 +7,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { openSocket } from "../../api-client.ts";
 
 export type Ending =
-  /** Null: nobody knows it any more. */
+  /** Null: no longer known. */
   { readonly exit: number | null } | { readonly error: string };
 
 export interface TerminalProps {

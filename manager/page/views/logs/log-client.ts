@@ -5,7 +5,7 @@ import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { LogLines, newestOf, wholePage } from "./log-lines.ts";
 import { type LogBatch, type LogLine, LogParser } from "./log-stream.ts";
 
-export type Reading =
+export type LogReadState =
   | { readonly kind: "loading" }
   /** With `follow`, until the reader closes; else all lines are there. */
   | { readonly kind: "open" }
@@ -22,7 +22,7 @@ export class LogReader {
   readonly lines: LogLines = new LogLines();
   /** Counts the changes of the lines. */
   readonly revision: Signal<number> = signal(0);
-  readonly #state = signal<Reading>({ kind: "loading" });
+  readonly #state = signal<LogReadState>({ kind: "loading" });
   readonly #warnings = signal<readonly string[]>([]);
   readonly #isComplete = signal(false);
   readonly #isPaging = signal(false);
@@ -42,7 +42,7 @@ export class LogReader {
     this.#until = until;
   }
 
-  get state(): ReadonlySignal<Reading> {
+  get state(): ReadonlySignal<LogReadState> {
     return this.#state;
   }
 

@@ -31,7 +31,7 @@ test("tasks that wait for the same reason are one line", () => {
   expect(linesOf({ tasks: [...new1] })).toEqual([]);
 });
 
-test("failures are told for ten minutes", () => {
+test("shows failures for ten minutes", () => {
   const message = "task: non-zero exit (1)";
   const failed = { state: "failed", desired: "shutdown", exitCode: 1, message } as const;
   const recent = some(2, { ...failed, sinceMs: now - 9 * MINUTE });
@@ -48,7 +48,7 @@ test("few nodes are named, many are counted", () => {
   expect(linesOf({ nodes: down(40) })).toEqual(["40 nodes are down or disconnected"]);
 });
 
-test("updates that wait for somebody are told", () => {
+test("shows updates that wait for a user", () => {
   const update = { state: "paused", startedMs: 0, message: "2 tasks failed" } as const;
   expect(linesOf({ services: [liveService({ update })] })).toEqual([
     "web the update is paused: 2 tasks failed",

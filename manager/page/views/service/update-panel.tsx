@@ -8,7 +8,13 @@ import { canAct } from "../../live-client.ts";
 import { ActionForm } from "./action-form.tsx";
 import { actOn } from "./service-client.ts";
 import { type SlotRow, updatedCount } from "./slots.ts";
-import { DECISIONS, type Decision, decisionsOf, isUnderWay, titleOf } from "./update-state.ts";
+import {
+  DECISIONS,
+  decisionsOf,
+  isUnderWay,
+  titleOf,
+  type UpdateDecision,
+} from "./update-state.ts";
 
 interface UpdatePanelProps {
   readonly service: LiveService;
@@ -18,7 +24,7 @@ interface UpdatePanelProps {
 
 export function UpdatePanel({ service, update, rows }: UpdatePanelProps): JSX.Element {
   const { state, startedMs, completedMs, message, canary } = update;
-  const open = useSignal<Decision | undefined>(undefined);
+  const open = useSignal<UpdateDecision | undefined>(undefined);
   const close = (): void => {
     open.value = undefined;
   };

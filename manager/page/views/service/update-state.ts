@@ -18,9 +18,9 @@ export const DECISIONS = {
     explanation: "The tasks that were replaced go back to what ran before the update.",
   },
 } as const;
-export type Decision = keyof typeof DECISIONS;
+export type UpdateDecision = keyof typeof DECISIONS;
 
-const OFFERED: Readonly<Record<UpdateState, readonly Decision[]>> = {
+const OFFERED: Readonly<Record<UpdateState, readonly UpdateDecision[]>> = {
   updating: ["pause", "abort"],
   paused: ["resume", "abort"],
   completed: [],
@@ -29,7 +29,7 @@ const OFFERED: Readonly<Record<UpdateState, readonly Decision[]>> = {
   rollback_completed: [],
 };
 
-export function decisionsOf({ state, canary }: LiveUpdate): readonly Decision[] {
+export function decisionsOf({ state, canary }: LiveUpdate): readonly UpdateDecision[] {
   if (canary === "waiting") return ["promote", "abort"];
   const isHeldBack = canary === "replacing" && OFFERED[state].includes("abort");
   return isHeldBack ? ["promote", ...OFFERED[state]] : OFFERED[state];

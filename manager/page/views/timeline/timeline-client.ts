@@ -4,7 +4,7 @@ import type { Timeline } from "../../../../shared/live/protocol.ts";
 import { moment, setParams } from "../../address-client.ts";
 import { api, session } from "../../api-client.ts";
 import { connection, now, recentEvents } from "../../cluster.ts";
-import { momentAfter, type Range, type Window, windowOf, withNews } from "./window.ts";
+import { momentAfter, type Range, type Window, windowOf, withNewEvents } from "./window.ts";
 
 /** The longest that anybody chose; a moment of the past may need a longer one. */
 export const range: Signal<Range> = signal("hour");
@@ -25,7 +25,7 @@ export const timelineProblem: Signal<string | undefined> = signal(undefined);
 
 export const timeline: ReadonlySignal<Timeline | undefined> = computed(() => {
   if (fetched.value === undefined) return undefined;
-  return withNews(fetched.value.timeline, fetched.value.window, recentEvents.value);
+  return withNewEvents(fetched.value.timeline, fetched.value.window, recentEvents.value);
 });
 
 const isLost = computed(() => connection.value.kind === "lost");

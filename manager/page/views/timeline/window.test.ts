@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Timeline, TimelineEvent } from "../../../../shared/live/protocol.ts";
-import { bucketOf, gapsIn, positionOf, windowOf, withNews } from "./window.ts";
+import { bucketOf, gapsIn, positionOf, windowOf, withNewEvents } from "./window.ts";
 
 const HOUR = 3_600_000;
 const now = 1000 * HOUR + 12_345;
@@ -41,7 +41,7 @@ const timeline: Timeline = {
 
 test("news are added once, and old ones not again", () => {
   const news = [event("old", hour.fromMs), event("a", hour.fromMs + HOUR / 2), event("b", now)];
-  const next = withNews(timeline, hour, news);
+  const next = withNewEvents(timeline, hour, news);
   expect(next.events.map(({ id }) => id)).toEqual(["a", "b"]);
   expect(next.counts.deploy.reduce((a, b) => a + b)).toBe(2);
   expect(next.counts.deploy[119]).toBe(1);
@@ -49,7 +49,7 @@ test("news are added once, and old ones not again", () => {
 
 test("a later event replaces the one with its id, and counts what it adds", () => {
   const again = { ...event("a", hour.fromMs + HOUR / 2), text: "a, and 2 more", count: 3 };
-  const next = withNews(timeline, hour, [again]);
+  const next = withNewEvents(timeline, hour, [again]);
   expect(next.events).toEqual([again]);
   expect(next.counts.deploy[60]).toBe(3);
 });

@@ -52,7 +52,7 @@ export function bucketOf(window: Window, at: Instant): number {
 }
 
 /** Adds what happened since the timeline was fetched. An event with a known id replaces it. */
-export function withNews(
+export function withNewEvents(
   timeline: Timeline,
   window: Window,
   news: readonly TimelineEvent[],

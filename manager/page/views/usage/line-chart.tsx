@@ -12,7 +12,7 @@ export interface LineChartProps {
   readonly quantity: Quantity;
   readonly names: readonly string[];
   readonly format: (value: number) => string;
-  /** Told while the pointer is over the chart. */
+  /** Called while the pointer is over the chart. */
   readonly point: (line: PointedLine | undefined) => void;
   /** Somebody clicked on a moment. */
   readonly choose: (at: Instant) => void;

@@ -15,7 +15,7 @@ const COLUMNS = [
 export type Column = (typeof COLUMNS)[number];
 
 export interface Amounts {
-  /** Undefined while nobody has measured it. */
+  /** Undefined until the first sample. */
   readonly used: number | undefined;
   readonly reserved: number;
   /** What the tasks may use together; undefined if one of them has no limit. */

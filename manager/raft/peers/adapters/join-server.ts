@@ -15,7 +15,7 @@ export function serveJoin(
   server.unary(raftService.join, async (request, { caller }) => {
     checkProtocol(request.protocolVersion);
     if (caller.kind !== "node") {
-      throw new ClusterError("PERMISSION_DENIED", "raft is joined with a manager's certificate");
+      throw new ClusterError("PERMISSION_DENIED", "joining raft needs a manager's certificate");
     }
     const { nodeId } = caller;
     if (consensus.leadership() === undefined) {

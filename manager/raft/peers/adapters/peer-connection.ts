@@ -62,7 +62,7 @@ export class PeerConnection {
 
   #onFrame(frame: Frame): void {
     if (frame.hello) this.#onHello(frame.hello);
-    else if (this.#raftId === 0) throw invalid("the first frame is no hello");
+    else if (this.#raftId === 0) throw invalid("the first frame is not a hello");
     else if (frame.batch) this.#onBatch(frame.batch);
     else if (frame.chunk) this.#onChunk(frame.chunk);
     else if (frame.members) this.#onMembers(frame.members);
@@ -76,7 +76,7 @@ export class PeerConnection {
       throw invalid(`cluster_id is ${hello.clusterId}, expected ${clusterId}`);
     }
     const member = parseMember(hello.from);
-    if (member === undefined) throw invalid("from is no raft member");
+    if (member === undefined) throw invalid("from is not a raft member");
     if (member.nodeId !== this.nodeId) {
       throw new ClusterError("PERMISSION_DENIED", `node_id is ${member.nodeId}, not the caller's`);
     }
@@ -133,7 +133,7 @@ export class PeerConnection {
   #takeSnapshot(wire: skep.v1.RaftMessage.$Properties): void {
     const { stream, events } = this.#options;
     const message = this.#parse(wire);
-    if (message?.snapshot === undefined) throw invalid("a snapshot begins with its message");
+    if (message?.snapshot === undefined) throw invalid("a snapshot must begin with its message");
     const chunks = new ChunkBuffer(stream);
     this.#chunks = chunks;
     events.snapshot(message, chunks).then(
@@ -143,7 +143,7 @@ export class PeerConnection {
         stream.end();
       },
       (error: unknown) => {
-        stream.fail(new ClusterError("ABORTED", `snapshot not taken: ${messageOf(error)}`));
+        stream.fail(new ClusterError("ABORTED", `snapshot not accepted: ${messageOf(error)}`));
       },
     );
   }

@@ -81,7 +81,7 @@ function connectTo({ address, nodeId, identity }: Target): TLSSocket {
       if (peer.kind === "node" && peer.role === "manager" && peer.nodeId === nodeId)
         return undefined;
       const who = peer.kind === "node" ? `${peer.role} ${peer.nodeId}` : "no node";
-      return new Error(`the certificate is of ${who}, expected manager ${nodeId}`);
+      return new Error(`the certificate belongs to ${who}, expected manager ${nodeId}`);
     },
   });
 }

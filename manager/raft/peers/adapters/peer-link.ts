@@ -185,7 +185,7 @@ export class PeerLink {
 
   async #drained(stream: PeerStream): Promise<void> {
     const timer = this.#options.clock.after(SNAPSHOT_STALL_MS, () => {
-      stream.fail(new ClusterError("DEADLINE_EXCEEDED", "the peer takes no more of the snapshot"));
+      stream.fail(new ClusterError("DEADLINE_EXCEEDED", "the peer stopped reading the snapshot"));
     });
     await stream.drained();
     timer.cancel();
@@ -247,7 +247,7 @@ export class PeerLink {
     this.#queuedBytes = 0;
     const reason = error?.message ?? "the connection was ended";
     if (reason !== this.#loggedReason) {
-      logger.info({ peer: this.peer, reason }, "the connection to a manager broke");
+      logger.info({ peer: this.peer, reason }, "the connection to a manager failed");
       this.#loggedReason = reason;
     }
     if (reason.includes(REMOVED_MESSAGE)) events.removed(this.peer.raftId);

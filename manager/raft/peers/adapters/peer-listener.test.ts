@@ -4,7 +4,7 @@ import type { ClusterError } from "../../../../shared/errors.ts";
 import { silentLogger } from "../../../../shared/logger.ts";
 import type { TlsIdentity } from "../../../../shared/node/tls.ts";
 import { PROTOCOL_VERSION } from "../../../../shared/version.ts";
-import { type Membership, NO_MEMBERS } from "../../membership.ts";
+import { type MemberList, NO_MEMBERS } from "../../membership.ts";
 import { TestAuthority } from "../../testing/peer-port.ts";
 import { PeerAdmission } from "../peer-admission.ts";
 import { toWire } from "../raft-messages.ts";
@@ -18,7 +18,7 @@ const SELF = 2;
 const member = (raftId: number, nodeId: string) => ({
   ...{ raftId, nodeId, addr: "127.0.0.1:2377", raftPort: 1, learner: false },
 });
-const GROUP: Membership = { ...NO_MEMBERS, members: [member(1, "m1"), member(SELF, "m2")] };
+const GROUP: MemberList = { ...NO_MEMBERS, members: [member(1, "m1"), member(SELF, "m2")] };
 
 let authority: TestAuthority;
 let admission: PeerAdmission;
@@ -80,8 +80,24 @@ describe("the Raft listener", () => {
   test.each([
     ["a worker", "w1", "worker", "c", 1, "w1", "is for managers of cluster c"],
     ["a manager of another cluster", "m1", "manager", "d", 1, "m1", "is for managers of cluster c"],
-    ["a manager that is no member", "m3", "manager", "c", 3, "m3", "node m3 is no raft member"],
-    ["a member that poses as another", "m1", "manager", "c", 2, "m1", "raft id 2 is of node m2"],
+    [
+      "a manager that is no member",
+      "m3",
+      "manager",
+      "c",
+      3,
+      "m3",
+      "node m3 is not a known raft member",
+    ],
+    [
+      "a member that poses as another",
+      "m1",
+      "manager",
+      "c",
+      2,
+      "m1",
+      "raft id 2 belongs to node m2",
+    ],
     ["a member that names another node", "m1", "manager", "c", 1, "m2", "node_id is m2"],
   ] as const)("refuses %s", async (_what, certified, role, cluster, raftId, nodeId, reason) => {
     const identity = await authority.identify(certified, role, cluster);

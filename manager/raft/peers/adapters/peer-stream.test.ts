@@ -40,7 +40,7 @@ function closed(stream: PeerStream): Promise<ClusterError | undefined> {
 async function peer(): Promise<PeerStream> {
   await expect.poll(() => accepted.length).toBe(1);
   const [first] = accepted;
-  if (first === undefined) throw new Error("nobody came");
+  if (first === undefined) throw new Error("no peer connected");
   return first;
 }
 

@@ -15,7 +15,7 @@ import { silentLogger } from "../../../logger.ts";
 import { systemClock } from "../../clock.ts";
 import type { Login, Logins } from "../logins.ts";
 import { PAGE_LIMITS, servePage } from "../page-server.ts";
-import { Upstream } from "../upstream.ts";
+import { PageUpstream } from "../upstream.ts";
 
 export interface Answer {
   readonly status: number;
@@ -69,7 +69,7 @@ export class TestPage {
 
   async open(): Promise<this> {
     const port = await listen(this.api);
-    const upstream = new Upstream({ send: request, options: { host: "127.0.0.1", port } });
+    const upstream = new PageUpstream({ send: request, options: { host: "127.0.0.1", port } });
     const logins = this.#logins;
     servePage(this.server, { upstream, logins, clock: systemClock, logger: silentLogger });
     this.port = await listen(this.server);
