@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatBytes, formatCores, formatCount, formatDuration, formatPercent } from "./format.ts";
+import { formatBytes, formatCores, formatCount, formatDuration } from "./format.ts";
 
 test.each([
   [-5, "0 s"],
@@ -32,9 +32,7 @@ test.each([
   expect(formatCores(cores)).toBe(text);
 });
 
-test("counts and shares", () => {
+test("counts", () => {
   expect(formatCount(1, "task")).toBe("1 task");
   expect(formatCount(20_000, "task")).toBe("20,000 tasks");
-  expect(formatPercent(1, 3)).toBe("33 %");
-  expect(formatPercent(1, 0)).toBe("–");
 });

@@ -2,7 +2,6 @@
 import type { Instant } from "../../shared/clock.ts";
 
 const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit" } as const;
-const TIME = new Intl.DateTimeFormat("en-GB", CLOCK);
 const MINUTE = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" });
 const DAY = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric" });
 const MOMENT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", ...CLOCK });
@@ -33,10 +32,6 @@ export function formatCores(cores: number): string {
   return cores > 0 && cores < 1 ? String(Number(cores.toFixed(2))) : formatNumber(cores);
 }
 
-export function formatPercent(part: number, whole: number): string {
-  return whole > 0 ? `${Math.round((part / whole) * 100)} %` : "–";
-}
-
 /** "1 task", "3 tasks". */
 export function formatCount(count: number, one: string, many: string = `${one}s`): string {
   return `${count.toLocaleString("en")} ${count === 1 ? one : many}`;
@@ -49,11 +44,6 @@ function formatNumber(value: number): string {
 /** "24 Dec, 03:12:07", in the reader's time zone. */
 export function formatMoment(at: Instant): string {
   return MOMENT.format(at);
-}
-
-/** "03:12:07". */
-export function formatTime(at: Instant): string {
-  return TIME.format(at);
 }
 
 /** Below a long axis of time, "Thu 24"; below a short one, "03:12". */

@@ -122,7 +122,7 @@ export const NODE_DESCRIPTION = message({
   wireguardNextPort: optional(number),
 });
 
-export const NODE_STATUS = message({
+const NODE_STATUS = message({
   state: word<NodeState>("unknown"),
   message: text,
   /** Without a port. */

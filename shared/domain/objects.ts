@@ -16,7 +16,6 @@ import type {
   NETWORK,
   NODE,
   NODE_DESCRIPTION,
-  NODE_STATUS,
   REBALANCE,
   RESOURCES,
   ROOT_CA,
@@ -168,7 +167,6 @@ export interface RootRotation {
 
 export interface Resources extends Decoded<typeof RESOURCES> {}
 export interface NodeDescription extends Decoded<typeof NODE_DESCRIPTION> {}
-export interface NodeStatus extends Decoded<typeof NODE_STATUS> {}
 export interface Node extends Decoded<typeof NODE> {}
 export interface UpdateStatus extends Decoded<typeof UPDATE_STATUS> {}
 export interface Rebalance extends Decoded<typeof REBALANCE> {}

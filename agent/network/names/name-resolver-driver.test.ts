@@ -180,11 +180,8 @@ test("answers SERVFAIL when no other resolver answers", async () => {
   expect(read(await service.answer(question("example.com"), UDP)).rcode).toBe("SERVFAIL");
 });
 
-test("listens on its address in each subnet and on processes' loopback addresses", () => {
+test("listens on its address in each subnet", () => {
   const { service } = serviceFor();
-  service.know(T, { loopback: "127.9.9.9" });
-  expect(service.addresses()).toEqual(["10.0.1.2", "127.9.9.9"]);
-  service.gone(T);
   expect(service.addresses()).toEqual(["10.0.1.2"]);
 });
 

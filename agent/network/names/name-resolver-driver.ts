@@ -85,16 +85,15 @@ export class NameResolver {
   }
 
   /** Returns the latest one, because an ended task's address may be in use again. */
-  #taskWith(is: (facts: TaskFacts) => boolean): TaskId | undefined {
-    return [...this.#tasks].findLast(([, facts]) => is(facts))?.[0];
+  #taskAt(address: string): TaskId | undefined {
+    return [...this.#tasks].findLast(([, { addresses }]) => addresses?.includes(address))?.[0];
   }
 
   addresses(): readonly string[] {
     const gateways = [...this.#index.model.networks()].flatMap(({ subnets, ingress }) =>
       ingress ? [] : subnets.map(({ gateway }) => gateway),
     );
-    const loopbacks = [...this.#tasks.values()].map(({ loopback = "" }) => loopback);
-    return [...new Set([...gateways, ...loopbacks])].filter((one) => one !== "");
+    return [...new Set(gateways)].filter((one) => one !== "");
   }
 
   /** Undefined: send no answer. */
@@ -121,10 +120,6 @@ export class NameResolver {
 
   #askerAt({ source, askedAt }: Place): Asker {
     const { nodeId } = this.#options;
-    const process = askedAt.startsWith("127.")
-      ? this.#taskWith(({ loopback }) => loopback === askedAt)
-      : undefined;
-    if (process !== undefined) return taskAsker(this.#index, process, nodeId);
     const asker = askerOf(this.#index, source, askedAt);
     if (asker.taskId === "") return asker;
     const beside = this.#tasks.get(asker.taskId)?.beside;
@@ -133,9 +128,7 @@ export class NameResolver {
 
   /** A container may query before the managers have reported its task. */
   async #untilProgrammed(asker: Asker, { source }: Place): Promise<void> {
-    const address = plainAddress(source);
-    const taskId =
-      asker.taskId || this.#taskWith(({ addresses }) => addresses?.includes(address) === true);
+    const taskId = asker.taskId || this.#taskAt(plainAddress(source));
     if (taskId === undefined || this.#ready.has(taskId)) return;
     const ours = asker.taskId === "" || asker.nodeId === this.#options.nodeId;
     const wait = this.#waits.get(taskId) ?? this.#wait(taskId, ours);

@@ -14,8 +14,6 @@ export interface TaskFacts {
   readonly beside?: Beside;
   /** The task's virtual addresses work, so answers may contain them. */
   readonly programmed?: boolean;
-  /** An address of 127.0.0.0/8 that only this task queries. */
-  readonly loopback?: string;
 }
 
 export type ToNameServer =
