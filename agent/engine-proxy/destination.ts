@@ -91,6 +91,11 @@ export function takesJson(path: string): boolean {
   return isSwarms ? clean !== RESTORE : ENGINE_TAKES_JSON.test(clean);
 }
 
+/** Calls on networks and volumes whose body skepd reads, although they may be the engine's. */
+export function isRoutedByBody(path: string): boolean {
+  return /^\/(?:(?:networks|volumes)\/create|networks\/[^/]+\/(?:dis)?connect)$/.test(path);
+}
+
 /**
  * @param path without version and query
  * @throws NOT_FOUND for an encoded path that only the engine would decode, such as `/%73warm/join`

@@ -29,7 +29,14 @@ import {
   toManager,
 } from "./adapters/exchange.ts";
 import { endToEnd, forward } from "./adapters/forward.ts";
-import { HTTP_LIMITS, hasBody, readDocument, sendJson, sendRefusal } from "./adapters/http.ts";
+import {
+  HTTP_LIMITS,
+  hasBody,
+  readBody,
+  readDocument,
+  sendJson,
+  sendRefusal,
+} from "./adapters/http.ts";
 import { answerImageCall, writeService } from "./adapters/image-calls.ts";
 import {
   forwardContainerCreate,
@@ -51,6 +58,7 @@ import {
   concernsSwarm,
   destinationOf,
   isClusterVolume,
+  isRoutedByBody,
   soughtOf,
   takesJson,
 } from "./destination.ts";
@@ -170,6 +178,7 @@ async function handle(
 async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, target, query } = exchange;
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
+  if (await forwardMalformed(parts, exchange)) return;
   if (concernsSwarm(destination)) await managerToStart(parts.life, exchange.signal);
   switch (destination.kind) {
     case "node":
@@ -207,6 +216,23 @@ async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
         : toEngine(parts, exchange, bytes);
     }
   }
+}
+
+/**
+ * Passes a body that is not JSON to the engine, so that clients get Docker's own error.
+ * @returns whether it did
+ */
+async function forwardMalformed(parts: ProxyParts, exchange: Exchange): Promise<boolean> {
+  const { incoming, response, target, signal } = exchange;
+  const isShared = incoming.method === "POST" && isRoutedByBody(target.path);
+  if (!isShared || parts.engineUpstream === undefined) return false;
+  const body = await readBody(incoming);
+  const parsed = await readDocument(incoming).catch(() => undefined);
+  if (parsed?.document !== undefined) return false;
+  const { engine, ping } = await engineOf(parts);
+  announce(response, parts, ping);
+  await forward(incoming, response, engine, engineTarget(exchange, ping), { body, signal });
+  return true;
 }
 
 async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array): Promise<void> {
