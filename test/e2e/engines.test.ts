@@ -1,13 +1,14 @@
 /**
  * Tests every feature with each engine that other end-to-end tests lack, as docs/compatibility.md
- * promises. `UPDATE=1` also tries the newest engine, and rewrites the page's table.
+ * promises. `UPDATE=1` also tries their engine, and rewrites the page's table.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
-import type { EngineName } from "../lib/hosts/engines.ts";
+import { CACHE } from "../lib/hosts/debian.ts";
+import { DOCKER_29, type EngineName } from "../lib/hosts/engines.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { readMatrix, withMatrix } from "../lib/matrix.ts";
@@ -15,6 +16,7 @@ import { eventually } from "../lib/wait.ts";
 
 const DOCUMENT = fileURLToPath(new URL("../../docs/compatibility.md", import.meta.url));
 const ENGINES: Readonly<Record<string, EngineName>> = {
+  "Docker 29": "docker-29",
   "Docker 28": "docker-28",
   "Docker 20.10": "docker-20",
   "Podman 5": "podman",
@@ -130,6 +132,7 @@ const FEATURES: Readonly<Record<string, (world: World) => Promise<unknown>>> = {
     await eventually("the container that was connected is answered", WAIT_MS, async () => {
       return (await world.second.dockerOk("exec", "late", ...ask)) === "skep";
     });
+    await world.second.dockerOk("kill", "late");
     await world.second.dockerOk("rm", "-f", "late");
   },
   "docker run that connects to a virtual address at once": async (world) => {
@@ -279,15 +282,21 @@ const documented = readMatrix(readFileSync(DOCUMENT, "utf8"));
 const update = process.env["UPDATE"] === "1";
 const found: Record<string, Record<string, boolean>> = {};
 
-/** All other tests use it. */
-const NEWEST = "docker-28";
-const tried = Object.entries(ENGINES).filter(([, engine]) => update || engine !== NEWEST);
+function isTried(engine: EngineName): boolean {
+  if (engine === "docker-29") return existsSync(join(CACHE, DOCKER_29));
+  // All other tests use Docker 28.
+  return update || engine !== "docker-28";
+}
+
+const tried = Object.entries(ENGINES).filter(([, engine]) => isTried(engine));
 
 describe.skipIf(unavailable(...HOSTS_NEED)).each(tried)("%s", (title, engine) => {
   let world: World;
 
   beforeAll(async () => {
     world = new World(await startHosts({ count: 2, engine }));
+    const version = await world.first.engine("version", "--format", "{{.Server.Version}}");
+    expect(version).toMatch(new RegExp(`^${title.split(" ")[1]}\\.`));
     await world.prepare();
   }, 600_000);
   afterAll(() => world?.hosts.stop());

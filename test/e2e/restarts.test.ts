@@ -1,4 +1,5 @@
 /** skepd stops for an upgrade and on shutdown. */
+import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
@@ -85,6 +86,28 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skepd", { timeout: 300_000 }, () =>
       expect(await containers(host)).toBe(running);
     },
   );
+
+  test("keeps its tasks while an engine with live-restore restarts", async () => {
+    const host = hosts.first;
+    mkdirSync(host.file("/etc/docker"), { recursive: true });
+    writeFileSync(host.file("/etc/docker/daemon.json"), JSON.stringify({ "live-restore": true }));
+    await host.runOk("sh", "-c", `kill -HUP $(cat ${host.folder}/engine/dockerd.pid)`);
+    await eventually("the engine has read its settings", 5_000, async () => {
+      return (await host.engine("info", "--format", "{{.LiveRestoreEnabled}}")) === "true";
+    });
+    const before = ids(await runs(host, 6));
+    const running = await containers(host);
+    await host.stopEngine();
+    await host.startEngine();
+    expect(await containers(host)).toBe(running);
+    // When skepd has noticed this container's end, it has seen the others too.
+    await host.engine("kill", running.split(",")[0] ?? "");
+    const replaced = await eventually("the killed task is replaced", 15_000, async () => {
+      const added = ids(await runs(host, 6)).filter((id) => !before.includes(id));
+      return added.length > 0 && added;
+    });
+    expect(replaced).toHaveLength(1);
+  });
 
   test("does not interrupt a command in a task when the leader fails", async () => {
     const leader = await hosts.leader();

@@ -193,9 +193,9 @@ export function runDocker(address: string, args: readonly string[], input?: Uint
 
 let archive: Buffer | undefined;
 
-/** Uses the machine's static busybox, so no registry is needed. */
-export function buildTestImages(address: string): void {
-  archive ??= busyboxArchive();
+/** Needs no registry. @param busybox a static build; this machine's by default */
+export function buildTestImages(address: string, busybox?: string): void {
+  archive ??= busyboxArchive(busybox);
   runDocker(address, ["import", "--change", 'CMD ["sh"]', "-", BUSYBOX_IMAGE], archive);
   const serve = 'CMD ["httpd","-f","-p","8080","-h","/www"]';
   const changes = ["--change", serve, "--change", "EXPOSE 8080"];
@@ -205,10 +205,10 @@ export function buildTestImages(address: string): void {
 /** As a container's first process, busybox's own would ignore SIGTERM. */
 const HTTPD = '#!/bin/sh\ntrap exit TERM\nbusybox httpd "$@" &\nwait\n';
 
-function busyboxArchive(): Buffer {
+function busyboxArchive(busybox: string | undefined): Buffer {
   const folder = mkdtempSync(join(tmpdir(), "skep-image-"));
   try {
-    return packed(layOutBusybox(folder));
+    return packed(layOutBusybox(folder, busybox));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -227,18 +227,25 @@ export function importRoot(
 }
 
 /** Returns the root of a tree with busybox and its applets. */
-export function layOutBusybox(folder: string): string {
+export function layOutBusybox(
+  folder: string,
+  busybox: string | undefined = findCommand("busybox"),
+): string {
   const root = join(folder, "root");
   for (const path of ["bin", "etc", "tmp", "www/cgi-bin", "run", "var"]) {
     mkdirSync(join(root, path), { recursive: true });
   }
-  const busybox = findCommand("busybox");
   if (busybox === undefined) throw new Error("busybox is not installed (package busybox-static)");
   copyFileSync(busybox, join(root, "bin/busybox"));
   chmodSync(join(root, "bin/busybox"), 0o755);
   chmodSync(join(root, "tmp"), 0o1777);
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0::/:/bin/sh\nuser:x:1000:1000::/:/bin/sh\n");
-  writeFileSync(join(root, "etc/group"), "root:x:0:\nuser:x:1000:\nextra:x:2000:\n");
+  // moby's tests use the second line's groups.
+  const groups = [
+    "root:x:0:\nuser:x:1000:\nextra:x:2000:\n",
+    "wheel:x:10:\naudio:x:29:\nstaff:x:50:\n",
+  ];
+  writeFileSync(join(root, "etc/group"), groups.join(""));
   writeFileSync(join(root, "www/index.html"), "skep\n");
   const whoami = join(root, "www/cgi-bin/whoami");
   writeFileSync(whoami, '#!/bin/sh\nprintf "Content-Type: text/plain\\r\\n\\r\\n"; hostname\n');

@@ -89,7 +89,7 @@ export class Hosts {
 
   /** Loads the images of `engine.ts`. */
   image(): void {
-    for (const host of this.nodes) buildTestImages(host.engineAddress);
+    for (const host of this.nodes) buildTestImages(host.engineAddress, host.file("/bin/busybox"));
   }
 
   init(): Promise<void> {

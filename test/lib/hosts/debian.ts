@@ -38,7 +38,7 @@ mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$3" \
 runs "$1.partial" "$4" >/dev/null
 mv "$1.partial" "$1"
 # Those of earlier lists of packages, when nobody has used them for a week.
-find "\${1%/*}" -mindepth 1 -maxdepth 1 -type d -mtime +7 -exec rm -rf {} +
+find "\${1%/*}" -mindepth 1 -maxdepth 1 -type d ! -name 'docker-*' -mtime +7 -exec rm -rf {} +
 `;
 
 const roots = new Map<string, Promise<string>>();

@@ -2,7 +2,13 @@
 import { fileURLToPath } from "node:url";
 import { TOOLS } from "../machine.ts";
 
-export type EngineName = "docker-20" | "docker-28" | "docker-28-containerd" | "podman" | "none";
+export type EngineName =
+  | "docker-20"
+  | "docker-28"
+  | "docker-28-containerd"
+  | "docker-29"
+  | "podman"
+  | "none";
 
 export interface DebianRelease {
   readonly suite: string;
@@ -17,7 +23,14 @@ interface EngineKind {
   readonly release: DebianRelease;
   /** Without one, tasks are processes. */
   readonly command?: DaemonCommand;
+  /** A folder in the cache. If it exists, its programs replace Debian's. */
+  readonly programs?: string;
 }
+
+/** See newest-cli.ts. */
+export const CLI_29 = "docker-cli-29/bin";
+/** No package source has this engine: see CONTRIBUTING.md. */
+export const DOCKER_29 = "docker-29";
 
 const ENGINE_WORKS = "dockerd --version && nft --version && docker-init --version";
 
@@ -81,7 +94,9 @@ export const ENGINES: Readonly<Record<EngineName, EngineKind>> = {
   "docker-28-containerd": {
     release: FORKY,
     command: (...where) => [...dockerd(...where), "--feature=containerd-snapshotter"],
+    programs: CLI_29,
   },
-  podman: { release: FORKY, command: podman },
+  "docker-29": { release: FORKY, command: dockerd, programs: DOCKER_29 },
+  podman: { release: FORKY, command: podman, programs: CLI_29 },
   none: { release: FORKY },
 };

@@ -1,22 +1,18 @@
 /** A simulated machine with its own network, Debian, engine and skepd. */
 import type { ChildProcess } from "node:child_process";
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CONTROL_PORT, type LocalNode, METRICS_PORT } from "../../../cli/local/plan.ts";
 import { type CommandResult, runCommand, TestNode } from "../cluster.ts";
 import { commandPid } from "../command-pid.ts";
 import { launchDaemon, terminate } from "../engine.ts";
-import { debianRoot } from "./debian.ts";
+import { CACHE, debianRoot } from "./debian.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
-import { System } from "./system.ts";
+import { STANDARD_PATH, System } from "./system.ts";
 
-const ENVIRONMENT = [
-  "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-  "HOME=/root",
-  "LANG=C.UTF-8",
-];
+const ENVIRONMENT = ["HOME=/root", "LANG=C.UTF-8"];
 
 export interface HostOptions {
   /** From 1: the last byte of its addresses. */
@@ -60,7 +56,13 @@ export class Host extends TestNode {
   }
 
   override get enter(): readonly string[] {
-    return [...this.#running.enter, "env", "-i", ...ENVIRONMENT];
+    const path = [...this.#programs, STANDARD_PATH].join(":");
+    return [...this.#running.enter, "env", "-i", `PATH=${path}`, ...ENVIRONMENT];
+  }
+
+  get #programs(): readonly string[] {
+    const { programs } = ENGINES[this.#engine];
+    return programs === undefined ? [] : [join(CACHE, programs)].filter(existsSync);
   }
 
   get #running(): System {
@@ -84,7 +86,7 @@ export class Host extends TestNode {
       name: this.name,
       base,
       disk: join(this.folder, "disk"),
-      shared: [dirname(this.folder)],
+      shared: [dirname(this.folder), ...this.#programs],
       network: this.station.enter,
       resolver: `nameserver ${ROUTER_ADDRESS}\n`, // refuses at once
     });

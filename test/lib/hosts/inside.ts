@@ -10,10 +10,9 @@ import { dirname, join } from "node:path";
 import { cannotInstall, findCommand, install } from "../machine.ts";
 import { CACHE, debianRoot } from "./debian.ts";
 import { ENGINES, FORKY, TRIXIE } from "./engines.ts";
+import { ensureNewestCli } from "./newest-cli.ts";
 import { Sandbox } from "./sandbox.ts";
-import { System } from "./system.ts";
-
-const STANDARD_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+import { STANDARD_PATH, System } from "./system.ts";
 
 /** Builds root file systems in advance. @returns why that is impossible here */
 export async function prepareInside(): Promise<string | undefined> {
@@ -21,7 +20,7 @@ export async function prepareInside(): Promise<string | undefined> {
   if (reason !== undefined) return reason;
   install("mmdebstrap");
   const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE];
-  await Promise.all(releases.map(debianRoot));
+  await Promise.all([...releases.map(debianRoot), ensureNewestCli()]);
   return undefined;
 }
 

@@ -13,6 +13,8 @@ const BOOT_SYSTEMD = fileURLToPath(new URL("./boot-systemd.sh", import.meta.url)
 const CHECKOUT = fileURLToPath(new URL("../../..", import.meta.url)).replace(/\/$/, "");
 const NAMESPACES = ["--mount", "--pid", "--uts", "--ipc"];
 
+export const STANDARD_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
 export interface SystemPlan {
   readonly name: string;
   readonly base: string;
