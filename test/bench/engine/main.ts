@@ -1,109 +1,138 @@
 /**
- * Compares the docker CLI on a swarm with direct requests to the same engine: 20 replicas are
- * created, scaled to 40, updated and removed.
+ * Creates 20 replicas, scales them to 40, updates and removes them: with direct requests to Docker
+ * 28, through Skep, and through Docker's own swarm mode. The three take turns.
  *
- *     npm run build && npm run bench:engine
+ *     npm run bench:engine [-- --rounds 5]
  */
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
-import { ContainerCluster } from "../../lib/container-cluster.ts";
+import { table } from "../../../cli/output.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
+import { type Host, startHosts } from "../../lib/hosts.ts";
+import { readOptions, wholeNumber } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
+import { median } from "../raft/quantile.ts";
+
+const values = readOptions({ rounds: { type: "string", default: "5" } });
+const rounds = wholeNumber("rounds", values.rounds, 1);
 
 const [FEW, MANY, PARALLELISM] = [20, 40, 10];
 const AT_A_TIME = 8;
 const BOUND_MS = 300_000;
 const COMMAND = ["sleep", "100000"];
-/** Docker Swarm's seconds on a 2-core machine (quoted, not measured). */
-const QUOTED = { create: 6.1, scale: 6.4, update: 17.6, remove: 4.1 };
+const STEPS = ["create", "scale", "update", "remove"] as const;
 
-type Step = keyof typeof QUOTED;
-type Times = Record<Step, number>;
+type Step = (typeof STEPS)[number];
+type Steps = Readonly<Record<Step, () => Promise<unknown>>>;
+type Seconds = Record<Step, number>;
 
-async function seconds(run: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await run();
-  return (performance.now() - startMs) / 1000;
+interface ServiceRow {
+  readonly ServiceStatus: { readonly RunningTasks: number };
+  readonly UpdateStatus?: { readonly State: string };
+}
+
+async function measure(steps: Steps): Promise<Seconds> {
+  const seconds = { create: 0, scale: 0, update: 0, remove: 0 };
+  for (const step of STEPS) {
+    const startMs = performance.now();
+    await steps[step]();
+    seconds[step] = (performance.now() - startMs) / 1000;
+  }
+  return seconds;
 }
 
 async function each<T>(items: readonly T[], run: (item: T) => Promise<unknown>): Promise<void> {
-  const queue = [...items];
+  const queue = [...items].values();
   const work = async (): Promise<void> => {
-    for (let item = queue.shift(); item !== undefined; item = queue.shift()) await run(item);
+    for (const item of queue) await run(item);
   };
   await Promise.all(Array.from({ length: AT_A_TIME }, work));
 }
 
-async function engineItself(address: string, image: string): Promise<Times> {
-  const engine = new ApiClient(targetFrom(address));
+/** By id, so that no side asks a registry. */
+function imageOf(host: Host): Promise<string> {
+  return host.engine("images", "--quiet", "--no-trunc", BUSYBOX_IMAGE);
+}
+
+async function engineSteps(host: Host): Promise<Steps> {
+  const engine = new ApiClient(targetFrom(host.engineAddress));
+  const body = { Image: await imageOf(host), Cmd: COMMAND, StopSignal: "SIGKILL" };
+  const method = "POST";
   const ids: string[] = [];
   const start = async (): Promise<void> => {
-    const body = { Image: image, Cmd: COMMAND, StopSignal: "SIGKILL" };
-    const { Id } = await engine.call<{ Id: string }>("/containers/create", {
-      method: "POST",
-      body,
-    });
+    const { Id } = await engine.call<{ Id: string }>("/containers/create", { method, body });
     ids.push(Id);
-    await engine.call(`/containers/${Id}/start`, { method: "POST" });
+    await engine.call(`/containers/${Id}/start`, { method });
   };
-  const few = Array.from({ length: FEW }, (_, index) => index);
-  const create = await seconds(() => each(few, start));
-  const scale = await seconds(() => each(few, start));
-  const update = await seconds(() =>
-    each([...ids], async (id) => {
-      await engine.call(`/containers/${id}/stop`, { method: "POST" });
-      await start();
-    }),
-  );
   const query = { force: true, v: true };
-  const remove = await seconds(() =>
-    each([...ids], (id) => engine.call(`/containers/${id}`, { method: "DELETE", query })),
-  );
-  return { create, scale, update, remove };
+  return {
+    create: () => each(Array.from({ length: FEW }), start),
+    scale: () => each(Array.from({ length: MANY - FEW }), start),
+    update: () => each(ids, (id) => engine.call(`/containers/${id}/stop`, { method }).then(start)),
+    remove: () => each(ids, (id) => engine.call(`/containers/${id}`, { method: "DELETE", query })),
+  };
 }
 
-async function throughTheCli(world: ContainerCluster, image: string): Promise<Times> {
-  const format = "{{with .UpdateStatus}}{{.State}}{{end}}";
-  const until = (count: number): Promise<unknown> => world.running("bench", count);
-  const flags = ["--detach", "--quiet", "--no-resolve-image", "--stop-signal", "SIGKILL"];
-  const pace = ["--update-parallelism", String(PARALLELISM), "--update-monitor", "1ms"];
-  const create = await seconds(async () => {
-    const head = ["service", "create", "--name", "bench", "--replicas", String(FEW)];
-    await world.docker(...head, ...flags, ...pace, image, ...COMMAND);
-    await until(FEW);
-  });
-  const scale = await seconds(async () => {
-    await world.docker("service", "scale", "--detach", `bench=${MANY}`);
-    await until(MANY);
-  });
-  const update = await seconds(async () => {
-    await world.docker("service", "update", "--detach", "--quiet", "--env-add", "V=2", "bench");
-    await eventually("the update is completed", BOUND_MS, async () => {
-      return (await world.docker("service", "inspect", "-f", format, "bench")) === "completed";
-    });
-  });
-  const remove = await seconds(() => world.remove("bench"));
-  return { create, scale, update, remove };
-}
-
-function print(step: Step, floor: number, ours: number): void {
-  const columns = [
-    step.padEnd(8),
-    `engine itself ${floor.toFixed(1).padStart(5)} s`,
-    `through the CLI ${ours.toFixed(1).padStart(5)} s`,
-    `ratio ${(ours / floor).toFixed(2)}`,
-    `Docker Swarm (quoted) ${QUOTED[step].toFixed(1).padStart(5)} s`,
+/** Commands go through the docker CLI. Polls do not, because they would slow the engine down. */
+async function serviceSteps(host: Host, address: string): Promise<Steps> {
+  const swarm = new ApiClient(targetFrom(address));
+  const engine = new ApiClient(targetFrom(host.engineAddress));
+  const step = (words: readonly string[], isDone: () => Promise<boolean>) => async () => {
+    await host.runOk("docker", "-H", address, "service", ...words);
+    await eventually(`service ${words[0]} is done`, BOUND_MS, isDone);
+  };
+  const service = async (): Promise<ServiceRow | undefined> =>
+    (await swarm.call<ServiceRow[]>("/services", { query: { status: true } }))[0];
+  const runs = (count: number) => async () =>
+    (await service())?.ServiceStatus.RunningTasks === count;
+  const create = [
+    ...["create", "--detach", "--name", "bench", "--replicas", String(FEW), "--no-resolve-image"],
+    ...["--update-parallelism", String(PARALLELISM), "--update-monitor", "1ms"],
+    ...["--stop-signal", "SIGKILL", await imageOf(host), ...COMMAND],
   ];
-  console.log(columns.join("   "));
+  return {
+    create: step(create, runs(FEW)),
+    scale: step(["scale", "--detach", `bench=${MANY}`], runs(MANY)),
+    update: step(["update", "--detach", "--env-add", "V=2", "bench"], async () => {
+      return (await service())?.UpdateStatus?.State === "completed";
+    }),
+    remove: step(["rm", "bench"], async () => {
+      const query = { all: true, limit: 1 };
+      return (await engine.call<unknown[]>("/containers/json", { query })).length === 0;
+    }),
+  };
 }
 
-const world = await ContainerCluster.start({ managers: 1, workers: 0 });
+type Round = Readonly<Record<"engine" | "skep" | "swarm", Seconds>>;
+
+function print(all: readonly Round[]): void {
+  const rows = STEPS.map((step) => {
+    const cell = (side: keyof Round): string => {
+      const seconds = median(all.map((round) => round[side][step]));
+      const ratio = median(all.map((round) => round[side][step] / round.engine[step]));
+      return `${seconds.toFixed(2)} s, ${ratio.toFixed(2)} x`;
+    };
+    return { step, engine: cell("engine"), skep: cell("skep"), swarm: cell("swarm") };
+  });
+  console.log(table(rows, { step: "", engine: "THE ENGINE", skep: "SKEP", swarm: "DOCKER SWARM" }));
+}
+
+const hosts = await startHosts({ count: 2 });
 try {
-  // By id, so that neither side asks a registry.
-  const image = world.engine.docker("images", "--quiet", "--no-trunc", BUSYBOX_IMAGE);
-  await engineItself(world.engine.address, image);
-  const floor = await engineItself(world.engine.address, image);
-  const ours = await throughTheCli(world, image);
-  for (const step of Object.keys(QUOTED) as Step[]) print(step, floor[step], ours[step]);
+  const [ours, theirs] = [hosts.node(0), hosts.node(1)];
+  hosts.image();
+  await ours.dockerOk("swarm", "init");
+  await theirs.stop();
+  await theirs.engine("swarm", "init", "--advertise-addr", theirs.address);
+  const all: Round[] = [];
+  while (all.length < rounds) {
+    console.log(`round ${all.length + 1} of ${rounds}`);
+    // On the engine without a skepd, which would follow its events.
+    const engine = await measure(await engineSteps(theirs));
+    const skep = await measure(await serviceSteps(ours, ours.host));
+    const swarm = await measure(await serviceSteps(theirs, theirs.engineAddress));
+    all.push({ engine, skep, swarm });
+  }
+  print(all);
 } finally {
-  await world.stop();
+  hosts.stop();
 }

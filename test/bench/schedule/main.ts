@@ -2,8 +2,7 @@
  * SwarmKit's scheduler benchmark: places M single-task services on N nodes, without consensus.
  *
  *     npm run bench:schedule -- [--nodes 1000] [--tasks 10000] [--constraints] [--one-service]
- *
- * Without sizes it runs the three quoted below.
+ *     npm run bench:schedule -- --swarmkit FOLDER [--rounds 5]    in turns with a clone of SwarmKit
  */
 import { LoopbackConsensus } from "../../../manager/raft/host/loopback-consensus.ts";
 import { SchedulerLoop } from "../../../manager/scheduler/scheduler-loop.ts";
@@ -12,6 +11,8 @@ import type { Clock } from "../../../shared/clock.ts";
 import { silentLogger } from "../../../shared/logger.ts";
 import { node, revision, service, task } from "../../lib/objects.ts";
 import { readOptions, wholeNumber } from "../../lib/options.ts";
+import { median } from "../raft/quantile.ts";
+import { swarmKitSeconds } from "./swarmkit.ts";
 
 interface Case {
   readonly nodes: number;
@@ -21,12 +22,13 @@ interface Case {
   readonly oneService: boolean;
 }
 
-/** SwarmKit's seconds on a 2-core machine (quoted, not measured). */
-const QUOTED: readonly (readonly [nodes: number, tasks: number, low: number, high: number])[] = [
-  [1_000, 10_000, 1.4, 2.1],
-  [1_000, 100_000, 19, 26],
-  [100_000, 100_000, 600, Number.POSITIVE_INFINITY],
+const USUAL_SIZES = [
+  { nodes: 1_000, tasks: 10_000 },
+  { nodes: 1_000, tasks: 100_000 },
+  { nodes: 100_000, tasks: 100_000 },
 ];
+/** With 100,000 nodes SwarmKit is not done after ten minutes. */
+const MAX_COMPARED_NODES = 1_000;
 
 const clock: Clock = {
   now: () => Date.now(),
@@ -63,7 +65,8 @@ async function fill(store: RaftStore, { nodes, tasks, constraints, oneService }:
   }
 }
 
-async function measure(which: Case): Promise<void> {
+/** @returns seconds */
+async function measure(which: Case): Promise<number> {
   const store = new RaftStore({ clock });
   store.attach(new LoopbackConsensus(store));
   await fill(store, which);
@@ -94,6 +97,7 @@ async function measure(which: Case): Promise<void> {
   stop.abort();
   const cpuSeconds = (cpu.user + cpu.system) / 1e6;
   report(which, seconds, cpuSeconds, process.memoryUsage().heapUsed - heapBefore);
+  return seconds;
 }
 
 function report(which: Case, seconds: number, cpuSeconds: number, heapBytes: number): void {
@@ -104,15 +108,18 @@ function report(which: Case, seconds: number, cpuSeconds: number, heapBytes: num
   const head = `${which.nodes} nodes x ${which.tasks} tasks (${kind}${constrained})`;
   const cost = `${cpuSeconds.toFixed(2)} s of CPU (collection included), heap +${mib} MiB`;
   console.log(`${head}: ${seconds.toFixed(3)} s, ${rate} placements/s; ${cost}`);
-  const quoted = QUOTED.find(([nodes, tasks]) => nodes === which.nodes && tasks === which.tasks);
-  if (quoted === undefined || which.oneService || which.constraints) return;
-  const [, , low, high] = quoted;
-  const range = Number.isFinite(high) ? `${low}-${high} s` : `not done after ${low} s`;
-  const least = (low / seconds).toFixed(0);
-  const ratio = Number.isFinite(high)
-    ? `${least}-${(high / seconds).toFixed(0)} times as fast`
-    : `more than ${least} times as fast`;
-  console.log(`  SwarmKit (quoted, not measured here): ${range}; ${ratio}`);
+}
+
+async function compare(which: Case, swarmKit: string, rounds: number): Promise<void> {
+  const ratios: number[] = [];
+  while (ratios.length < rounds) {
+    const ours = await measure(which);
+    const theirs = swarmKitSeconds(swarmKit, which.nodes, which.tasks);
+    if (theirs === undefined) return console.log("  SwarmKit has no benchmark of this size");
+    console.log(`  SwarmKit: ${theirs.toFixed(3)} s`);
+    ratios.push(theirs / ours);
+  }
+  console.log(`median: ${median(ratios).toFixed(1)} times as fast as SwarmKit\n`);
 }
 
 const values = readOptions({
@@ -120,12 +127,15 @@ const values = readOptions({
   tasks: { type: "string" },
   constraints: { type: "boolean", default: false },
   "one-service": { type: "boolean", default: false },
+  swarmkit: { type: "string" },
+  rounds: { type: "string", default: "5" },
 });
+const rounds = wholeNumber("rounds", values.rounds, 1);
 
 const shape = { constraints: values.constraints, oneService: values["one-service"] };
 const sizes =
   values.nodes === undefined && values.tasks === undefined
-    ? QUOTED.map(([nodes, tasks]) => ({ nodes, tasks }))
+    ? USUAL_SIZES
     : [
         {
           nodes: wholeNumber("nodes", values.nodes ?? "1000", 1),
@@ -135,4 +145,9 @@ const sizes =
 // Managers run for months, so measure compiled code.
 console.log("Warming up:");
 await measure({ nodes: 1_000, tasks: 20_000, ...shape });
-for (const { nodes, tasks } of sizes) await measure({ nodes, tasks, ...shape });
+for (const size of sizes) {
+  const which = { ...size, ...shape };
+  const isComparable = size.nodes <= MAX_COMPARED_NODES && !shape.constraints && !shape.oneService;
+  if (values.swarmkit !== undefined && isComparable) await compare(which, values.swarmkit, rounds);
+  else await measure(which);
+}
