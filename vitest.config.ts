@@ -26,8 +26,8 @@ const unit = {
     ],
     exclude: ["**/node_modules/**", "**/dist/**"],
     setupFiles: [oneSeed],
-    // Properties are checked on many examples: a busy machine may take its time over them.
-    testTimeout: 60_000,
+    // Properties have many examples, and `npm test` runs them at a low priority.
+    testTimeout: 240_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
     // They keep nothing in modules, so that files can share a process and what it has loaded.

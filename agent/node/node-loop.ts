@@ -54,7 +54,6 @@ export interface NodeLifecycleOptions {
   readonly apiSocket: string;
   /** A parameter, because agent/ never imports manager/. */
   readonly managerModule: string;
-  readonly managerExecArgv?: readonly string[];
   readonly hostname: string;
   readonly defaultAdvertiseAddr: string;
   readonly interfaces: () => readonly InterfaceAddress[];
@@ -99,8 +98,8 @@ export class NodeLifecycle implements NodeLife {
     requireSocketPath(options.apiSocket, "choose a shorter --exec-root");
     this.#options = options;
     this.apiSocket = options.apiSocket;
-    const { managerModule: modulePath, managerExecArgv: execArgv, clock, log } = options;
-    this.#supervisor = new ManagerSupervisor({ modulePath, execArgv, clock, log });
+    const { managerModule: modulePath, clock, log } = options;
+    this.#supervisor = new ManagerSupervisor({ modulePath, clock, log });
   }
 
   status(): LocalNodeStatus {

@@ -7,7 +7,7 @@ import type { NodeRole } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
-import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
+import { type ChannelOptions, GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../shared/node/pki.ts";
 import { anonymousCredentials, type KeyPair, TlsIdentity } from "../../shared/node/tls.ts";
@@ -65,7 +65,7 @@ const rows = Object.entries(services).flatMap(([service, methods]) =>
 
 describe("access to every method by every caller, over TLS", () => {
   let server: GrpcServer;
-  const channels = new Map<CallerName, GrpcChannel>();
+  const clients = new Map<CallerName, ChannelOptions>();
 
   beforeAll(async () => {
     const root = await createRoot(Date.now());
@@ -87,36 +87,32 @@ describe("access to every method by every caller, over TLS", () => {
     });
     registerAll(server);
     const address = `127.0.0.1:${await server.listen("127.0.0.1:0")}`;
-    const open = (name: CallerName, pair: KeyPair | undefined): void => {
+    const add = (name: CallerName, pair: KeyPair | undefined): void => {
       const credentials =
         pair === undefined
           ? anonymousCredentials(root.certPem)
           : new TlsIdentity(root.certPem, pair).channelCredentials();
-      channels.set(
-        name,
-        new GrpcChannel({ address, credentials, serverName: SERVER_NAMES.manager }),
-      );
+      clients.set(name, { address, credentials, serverName: SERVER_NAMES.manager });
     };
-    open("anonymous", undefined);
-    open("worker", await certificate("worker", "worker"));
-    open("manager", await certificate("manager", "manager"));
+    add("anonymous", undefined);
+    add("worker", await certificate("worker", "worker"));
+    add("manager", await certificate("manager", "manager"));
     // Has not fetched its new certificate yet.
-    open("promoted", await certificate("promoted", "worker"));
-    open("demoted", await certificate("demoted", "manager"));
+    add("promoted", await certificate("promoted", "worker"));
+    add("demoted", await certificate("demoted", "manager"));
     // No longer on the list of removed nodes.
-    open("unknown", await certificate("unknown", "manager"));
-    open("removed", await certificate(REMOVED, "manager"));
-    open("foreign", await certificate("foreign", "manager", "another" as ClusterId));
+    add("unknown", await certificate("unknown", "manager"));
+    add("removed", await certificate(REMOVED, "manager"));
+    add("foreign", await certificate("foreign", "manager", "another" as ClusterId));
   });
 
-  afterAll(async () => {
-    for (const channel of channels.values()) channel.close();
-    await server.stop(100);
-  });
+  afterAll(() => server.stop(100));
 
   test.each(rows)("$path by $caller: allowed = $letIn", async ({ method, caller, letIn }) => {
-    const channel = channels.get(caller);
-    if (channel === undefined) throw new Error(`no channel for ${caller}`);
+    const client = clients.get(caller);
+    if (client === undefined) throw new Error(`no client for ${caller}`);
+    // Not shared between rows, because the server ends a stranger's connection after 15 s.
+    const channel = new GrpcChannel(client);
     const error = await new Promise<ClusterError | undefined>((resolve) => {
       const stream = channel.open(method);
       stream.onMessage(() => {});
@@ -124,6 +120,7 @@ describe("access to every method by every caller, over TLS", () => {
       stream.send({});
       stream.end();
     });
+    channel.close();
     // The handlers answer ABORTED, which means that the caller was let in.
     expect(error?.code, error?.message).toBe(letIn ? "ABORTED" : "PERMISSION_DENIED");
   });

@@ -157,6 +157,8 @@ describe.skipIf(unavailable("docker", "openssl"))("root CA rotation", () => {
     makeRoot(corp);
     const [before, ran] = [await root(), await tasks()];
     const leader = await leading();
+    // Keeps the tasks of crashed nodes that restart slowly.
+    await leader.dockerOk("swarm", "update", "--dispatcher-heartbeat", "15s");
     // A node that is down blocks the rotation.
     const worker = cluster.named("worker-1");
     await worker.crash();

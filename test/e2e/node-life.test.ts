@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type {
   InitRequest,
@@ -19,10 +18,11 @@ import type { NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
 import { createRoot } from "../../shared/node/pki.ts";
+import { bundle } from "../lib/bundle.ts";
 import type { StubCommand, StubState } from "../lib/stub-manager.ts";
 import { eventually } from "../lib/wait.ts";
 
-const STUB = fileURLToPath(new URL("../lib/stub-manager.ts", import.meta.url));
+const STUB = bundle(new URL("../lib/stub-manager.ts", import.meta.url));
 const BOUND_MS = 15_000;
 const SLOW_STOP_MS = 300;
 vi.setConfig({ testTimeout: 12 * BOUND_MS });
@@ -64,7 +64,6 @@ function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
     stateDir,
     apiSocket: join(dir, `${name}.sock`),
     managerModule: STUB,
-    managerExecArgv: ["--import", "tsx"],
     hostname: name,
     defaultAdvertiseAddr: "",
     interfaces: () => [],

@@ -125,7 +125,7 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("updates", () => {
 
   test("pauses when tasks fail, and reports it", async () => {
     await world.create("pausing", [...FAST, "--replicas", "2", "--env", "V=1"], SLEEP);
-    await world.running("pausing", 2);
+    const before = (await world.running("pausing", 2)).map(({ ID }) => ID);
     // Keeps the second task from being updated too.
     const flags = ["--no-resolve-image", "--restart-max-attempts", "0", "--update-delay", "30s"];
     const fails = ["--args", "sh -c 'exit 3'"];
@@ -137,7 +137,9 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("updates", () => {
     const shown = await world.docker("service", "inspect", "--pretty", "pausing");
     expect(shown).toMatch(/UpdateStatus:\n State:\s+paused\n/);
     const still = await world.tasks("pausing", { "desired-state": ["running"] });
-    expect(still.filter(({ Status }) => Status.State === "running")).toHaveLength(1);
+    // The failing tasks also run for a moment.
+    const kept = still.filter(({ ID }) => before.includes(ID));
+    expect(kept.map(({ Status }) => Status.State)).toEqual(["running"]);
     await update("pausing", "--quiet", "--update-delay", "0s", "--args", "sleep 100000");
     await world.running("pausing", 2);
     await world.remove("pausing");

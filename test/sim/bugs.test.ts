@@ -5,7 +5,8 @@ import type { Violation } from "./checkers/violation.ts";
 import { simulate } from "./simulation.ts";
 
 const SEEDS = 60;
-const COMMON = { faultsMs: 10_000, workers: 0, maxMessageBytes: 512 << 10 };
+/** Such a run has about 10,000 events in all. */
+const COMMON = { faultsMs: 10_000, workers: 0, maxHealEvents: 100_000, maxMessageBytes: 512 << 10 };
 
 async function firstViolation(bug: (typeof PLANTED_BUGS)[number]): Promise<Violation | undefined> {
   const remove = bug.plant?.();

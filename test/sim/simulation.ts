@@ -19,7 +19,6 @@ import { World } from "./world.ts";
 
 /** How long a healed cluster may take to settle. */
 const HEAL_MS = 60_000;
-/** Messages that circulate endlessly. */
 const MAX_HEAL_EVENTS = 1_000_000;
 const CLIENTS = 4;
 
@@ -35,6 +34,8 @@ export interface SimulationOptions {
   readonly maxMessageBytes?: number;
   /** Without workers only registers are tested. */
   readonly workers?: number;
+  /** After this many events without faults, messages count as circulating endlessly. */
+  readonly maxHealEvents?: number;
   readonly onTrace?: (line: string) => void;
   readonly onChanges?: (batch: ChangeBatch) => void;
   /** Plants a bug in the formed cluster. */
@@ -165,7 +166,7 @@ export class Simulation {
     clients.stop();
     const failed = (): boolean => this.#violation !== undefined;
     let look = 0;
-    const mostEvents = world.events + MAX_HEAL_EVENTS;
+    const mostEvents = world.events + (this.#options.maxHealEvents ?? MAX_HEAL_EVENTS);
     const well = await world.run(world.now() + HEAL_MS, () => {
       if (failed() || world.events > mostEvents) return true;
       if (world.now() < look) return false;

@@ -1,25 +1,13 @@
 /** Controls a process full of agents (fleet.ts). */
 import { type ChildProcess, fork } from "node:child_process";
-import { fileURLToPath } from "node:url";
-import { buildSync } from "esbuild";
+import { bundle } from "../../lib/bundle.ts";
 import type { FromFleet, RunningTask, ToFleet } from "./protocol.ts";
 
-const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
 /** One process holds the short-lived objects of thousands of agents. */
 const YOUNG_GENERATION = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 
 let program: string | undefined;
-
-/** Bundled as skepd is, because a loader for TypeScript slows every closure and every error. */
-function buildFleet(): string {
-  const outfile = pathOf("../../../node_modules/.cache/skep/fleet.mjs");
-  buildSync({
-    ...{ entryPoints: [pathOf("./fleet.ts")], outfile, bundle: true },
-    ...{ format: "esm", platform: "node", packages: "external" },
-  });
-  return outfile;
-}
 
 export class Fleet {
   /** Tasks whose RUNNING the leader has acknowledged. */
@@ -32,7 +20,7 @@ export class Fleet {
   #ended = "";
 
   constructor() {
-    program ??= buildFleet();
+    program ??= bundle(new URL("./fleet.ts", import.meta.url));
     this.#child = fork(program, [], { execArgv: [...YOUNG_GENERATION, "--import", PROBE] });
     this.#child.on("message", (message: FromFleet) => this.#hear(message));
     this.#child.once("exit", (code, signal) => {
