@@ -170,6 +170,25 @@ test("an agent reaches the next leader without a handshake", async () => {
   await eventually("it has a session there", 8_000, () => stateAtNext() === "ready");
 });
 
+test("an agent needs no handshake to ask a manager again after an orderly end", async () => {
+  const root = await createRoot(Date.now());
+  const manager = await startManager(root);
+  const channels = new ManagerChannels(await identity(root, "n1", "worker"));
+  const ask = async (): Promise<unknown> => {
+    const connection = channels.connect(`127.0.0.1:${manager.port}`, AbortSignal.timeout(20_000));
+    connection.session.onMessage(() => {});
+    connection.session.end();
+    const error = await new Promise((resolve) => connection.session.onClose(resolve));
+    connection.close();
+    return error;
+  };
+  expect(await ask()).toBeUndefined();
+  // From now on, handshakes fail.
+  manager.own.setIdentity(await createRoot(Date.now()));
+  expect(await ask()).toBeUndefined();
+  channels.standBy([]);
+});
+
 test("an agent that stops closes its standby connections", async () => {
   const root = await createRoot(Date.now());
   const [first, next] = [await startManager(root), await startManager(root)];

@@ -20,13 +20,24 @@ export class ManagerChannels {
     this.#identity = identity;
   }
 
-  /** Uses up the standby connection to that manager, if it is open. */
+  /**
+   * Uses the standby connection to that manager, if it is open. It stands by again after an orderly
+   * end: a manager that redirects an agent during an election may lead a moment later.
+   */
   readonly connect: Connect = (address, signal) => {
     const channel = this.#take(address);
+    const session = channel.open(dispatcherService.session, { signal });
+    let isReusable = false;
+    session.onClose((error) => {
+      isReusable = error === undefined;
+    });
     return {
-      session: channel.open(dispatcherService.session, { signal }),
+      session,
       publishLogs: (publishing) => channel.open(logsService.publish, { signal: publishing }),
-      close: () => channel.close(),
+      close: () => {
+        if (isReusable && !this.#standby.has(address)) this.#standby.set(address, channel);
+        else channel.close();
+      },
     };
   };
 

@@ -294,7 +294,7 @@ export class AgentSession {
       this.#send(live, { stopping: { tasksRunOn: this.#stop.tasksRunOn } });
     }
     if (welcome.cluster) this.#learn(live, welcome.cluster);
-    this.#reporter.reconnect(this.#options.worker.statuses());
+    this.#reporter.reconnect();
     this.#flushSoon();
     void this.#beat(live);
     void this.#redescribe(live);
@@ -313,7 +313,14 @@ export class AgentSession {
         `assignments apply to ${appliesTo}, not ${live.resultsIn}`,
       );
     }
-    this.#options.worker.apply(decodeAssignments(assignments));
+    const { worker } = this.#options;
+    const change = decodeAssignments(assignments);
+    worker.apply(change);
+    if (change.complete) {
+      const stored = change.tasks.map(({ task }) => task);
+      this.#reporter.catchUp(worker.statuses(), stored);
+      this.#flushSoon();
+    }
     live.resultsIn = assignments.resultsIn ?? "";
     this.#send(live, { assignmentsAck: { resultsIn: live.resultsIn } });
   }

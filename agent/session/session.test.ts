@@ -93,15 +93,29 @@ describe("the status reporter", () => {
     ] as const;
     for (const one of [preparing, preparing, ready, status(9)]) reporter.note(id("a"), one);
     reporter.next();
-    reporter.reconnect([[id("a"), status(9)]]);
+    reporter.reconnect();
+    reporter.catchUp(
+      [[id("a"), status(9)]],
+      [{ id: id("a"), status: { ...status(1), message: "old" } }],
+    );
     expect(reporter.next()?.updates).toEqual([["a", status(9), [preparing, ready]]]);
+  });
+
+  test("sends a new leader only the statuses that it lacks", () => {
+    const reporter = new StatusReporter();
+    const current = ["known", "behind", "removed"].map((name) => [id(name), status(9)] as const);
+    reporter.catchUp(current, [
+      { id: id("known"), status: { ...status(9), timestampMs: 1 } },
+      { id: id("behind"), status: { ...status(9), state: "assigned" } },
+    ]);
+    expect(reporter.next()?.updates.map(([task]) => task)).toEqual(["behind"]);
   });
 
   test("ignores an acknowledgement from an earlier session", () => {
     const reporter = new StatusReporter();
     reporter.note(id("a"), status(1));
     reporter.next();
-    reporter.reconnect([]);
+    reporter.reconnect();
     expect(reporter.next()).toMatchObject({ seq: 2 });
     reporter.acknowledge(1);
     expect(reporter.next()).toBeUndefined();
@@ -131,7 +145,7 @@ describe("the status reporter", () => {
           else if (one.kind === "deliver") deliver();
           else {
             wire = undefined;
-            reporter.reconnect([]);
+            reporter.reconnect();
           }
         });
         deliver();

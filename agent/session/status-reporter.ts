@@ -6,7 +6,8 @@
  * one. When the connection is lost, statuses in flight wait again.
  */
 import type { StateTime } from "../../shared/domain/milestones.ts";
-import type { TaskStatus } from "../../shared/domain/objects.ts";
+import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
+import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 
@@ -47,14 +48,28 @@ export class StatusReporter {
     if (this.#underWay !== undefined && this.#underWay.seq <= seq) this.#underWay = undefined;
   }
 
-  /** Sends every task's status, since a new manager may lack some. */
-  reconnect(current: Iterable<readonly [TaskId, TaskStatus]>): void {
+  /** The batch in flight waits again. */
+  reconnect(): void {
     const lost = this.#underWay?.updates ?? [];
     this.#underWay = undefined;
     for (const update of lost) {
       const [id] = update;
       if (!this.#waiting.has(id)) this.#waiting.set(id, update);
     }
-    for (const [id, status] of current) this.note(id, status);
+  }
+
+  /**
+   * Queues the statuses that the managers lack, as after a restore from a backup.
+   * @param stored the tasks of a complete set of assignments
+   */
+  catchUp(
+    current: Iterable<readonly [TaskId, TaskStatus]>,
+    stored: readonly Pick<Task, "id" | "status">[],
+  ): void {
+    const known = new Map(stored.map(({ id, status }) => [id, status]));
+    for (const [id, status] of current) {
+      const theirs = known.get(id);
+      if (theirs !== undefined && !isSameStatus(status, theirs)) this.note(id, status);
+    }
   }
 }

@@ -34,6 +34,14 @@ test("every node gets its turn although none answers and more changes come", () 
   expect(woken).toEqual(range(3 * WINDOW).slice(WINDOW));
 });
 
+test("new sessions get their assignments a window at a time", () => {
+  const window = new DispatchWindow<number>(() => {});
+  for (const session of range(WINDOW + 1)) window.opened(session);
+  expect(range(WINDOW + 1).filter((session) => window.holds(session))).toEqual([WINDOW]);
+  window.answered(0);
+  expect(window.holds(WINDOW)).toBe(false);
+});
+
 test("a closed session gives up its place", () => {
   const { window, woken } = afterLargeChange();
   window.closed(WINDOW);

@@ -35,6 +35,12 @@ export class DispatchWindow<Session> {
     this.#advance();
   }
 
+  /** A new session waits for its turn too: all of them come to a new leader at once. */
+  opened(session: Session): void {
+    this.#waiting.add(session);
+    this.#advance();
+  }
+
   holds(session: Session): boolean {
     return this.#waiting.has(session);
   }

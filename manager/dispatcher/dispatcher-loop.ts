@@ -200,6 +200,7 @@ export class LeaderLoop {
   #loadTasks(session: DispatcherSession): void {
     const tasks = this.#options.store.view((tx) => tx.by("task", "node", session.nodeId));
     for (const task of tasks) session.assignments.note(task.id, task);
+    this.#window.opened(session);
     this.#wake(session);
   }
 

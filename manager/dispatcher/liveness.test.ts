@@ -167,10 +167,17 @@ describe("when all nodes come to a new leader", () => {
     });
   }
 
-  test("none goes down while it waits for its turn; a dead one 3 s after the last", () => {
+  test("none goes down while it waits for its turn; a dead one half that time later", () => {
     const alive = ids(1_000).slice(1);
     const down = lead(1_000, (second) => alive.slice(50 * second, 50 * (second + 1)));
-    expect(down).toEqual([[n0, 22_000]]);
+    expect(down).toEqual([[n0, 28_500]]);
+  });
+
+  test("keeps a node that needs two more attempts than the others", () => {
+    const others = ids(1_000).slice(1);
+    const arriving = (second: number): readonly NodeId[] =>
+      second === 26 ? [n0] : others.slice(50 * second, 50 * (second + 1));
+    expect(lead(1_000, arriving)).toEqual([]);
   });
 
   test("none goes down while all of them still ask a follower for the leader", () => {

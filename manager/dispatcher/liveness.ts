@@ -80,6 +80,7 @@ const FAILURES: Readonly<Record<Presence["kind"], string>> = {
 interface MassReturn {
   /** Each node counts once, so that one that reconnects again and again hides no dead ones. */
   readonly back: Set<NodeId>;
+  readonly since: Instant;
   /** Its start, or the latest return. */
   quietSince: Instant;
 }
@@ -183,9 +184,12 @@ export class Liveness {
     const { timeoutMs } = this.#timing;
     const neededMs = Math.min(suspects * RETURN_MS_A_NODE, MAX_RETURN_MS);
     const isCrowd = most || neededMs > timeoutMs;
-    if (isCrowd) this.#massReturn ??= { back: new Set(), quietSince: now };
+    if (isCrowd) this.#massReturn ??= { back: new Set(), since: now, quietSince: now };
     if (this.#massReturn === undefined) return false;
-    const returning = now - this.#massReturn.quietSince < Math.max(timeoutMs, neededMs);
+    const { since, quietSince } = this.#massReturn;
+    // A slow return means overload, and the last nodes may need several attempts.
+    const stragglersMs = Math.min((quietSince - since) / 2, MAX_RETURN_MS);
+    const returning = now - quietSince < Math.max(timeoutMs, neededMs, stragglersMs);
     if (!isCrowd && !returning) this.#massReturn = undefined;
     return returning;
   }

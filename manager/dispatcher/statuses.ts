@@ -3,6 +3,7 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
 import type { Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
+import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import type { WriteTx } from "../store/types.ts";
@@ -98,13 +99,5 @@ function counts(current: TaskStatus, reported: TaskStatus): boolean {
   if (compareTaskStates(reported.state, "rejected") > 0) return false;
   const step = compareTaskStates(reported.state, current.state);
   if (step !== 0) return step > 0;
-  return (
-    reported.timestampMs >= current.timestampMs &&
-    (reported.message !== current.message ||
-      reported.err !== current.err ||
-      reported.withdrawn !== current.withdrawn ||
-      reported.container?.containerId !== current.container?.containerId ||
-      reported.container?.pid !== current.container?.pid ||
-      reported.container?.exitCode !== current.container?.exitCode)
-  );
+  return reported.timestampMs >= current.timestampMs && !isSameStatus(reported, current);
 }

@@ -18,7 +18,8 @@ export interface ServerConnectionOptions {
   readonly client: TlsConnection;
   readonly kind: CallerKind;
   readonly limits: CallerLimits;
-  readonly keepaliveMs: number;
+  /** Until the next ping, and then for its answer. */
+  readonly keepaliveMs: () => number;
 }
 
 export class ServerConnection {
@@ -27,6 +28,7 @@ export class ServerConnection {
   readonly session: ServerHttp2Session;
   readonly streams: Map<Call, string> = new Map();
   readonly #timers: NodeJS.Timeout[] = [];
+  #nextPing: NodeJS.Timeout;
   #controlFrames = 0;
   #answered = true;
 
@@ -43,12 +45,16 @@ export class ServerConnection {
     this.session.on("error", () => {});
     this.session.on("ping", () => this.#control());
     this.session.on("remoteSettings", () => this.#control());
-    this.#timers.push(setInterval(() => this.#ping(), keepaliveMs));
+    const keepAlive = (): void => {
+      this.#nextPing = setTimeout(keepAlive, keepaliveMs());
+      this.#ping();
+    };
+    this.#nextPing = setTimeout(keepAlive, keepaliveMs());
     if (connection !== undefined) {
       this.#timers.push(setTimeout(() => this.destroy(), connection.lifeMs));
     }
     this.session.once("close", () => {
-      for (const timer of this.#timers) clearTimeout(timer);
+      for (const timer of [this.#nextPing, ...this.#timers]) clearTimeout(timer);
       socket.destroy();
     });
   }

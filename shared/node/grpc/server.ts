@@ -46,6 +46,8 @@ export interface GrpcServerOptions extends ServedMethodsOptions {
 }
 
 const KEEPALIVE_MS = 10_000;
+/** The period grows with the connections, because a ping costs as much as a heartbeat. */
+const MAX_PINGS_A_SECOND = 100;
 const MAX_HEADERS = 32;
 /** One of the running calls may have changed the role. */
 const ROLE_CHANGE_GRACE_MS = 1_000;
@@ -100,9 +102,9 @@ export class GrpcServer extends ServedMethods {
     }
     const kind = kindOf(this.#identify(client));
     const limits = CALLER_LIMITS[kind];
-    const { keepaliveMs = KEEPALIVE_MS } = this.#options;
     const connection = new ServerConnection({
-      ...{ http: this.#httpFor(kind), client, kind, limits, keepaliveMs },
+      ...{ http: this.#httpFor(kind), client, kind, limits },
+      keepaliveMs: this.#keepaliveMs,
     });
     this.#connections.add(connection);
     connection.session.once("close", () => this.#connections.delete(connection));
@@ -111,6 +113,10 @@ export class GrpcServer extends ServedMethods {
       this.#onCall(connection, memory, http, headers);
     });
   }
+
+  readonly #keepaliveMs = (): number =>
+    this.#options.keepaliveMs ??
+    Math.max(KEEPALIVE_MS, Math.ceil(this.#connections.size / MAX_PINGS_A_SECOND) * 1_000);
 
   /** Ends calls that roles no longer allow, and makes their callers reconnect. */
   recheck(): void {
