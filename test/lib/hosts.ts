@@ -7,7 +7,7 @@ import type { EngineName } from "./hosts/engines.ts";
 import { Host } from "./hosts/host.ts";
 import { Lan, Station } from "./hosts/lan.ts";
 import { Sandbox } from "./hosts/sandbox.ts";
-import type { ToolName } from "./machine.ts";
+import { findCommand, type ToolName } from "./machine.ts";
 
 export type { Host } from "./hosts/host.ts";
 export type { Station } from "./hosts/lan.ts";
@@ -89,7 +89,9 @@ export class Hosts {
 
   /** Loads the images of `engine.ts`. */
   image(): void {
-    for (const host of this.nodes) buildTestImages(host.engineAddress, host.file("/bin/busybox"));
+    // A host's own is the second choice, because `wget -T` fails in Debian 12's.
+    const busybox = findCommand("busybox") ?? this.first.file("/bin/busybox");
+    for (const host of this.nodes) buildTestImages(host.engineAddress, busybox);
   }
 
   init(): Promise<void> {

@@ -310,10 +310,11 @@ describe("ProcessRuntime", () => {
       });
 
       test("a health check runs with the task's user, file system and cgroup", async () => {
-        const probe = "id -u > /probed; cat /proc/self/cgroup >> /probed; ls /root";
+        // The rename keeps the task from reading half of a later check's file.
+        const probe = "(id -u; cat /proc/self/cgroup) > /part; mv /part /probed; ls /root";
         const Healthcheck = { Test: ["CMD-SHELL", probe], Interval: 1e8, Retries: 1 };
         const script =
-          "until [ -s /probed ]; do sleep 0.1; done; sleep 0.3; cat /probed; id -u; cat /proc/self/cgroup";
+          "until [ -s /probed ]; do sleep 0.1; done; cat /probed; id -u; cat /proc/self/cgroup";
         const lines = (await outputOf(hostTask(script, { Healthcheck }))).trim().split("\n");
         expect(lines.slice(0, lines.length / 2)).toEqual(lines.slice(lines.length / 2));
       });
