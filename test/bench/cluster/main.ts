@@ -5,6 +5,7 @@
  *     npm run bench:cluster [-- --agents 1000 --tasks 10000 --services 10 --managers 3]
  *     npm run bench:cluster -- --small | --full     200 agents | 5,000, with 10 tasks each
  *     npm run bench:cluster -- --cold               does not wait for standby connections
+ *     npm run bench:cluster -- --kill               kills the leader instead of stopping it
  *     npm run bench:cluster -- --profile FOLDER     also where the leader's time goes; slower
  *     npm run bench:cluster -- --plot FILE.svg      from 10 to 10,000 agents
  */
@@ -29,6 +30,7 @@ const values = readOptions({
   small: { type: "boolean", default: false },
   full: { type: "boolean", default: false },
   cold: { type: "boolean", default: false },
+  kill: { type: "boolean", default: false },
   profile: { type: "string" },
   plot: { type: "string" },
 });
@@ -48,7 +50,7 @@ async function measure(cluster: BenchCluster, agents: number, tasks: number): Pr
   await phases.printTraces(cluster);
   await phases.listTasks(cluster);
   await phases.killAgent(cluster);
-  if (managers >= 3) await phases.stopLeader(cluster);
+  if (managers >= 3) await phases.stopLeader(cluster, values.kill);
   await phases.restartManagers(cluster);
   if (values.profile !== undefined) printProfile(values.profile, pid, cluster.phases);
   return { ...burst, leaderMsPerJoin: joinMs / agents };

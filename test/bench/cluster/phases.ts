@@ -164,13 +164,14 @@ export async function killAgent(cluster: BenchCluster): Promise<void> {
 }
 
 /** All agents come to the next leader at once, which must take none of them for dead. */
-export async function stopLeader(cluster: BenchCluster): Promise<void> {
+export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<void> {
   const { leader } = cluster;
   const taskCount = async (): Promise<number> =>
     (await cluster.leader.api.call<unknown[]>("/tasks")).length;
   const [tasks, agents] = [await taskCount(), cluster.count("connected")];
   const lost = cluster.count("lost");
   const since = performance.now();
+  if (kill) process.kill(leader.pid, "SIGKILL");
   const stopped = leader.stop();
   await eventually("all agents have a new session", BOUND_MS, () => {
     return cluster.count("lost") >= lost + agents && cluster.count("connected") >= agents;
@@ -178,7 +179,8 @@ export async function stopLeader(cluster: BenchCluster): Promise<void> {
   const took = seconds(performance.now() - since);
   await stopped;
   const replaced = (await taskCount()) - tasks;
-  console.log(`the leader stops: all agents are back after ${took}, ${replaced} tasks replaced`);
+  const ends = kill ? "is killed" : "stops";
+  console.log(`the leader ${ends}: all agents are back after ${took}, ${replaced} tasks replaced`);
 }
 
 /** Without agents: the managers alone share the processors. */
