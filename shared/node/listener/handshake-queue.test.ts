@@ -56,13 +56,22 @@ describe("the order of handshakes", () => {
     expect(order(queue)).toEqual(["a1"]);
   });
 
-  test("prefers origins of known members, but serves others every fourth turn", () => {
+  test("prefers origins of known members", () => {
     const queue = queueOf("a1", "b1", "c1");
     queue.knows("m");
     for (const item of ["m1", "m2", "m3", "m4"]) queue.arrive("m", item);
     queue.arrive("n", "n1", true);
     for (const item of ["m1", "m2", "m3", "m4", "n1"]) queue.helloCame(item);
-    expect(order(queue)).toEqual(["m4", "n1", "m3", "a1", "m2", "m1", "b1", "c1"]);
+    expect(order(queue)).toEqual(["m4", "n1", "m3", "m2", "m1", "a1", "b1", "c1"]);
+  });
+
+  test("serves others every 16th turn while members wait", () => {
+    const queue = new HandshakeQueue<string>({ connections: 100, handshakes: 100 });
+    for (const item of ["other", ...Array.from({ length: 20 }, (_, at) => `member-${at}`)]) {
+      queue.arrive(item, item, item !== "other");
+      queue.helloCame(item);
+    }
+    expect(order(queue).indexOf("other")).toBe(15);
   });
 
   test("ends the busiest origin's oldest handshake when too many are running", () => {

@@ -18,8 +18,11 @@ export interface NextHandshake<Item> {
   readonly end: Item | undefined;
 }
 
-/** While members wait, others get every n-th turn, so that new nodes can join. */
-const TURNS_FOR_OTHERS = 4;
+/**
+ * While members wait, others get every n-th turn, so that new nodes can join. An attacker's turn
+ * costs more than a member's: with every fourth, a flood slowed a cluster's reconnect by half.
+ */
+const TURNS_FOR_OTHERS = 16;
 const MAX_KNOWN_ORIGINS = 10_000;
 
 class Share<Item> {
