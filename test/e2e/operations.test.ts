@@ -280,13 +280,13 @@ describe.skipIf(unavailable("docker"))("operations", () => {
     const old = await leader.dockerOk("swarm", "unlock-key", "-q");
     const keyFile = join(other.plan.dataRoot, "swarm", "raft", "keyring.json");
     const sealed = readFileSync(keyFile, "utf8");
+    const logged = other.log().length;
     const key = await leader.dockerOk("swarm", "unlock-key", "--rotate", "-q");
     expect(key).not.toBe(old);
-    await eventually(
-      "the other has sealed its keys again",
-      15_000,
-      () => readFileSync(keyFile, "utf8") !== sealed && other.log().split("unlock key").length > 2,
+    await eventually("the other has sealed its keys again", 15_000, () =>
+      other.log().includes("encrypted the state with the cluster's unlock key", logged),
     );
+    expect(readFileSync(keyFile, "utf8")).not.toBe(sealed);
     await restart(other);
     expect((await unlock(other, old)).code).toBe(1);
     expect((await unlock(other, key)).code).toBe(0);

@@ -29,10 +29,10 @@ export function tallyOf(files: readonly FileResult[]): Tally {
   };
 }
 
-const TIMED = /^test\/(e2e|conformance|security)\//;
+const TIMED = /^test\/(e2e|conformance|page|security)\//;
 
 /**
- * The files that failed where real engines, processes and clocks take part: a stall of the machine
+ * The files that failed where real engines, browsers and clocks take part: a stall of the machine
  * can fail a cluster's start for all of its tests. None when anything else failed: that is final.
  */
 export function toRunAgain(files: readonly FileResult[]): readonly string[] {

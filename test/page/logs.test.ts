@@ -74,8 +74,12 @@ describe.skipIf(unavailable("chromium"))("the page's logs", () => {
     await page.getByRole("complementary", { name: "The chosen line" }).waitFor();
     await page.getByRole("searchbox").fill("");
     await page.getByLabel("Levels").selectOption("error");
-    await expect.poll(() => log().locator(".log-rows .log-row:not(.error)").count()).toBe(0);
-    expect(await log().locator(".log-rows .log-row.error").count()).toBeGreaterThan(0);
+    // In one look, because the list is empty for a moment while it scrolls to the new rows.
+    const areErrors = (): Promise<boolean[]> =>
+      log()
+        .locator(".log-rows .log-row")
+        .evaluateAll((rows) => [...new Set(rows.map((row) => row.classList.contains("error")))]);
+    await expect.poll(areErrors).toEqual([true]);
   });
 
   test("ends at the moment that the page shows", async () => {
