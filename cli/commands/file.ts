@@ -85,7 +85,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
       const found = await api.find<ApiFile>(at);
       const body = { ...found?.Spec, Name: name, Data: readSource(source).toString("base64") };
       const query = { version: found?.Version.Index };
-      await api.call(found === undefined ? `${path}/create` : `${at}/update`, {
+      await api.call(found === undefined ? `${path}/create` : `/skep/v1${at}/update`, {
         ...{ method: "POST", query, body },
       });
       context.write(`${(await api.call<ApiFile>(at)).ID}\n`);

@@ -15,7 +15,7 @@ const WRITES: readonly RegExp[] = [
   /^POST \/(?:services|secrets|configs|nodes)\/[^/]+\/update$/,
   /^DELETE \/(?:services|secrets|configs|nodes|networks)\/[^/]+$/,
   /^POST \/swarm\/update$/,
-  /^POST \/skep\/v1\/services\/[^/]+\/[^/]+$/,
+  /^POST \/skep\/v1\/(?:services|secrets|configs)\/[^/]+\/[^/]+$/,
 ];
 
 /** @param path without version and query */

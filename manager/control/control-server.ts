@@ -229,7 +229,7 @@ export class Control {
         const { kind } = request;
         const file = parseFile(document);
         const next = { id: newId<string>(this.#ports.rng), now: now() };
-        return (tx) => updateFile(tx, kind, request.id, request.versionIndex, file, next);
+        return (tx) => updateFile(tx, kind, request, file, next);
       }
       case "volume":
         throw new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");

@@ -27,8 +27,9 @@ async function set(id: string, text: string, now = 0): Promise<string> {
     const [current] = tx.by("secret", "name", "key");
     if (current === undefined) createFile(tx, "secret", id, file(text));
     else {
-      const { meta } = current;
-      updateFile(tx, "secret", current.id, meta.versionIndex, file(text), { id, now });
+      const { versionIndex } = current.meta;
+      const request = { id: current.id, versionIndex, replaceData: true };
+      updateFile(tx, "secret", request, file(text), { id, now });
     }
   });
   return store.view((tx) => tx.by("secret", "name", "key")[0]?.id ?? "");

@@ -2,6 +2,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/document.ts";
 import type { Config, Secret } from "../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import {
   type ConfigSpec,
   SECRET_SPEC,
@@ -13,6 +14,7 @@ import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, Tables, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
 import { checkFileName } from "./names.ts";
+import type { UpdateRequest } from "./requests.ts";
 
 export type FileKind = "secret" | "config";
 export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];
@@ -75,12 +77,14 @@ function checkSize(kind: FileKind, data: Uint8Array): void {
  * New data becomes a new object with the same name. A service's spec names its files by id, so a
  * rollback brings the data back with the spec. file-rollout.ts changes the services that use the
  * old version.
+ *
+ * Outside a stack the client must ask for that (`replaceData`): Docker's API promises its clients
+ * that an update changes labels only.
  */
 export function updateFile(
   tx: WriteTx,
   kind: FileKind,
-  id: string,
-  versionIndex: number,
+  { id, versionIndex, replaceData }: Pick<UpdateRequest, "id" | "versionIndex" | "replaceData">,
   { spec, data }: FileSpec,
   next: NewVersion,
 ): void {
@@ -91,8 +95,9 @@ export function updateFile(
   }
   const sameTemplating =
     spec.Templating === undefined || sameDriver(spec.Templating, found.spec.Templating);
+  const takesData = replaceData || found.spec.Labels?.[STACK_LABEL] !== undefined;
   if (spec.Name !== found.spec.Name || !sameTemplating) {
-    refuse("", "only updates to Labels and Data are allowed");
+    refuse("", `only updates to Labels ${takesData ? "and Data " : ""}are allowed`);
   }
   const old = { ...found, meta: { ...found.meta, versionIndex } };
   const labelled = { ...found.spec, Labels: spec.Labels ?? {} };
@@ -100,6 +105,9 @@ export function updateFile(
   if (data === undefined || Buffer.compare(data, found.data) === 0) {
     tx.update(kind, { ...old, spec: labelled });
     return;
+  }
+  if (!takesData) {
+    refuse("", `only updates to Labels are allowed: use \`skep ${kind} set\` for new data`);
   }
   checkSize(kind, data);
   const newest = next.id as FileId;

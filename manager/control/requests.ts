@@ -46,6 +46,7 @@ export function updateRequest(
     rotateWorkerToken: false,
     rotateManagerToken: false,
     rotateManagerUnlockKey: false,
+    replaceData: false,
     client: "",
     ...given,
   };

@@ -84,13 +84,13 @@ function create(kind: FileKind): Handler {
   };
 }
 
-function update(kind: FileKind): Handler {
+function update(kind: FileKind, { replaceData = false } = {}): Handler {
   return async (request, ports) => {
     const versionIndex = versionOf(request.query, kind);
     const id = await idIn(kind, request, ports);
     await write(
       ports.control.update(
-        updateRequest({ kind, id, versionIndex, specJson: request.body }),
+        updateRequest({ kind, id, versionIndex, specJson: request.body, replaceData }),
         request.signal,
       ),
     );
@@ -106,17 +106,21 @@ function remove(kind: FileKind): Handler {
   };
 }
 
+const WITH_DATA = { replaceData: true };
+
 export const FILE_ROUTES: readonly Route[] = [
   { method: "GET", path: "/secrets", handler: listSecrets },
   { method: "GET", path: "/secrets/:id", handler: inspectSecret },
   { method: "POST", path: "/secrets/create", handler: create("secret") },
   { method: "POST", path: "/secrets/:id/update", handler: update("secret") },
   { method: "DELETE", path: "/secrets/:id", handler: remove("secret") },
+  { method: "POST", path: "/skep/v1/secrets/:id/update", handler: update("secret", WITH_DATA) },
   { method: "GET", path: "/skep/v1/secrets/:id/history", handler: history("secret") },
   { method: "GET", path: "/configs", handler: listConfigs },
   { method: "GET", path: "/configs/:id", handler: inspectConfig },
   { method: "POST", path: "/configs/create", handler: create("config") },
   { method: "POST", path: "/configs/:id/update", handler: update("config") },
   { method: "DELETE", path: "/configs/:id", handler: remove("config") },
+  { method: "POST", path: "/skep/v1/configs/:id/update", handler: update("config", WITH_DATA) },
   { method: "GET", path: "/skep/v1/configs/:id/history", handler: history("config") },
 ];

@@ -29,7 +29,7 @@ describe("secrets and configs", () => {
     const { Version } = (await client.ask("GET", "/configs/s")).json;
     const to = `/configs/${ID}/update?version=${Version.Index}`;
     const other = await client.ask("POST", to, { ...spec, Name: "other" });
-    expect(other.json.message).toContain("only updates to Labels and Data are allowed");
+    expect(other.json.message).toContain("only updates to Labels are allowed");
     expect((await client.ask("POST", to, { ...spec, Labels: {} })).status).toBe(200);
     const templated = { ...spec, Name: "t", Templating: { Name: "golang" } };
     await client.ask("POST", "/configs/create", templated);
@@ -47,11 +47,24 @@ describe("secrets and configs", () => {
     expect((await client.ask("DELETE", "/configs/s")).status).toBe(204);
   });
 
-  it("get another id with new data, and list their versions", async () => {
-    const { ID } = (await client.ask("POST", "/configs/create", spec)).json;
+  it.each(["secret", "config"])("refuse a %s's new data as Docker does", async (kind) => {
+    const { ID } = (await client.ask("POST", `/${kind}s/create`, spec)).json;
+    const { Version } = (await client.ask("GET", `/${kind}s/s`)).json;
+    const to = `/${kind}s/${ID}/update?version=${Version.Index}`;
+    const { status, json } = await client.ask("POST", to, { ...spec, Data: "eQ==" });
+    expect(status).toBe(400);
+    expect(json.message).toContain(`only updates to Labels are allowed: use \`skep ${kind} set\``);
+    expect((await client.ask("GET", `/${kind}s/s`)).json).toMatchObject({ ID, Version });
+  });
+
+  it.each([
+    ["in a stack", "", { "com.docker.stack.namespace": "shop" }],
+    ["at Skep's route", "/skep/v1", {}],
+  ])("get another id with new data %s, and list their versions", async (_where, prefix, Labels) => {
+    const { ID } = (await client.ask("POST", "/configs/create", { ...spec, Labels })).json;
     const { Version } = (await client.ask("GET", "/configs/s")).json;
-    const to = `/configs/${ID}/update?version=${Version.Index}`;
-    expect((await client.ask("POST", to, { ...spec, Data: "eQ==" })).status).toBe(200);
+    const to = `${prefix}/configs/${ID}/update?version=${Version.Index}`;
+    expect((await client.ask("POST", to, { ...spec, Labels, Data: "eQ==" })).status).toBe(200);
     const [newest, ...others] = (await client.ask("GET", "/configs")).json;
     expect([newest.Spec.Data, others]).toEqual(["eQ==", []]);
     expect((await client.ask("GET", "/skep/v1/configs/s/history")).json).toMatchObject([

@@ -3,6 +3,7 @@
  * commands, no environment variables, no secrets.
  */
 import type { Node, Port, Service, Task } from "../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { Labels, ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
   LiveChanges,
@@ -18,7 +19,6 @@ import { isSame } from "../is-same.ts";
 import type { Change, Tables } from "../store/types.ts";
 
 const NANOS = 1_000_000_000;
-const STACK = "com.docker.stack.namespace";
 const NO_LABELS: Labels = {};
 
 /** Without the managers' reachability, which is no part of the store. */
@@ -52,7 +52,7 @@ export function liveService(service: Service): LiveService {
   return {
     ...{ id, labels },
     name: spec.Name ?? id,
-    ...(labels[STACK] !== undefined && { stack: labels[STACK] }),
+    ...(labels[STACK_LABEL] !== undefined && { stack: labels[STACK_LABEL] }),
     ...modeOf(spec),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,

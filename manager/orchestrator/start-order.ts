@@ -3,7 +3,7 @@
  * while it waits, but the scheduler gives them no node.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
+import { AFTER_LABEL, STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import {
   type Dependency,
@@ -14,9 +14,6 @@ import type { TaskState } from "../../shared/domain/task-state.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isJob, isWanted, modeOf, replicasOf } from "./policy.ts";
-
-/** Set by `docker stack deploy`, which also puts it before the service's name. */
-const STACK_LABEL = "com.docker.stack.namespace";
 
 /** A task with a health check is running only once it is healthy. */
 const MET_BY: Readonly<Record<StartCondition, ReadonlySet<TaskState>>> = {

@@ -2582,6 +2582,8 @@ export namespace skep {
 
             rotateManagerUnlockKey: boolean;
 
+            replaceData: boolean;
+
             client: string;
 
             static create(properties: skep.v1.UpdateRequest.$Shape): skep.v1.UpdateRequest & skep.v1.UpdateRequest.$Shape;
@@ -2619,6 +2621,8 @@ export namespace skep {
                 rotateManagerToken?: (boolean|null);
 
                 rotateManagerUnlockKey?: (boolean|null);
+
+                replaceData?: (boolean|null);
 
                 client?: (string|null);
 

@@ -8668,6 +8668,8 @@ export const skep = $root.skep = (() => {
 
             UpdateRequest.prototype.rotateManagerUnlockKey = false;
 
+            UpdateRequest.prototype.replaceData = false;
+
             UpdateRequest.prototype.client = "";
 
             UpdateRequest.create = function(properties) {
@@ -8701,6 +8703,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.rotateManagerToken);
                 if (message.rotateManagerUnlockKey != null && $Object.hasOwnProperty.call(message, "rotateManagerUnlockKey") && message.rotateManagerUnlockKey !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.rotateManagerUnlockKey);
+                if (message.replaceData != null && $Object.hasOwnProperty.call(message, "replaceData") && message.replaceData !== false)
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.replaceData);
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -8826,6 +8830,15 @@ export const skep = $root.skep = (() => {
                                 delete message.rotateManagerUnlockKey;
                             continue;
                         }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.replaceData = value;
+                            else
+                                delete message.replaceData;
+                            continue;
+                        }
                     case 20: {
                             if (wireType !== 2)
                                 break;
@@ -8889,6 +8902,9 @@ export const skep = $root.skep = (() => {
                 if (message.rotateManagerUnlockKey != null && $Object.hasOwnProperty.call(message, "rotateManagerUnlockKey"))
                     if (typeof message.rotateManagerUnlockKey !== "boolean")
                         return "rotateManagerUnlockKey: boolean expected";
+                if (message.replaceData != null && $Object.hasOwnProperty.call(message, "replaceData"))
+                    if (typeof message.replaceData !== "boolean")
+                        return "replaceData: boolean expected";
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
                     if (!$util.isString(message.client))
                         return "client: string expected";

@@ -15,6 +15,9 @@ export interface LabelRule {
 
 export const LABEL_PREFIX = "skep.";
 
+/** `docker stack deploy` sets it on all that it creates, and puts its value before their names. */
+export const STACK_LABEL = "com.docker.stack.namespace";
+
 const oneOf = (...words: readonly string[]): LabelRule => ({
   expected: words.join(" or "),
   accepts: (value) => words.includes(value),
