@@ -2,14 +2,14 @@
  * Checks operators' root CAs and cross-signs new ones, so that peers that only trust the old root
  * accept the new one's certificates.
  */
-import { createPrivateKey, X509Certificate as NodeCertificate } from "node:crypto";
-import * as x509 from "@peculiar/x509";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { Instant } from "../clock.ts";
 import { refuse } from "../document.ts";
 import { messageOf } from "../errors.ts";
-import { caExtensions, pem, signCertificate } from "./pki.ts";
+import { BACKDATE_MS, CA_KEY_USAGE, issuerOf } from "./pki.ts";
 import { splitPem } from "./split-pem.ts";
 import type { KeyPair } from "./tls.ts";
+import { type CertificateFields, KEY_USAGE, readFields, writeCertificate } from "./x509.ts";
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 const MIN_RSA_BITS = 2048;
@@ -27,7 +27,7 @@ export function parseRoot(given: KeyPair, now: Instant): KeyPair {
   try {
     const key = createPrivateKey(given.keyPem);
     keyPem = key.export({ type: "pkcs8", format: "pem" }) as string;
-    matches = new NodeCertificate(certPem).checkPrivateKey(key);
+    matches = new X509Certificate(certPem).checkPrivateKey(key);
   } catch {
     // OpenSSL's message varies by version.
     return refuse(KEY_FIELD, "not a private key in PEM, or sealed with a passphrase");
@@ -41,39 +41,36 @@ function parseRootCertificate(text: string, now: Instant): string {
   if (blocks.length !== 1) {
     refuse(CERT_FIELD, `${blocks.length} certificates in PEM, expected one`);
   }
-  let node: NodeCertificate;
-  let certificate: x509.X509Certificate;
+  let node: X509Certificate;
+  let fields: CertificateFields;
   try {
-    node = new NodeCertificate(blocks[0] ?? "");
-    certificate = new x509.X509Certificate(node.raw);
+    node = new X509Certificate(blocks[0] ?? "");
+    fields = readFields(blocks[0] ?? "");
   } catch (error) {
     return refuse(CERT_FIELD, `not a certificate in PEM: ${messageOf(error)}`);
   }
-  const uses = certificate.getExtension(x509.KeyUsagesExtension)?.usages;
-  if (!node.ca || (uses !== undefined && (uses & x509.KeyUsageFlags.keyCertSign) === 0)) {
+  const { keyUsage = CA_KEY_USAGE, pathLength, notBeforeMs, notAfterMs } = fields;
+  if (!node.ca || (keyUsage & KEY_USAGE.keyCertSign) === 0) {
     refuse(CERT_FIELD, "this certificate is not a CA: it may not sign others");
   }
   if (!(node.checkIssued(node) && node.verify(node.publicKey))) {
     refuse(CERT_FIELD, "this certificate is not a root: another CA has signed it");
   }
   // A rotation needs an intermediate certificate.
-  if (certificate.getExtension(x509.BasicConstraintsExtension)?.pathLength === 0) {
+  if (pathLength === 0) {
     refuse(CERT_FIELD, "its path length is 0, expected at least 1, or none");
   }
   checkKey(node);
-  const { notBefore, notAfter } = certificate;
-  if (notBefore.getTime() > now) {
-    refuse(CERT_FIELD, `not valid before ${notBefore.toISOString()}`);
-  }
-  if (notAfter.getTime() <= now) refuse(CERT_FIELD, `expired at ${notAfter.toISOString()}`);
-  if (notAfter.getTime() < now + YEAR_MS) {
-    const until = notAfter.toISOString();
+  const [from, until] = [notBeforeMs, notAfterMs].map((ms) => new Date(ms).toISOString());
+  if (notBeforeMs > now) refuse(CERT_FIELD, `not valid before ${from}`);
+  if (notAfterMs <= now) refuse(CERT_FIELD, `expired at ${until}`);
+  if (notAfterMs < now + YEAR_MS) {
     refuse(CERT_FIELD, `expires at ${until}, expected at least a year from now`);
   }
-  return pem(certificate);
+  return node.toString();
 }
 
-function checkKey({ publicKey }: NodeCertificate): void {
+function checkKey({ publicKey }: X509Certificate): void {
   const { asymmetricKeyType: kind, asymmetricKeyDetails: details } = publicKey;
   const curve = details?.namedCurve ?? "";
   if (kind === "ec" && ["prime256v1", "secp384r1", "secp521r1"].includes(curve)) return;
@@ -88,14 +85,14 @@ function checkKey({ publicKey }: NodeCertificate): void {
 /** Returns the new root's key in a certificate of the old root; "" if both roots are the same. */
 export async function crossSign(old: KeyPair, next: KeyPair, now: Instant): Promise<string> {
   if (old.certPem === next.certPem) return "";
-  const issuer = new x509.X509Certificate(old.certPem);
-  const subject = new x509.X509Certificate(next.certPem);
-  const subjectId = subject.getExtension(x509.SubjectKeyIdentifierExtension);
-  return signCertificate(old, now, {
-    subject: subject.subjectName,
-    publicKey: subject.publicKey,
-    notAfter: new Date(Math.min(issuer.notAfter.getTime(), subject.notAfter.getTime())),
-    // Nodes' certificates refer to the subject's id.
-    extensions: [...caExtensions(0), ...(subjectId === null ? [] : [subjectId])],
-  });
+  const { subject, spki, keyId, notAfterMs } = readFields(next.certPem);
+  const content = {
+    // Nodes' certificates refer to the key identifier.
+    ...{ subject, spki, keyId },
+    notBeforeMs: now - BACKDATE_MS,
+    notAfterMs: Math.min(readFields(old.certPem).notAfterMs, notAfterMs),
+    pathLength: 0,
+    keyUsage: CA_KEY_USAGE,
+  };
+  return await writeCertificate(content, issuerOf(old));
 }

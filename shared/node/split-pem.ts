@@ -1,4 +1,4 @@
-/** Separate from pki.ts, which loads a slow X.509 library. */
+/** Returns the blocks of a PEM text. */
 export function splitPem(text: string): string[] {
   return text.match(/-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----\n?/g) ?? [];
 }

@@ -1,0 +1,247 @@
+/**
+ * Writes certificates (RFC 5280) and signing requests (RFC 2986), and reads the fields that
+ * node:crypto does not show. All cryptography is node:crypto's. A general ASN.1 library took 6 ms
+ * for each node that joined, and was slow to load.
+ */
+import {
+  createHash,
+  createPublicKey,
+  type KeyObject,
+  randomBytes,
+  sign,
+  verify,
+  X509Certificate,
+} from "node:crypto";
+import { promisify } from "node:util";
+import type { Instant } from "../clock.ts";
+import { ClusterError } from "../errors.ts";
+import { parseIp } from "../ip.ts";
+import {
+  bitString,
+  type DerElement,
+  element,
+  explicit,
+  implicit,
+  oid,
+  readElements,
+  readSequence,
+  sequence,
+  smallInteger,
+  TAG,
+} from "./der.ts";
+
+type Attribute = "CN" | "O" | "OU";
+type Purpose = "server" | "client";
+
+const ATTRIBUTES = { CN: oid("2.5.4.3"), O: oid("2.5.4.10"), OU: oid("2.5.4.11") };
+const EXTENSIONS = {
+  subjectKeyId: oid("2.5.29.14"),
+  keyUsage: oid("2.5.29.15"),
+  subjectAltName: oid("2.5.29.17"),
+  basicConstraints: oid("2.5.29.19"),
+  authorityKeyId: oid("2.5.29.35"),
+  extendedKeyUsage: oid("2.5.29.37"),
+};
+const PURPOSES = { server: oid("1.3.6.1.5.5.7.3.1"), client: oid("1.3.6.1.5.5.7.3.2") };
+/** Bits of the first byte. */
+export const KEY_USAGE = {
+  digitalSignature: 0x80,
+  keyEncipherment: 0x20,
+  keyCertSign: 0x04,
+  crlSign: 0x02,
+} as const;
+const TRUE = element(TAG.boolean, Buffer.of(0xff));
+const NULL = Buffer.of(0x05, 0x00);
+const VERSION_3 = element(explicit(0), smallInteger(2));
+const REQUEST_LABEL = "CERTIFICATE REQUEST";
+
+/** By a key's curve or type. Operators' roots may use any of them. */
+const SIGNATURES: ReadonlyMap<string, { readonly hash: string; readonly id: Buffer }> = new Map([
+  ["prime256v1", { hash: "sha256", id: sequence(oid("1.2.840.10045.4.3.2")) }],
+  ["secp384r1", { hash: "sha384", id: sequence(oid("1.2.840.10045.4.3.3")) }],
+  ["secp521r1", { hash: "sha512", id: sequence(oid("1.2.840.10045.4.3.4")) }],
+  ["rsa", { hash: "sha256", id: sequence(oid("1.2.840.113549.1.1.11"), NULL) }],
+]);
+
+/** The curve of an elliptic key, else the key's type. */
+export function kindOfKey(key: KeyObject): string {
+  return key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType ?? "unknown";
+}
+
+/** DER of the SubjectPublicKeyInfo, of a public or a private key. */
+export function spkiOf(key: KeyObject): Buffer {
+  const publicKey = key.type === "public" ? key : createPublicKey(key);
+  return publicKey.export({ type: "spki", format: "der" });
+}
+
+/** Keeps the order of the attributes. */
+export function distinguishedName(attributes: { readonly [Type in Attribute]?: string }): Buffer {
+  const parts = Object.entries(attributes).map(([type, value]) => {
+    const tag = /^[A-Za-z0-9 '()+,./:=?-]*$/.test(value) ? TAG.printableString : TAG.utf8String;
+    const id = ATTRIBUTES[type as Attribute];
+    return element(TAG.set, sequence(id, element(tag, Buffer.from(value))));
+  });
+  return sequence(...parts);
+}
+
+/** SHA-1 of the key's bits, as in RFC 5280 §4.2.1.2. */
+export function keyIdOf(spki: Buffer): Buffer {
+  const [, key] = readSequence(spki);
+  return createHash("sha1").update(present(key).content.subarray(1)).digest();
+}
+
+export interface CertificateContent {
+  /** DER. */
+  readonly subject: Buffer;
+  readonly spki: Buffer;
+  readonly notBeforeMs: Instant;
+  readonly notAfterMs: Instant;
+  /** Makes it a CA: how many CAs may follow. */
+  readonly pathLength?: number;
+  /** Bits of KEY_USAGE. */
+  readonly keyUsage: number;
+  readonly purposes?: readonly Purpose[];
+  /** Host names and addresses. */
+  readonly names?: readonly string[];
+  readonly keyId?: Buffer | undefined;
+}
+
+export interface Issuer {
+  /** DER. */
+  readonly subject: Buffer;
+  readonly key: KeyObject;
+  /** Tells apart two roots with one name. */
+  readonly keyId?: Buffer | undefined;
+}
+
+/** Returns PEM. Refuses an issuer's key that is neither ECDSA nor RSA. */
+export async function writeCertificate(
+  content: CertificateContent,
+  issuer: Issuer,
+): Promise<string> {
+  const body = sequence(
+    ...[VERSION_3, newSerial(), signatureOf(issuer.key).id, issuer.subject],
+    sequence(time(content.notBeforeMs), time(content.notAfterMs)),
+    ...[content.subject, content.spki],
+    element(explicit(3), sequence(...extensionsOf(content, issuer))),
+  );
+  return toPem("CERTIFICATE", await signed(body, issuer.key));
+}
+
+function extensionsOf(content: CertificateContent, issuer: Issuer): readonly Buffer[] {
+  const { pathLength, keyUsage, purposes, names, keyId } = content;
+  const extension = (name: keyof typeof EXTENSIONS, value: Buffer, ...critical: Buffer[]): Buffer =>
+    sequence(EXTENSIONS[name], ...critical, element(TAG.octetString, value));
+  const ca = pathLength === undefined ? [] : [TRUE, smallInteger(pathLength)];
+  const trailingZeros = Math.log2(keyUsage & -keyUsage);
+  return [
+    extension("basicConstraints", sequence(...ca), TRUE),
+    extension("keyUsage", bitString(Buffer.of(keyUsage), trailingZeros), TRUE),
+    purposes && extension("extendedKeyUsage", sequence(...purposes.map((one) => PURPOSES[one]))),
+    names && extension("subjectAltName", sequence(...names.map(generalName))),
+    keyId && extension("subjectKeyId", element(TAG.octetString, keyId)),
+    issuer.keyId && extension("authorityKeyId", sequence(element(implicit(0), issuer.keyId))),
+  ].filter((one) => one !== undefined);
+}
+
+function generalName(name: string): Buffer {
+  const ip = parseIp(name);
+  if (ip === undefined) return element(implicit(2), Buffer.from(name));
+  return element(implicit(7), Buffer.from(ip.bits.toString(16).padStart(ip.width / 4, "0"), "hex"));
+}
+
+/** Years before 2050 have two digits (RFC 5280 §4.1.2.5). */
+function time(ms: Instant): Buffer {
+  const text = new Date(ms).toISOString().replaceAll(/[-:T]|\.\d+/g, "");
+  return text < "2050"
+    ? element(TAG.utcTime, Buffer.from(text.slice(2)))
+    : element(TAG.generalizedTime, Buffer.from(text));
+}
+
+/** Positive, and without a leading zero. */
+function newSerial(): Buffer {
+  const bytes = randomBytes(16);
+  bytes.writeUInt8((bytes.readUInt8(0) & 0x7f) | 0x01);
+  return element(TAG.integer, bytes);
+}
+
+/** Returns PEM. */
+export async function writeSigningRequest(subject: Buffer, key: KeyObject): Promise<string> {
+  const body = sequence(smallInteger(0), subject, spkiOf(key), element(explicit(0)));
+  return toPem(REQUEST_LABEL, await signed(body, key));
+}
+
+/** Returns the request's public key. Throws unless its owner has signed the request. */
+export function readSigningRequest(pem: string): KeyObject {
+  const [, base64] = pem.split(new RegExp(`-----(?:BEGIN|END) ${REQUEST_LABEL}-----`));
+  if (base64 === undefined) throw new RangeError(`expected a ${REQUEST_LABEL} in PEM`);
+  const [body, algorithm, signature] = readSequence(Buffer.from(base64, "base64"));
+  const [, , spki] = readSequence(present(body).bytes);
+  const key = createPublicKey({ key: present(spki).bytes, format: "der", type: "spki" });
+  const { hash } = [...SIGNATURES.values()].find(({ id }) => algorithm?.bytes.equals(id)) ?? {};
+  if (hash === undefined) throw new RangeError("its signature is of an unknown kind");
+  if (!verify(hash, present(body).bytes, key, present(signature).content.subarray(1))) {
+    throw new RangeError("its signature does not match");
+  }
+  return key;
+}
+
+/** On a thread of the pool, because a large RSA key takes 10 ms. */
+async function signed(body: Buffer, key: KeyObject): Promise<Buffer> {
+  const { hash, id } = signatureOf(key);
+  return sequence(body, id, bitString(await promisify(sign)(hash, body, key)));
+}
+
+function signatureOf(key: KeyObject): { readonly hash: string; readonly id: Buffer } {
+  const signature = SIGNATURES.get(kindOfKey(key));
+  if (signature !== undefined) return signature;
+  throw new ClusterError("INVALID_ARGUMENT", `a key of ${kindOfKey(key)}, expected ECDSA or RSA`);
+}
+
+export interface CertificateFields extends Omit<CertificateContent, "keyUsage" | "pathLength"> {
+  /** DER. */
+  readonly issuer: Buffer;
+  /** Undefined: any. */
+  readonly keyUsage: number | undefined;
+  /** Undefined: any, or not a CA. */
+  readonly pathLength: number | undefined;
+}
+
+/** Reads the first certificate of a PEM text, after OpenSSL has accepted it. */
+export function readFields(pem: string): CertificateFields {
+  const certificate = new X509Certificate(pem);
+  const [body] = readSequence(certificate.raw);
+  const fields = readSequence(present(body).bytes).filter(({ tag }) => tag !== explicit(0));
+  const [, , issuer, , subject, spki] = fields;
+  const listed = fields.find(({ tag }) => tag === explicit(3));
+  const extensions = (listed ? readSequence(listed.content) : []).map(({ bytes }) =>
+    readSequence(bytes),
+  );
+  const extension = (name: keyof typeof EXTENSIONS): DerElement | undefined => {
+    const value = extensions.find(([id]) => id?.bytes.equals(EXTENSIONS[name]))?.at(-1);
+    return value && readElements(value.content)[0];
+  };
+  const constraints = extension("basicConstraints");
+  const limit = constraints && readSequence(constraints.bytes).find((x) => x.tag === TAG.integer);
+  const usage = extension("keyUsage");
+  return {
+    issuer: present(issuer).bytes,
+    subject: present(subject).bytes,
+    spki: present(spki).bytes,
+    notBeforeMs: Date.parse(certificate.validFrom),
+    notAfterMs: Date.parse(certificate.validTo),
+    keyUsage: usage && (usage.content[1] ?? 0),
+    pathLength: limit && Number.parseInt(limit.content.toString("hex"), 16),
+    keyId: extension("subjectKeyId")?.content,
+  };
+}
+
+function present(field: DerElement | undefined): DerElement {
+  if (field === undefined) throw new RangeError("a field is missing");
+  return field;
+}
+
+function toPem(label: string, der: Buffer): string {
+  const lines = der.toString("base64").replaceAll(/.{1,64}/g, "$&\n");
+  return `-----BEGIN ${label}-----\n${lines}-----END ${label}-----\n`;
+}
