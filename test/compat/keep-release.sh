@@ -1,5 +1,6 @@
 #!/bin/sh
-# Keeps the programs of this build as releases/VERSION.tar.gz, for tests that run them beside later ones.
+# Keeps the programs of this build as releases/VERSION.tar.gz, for tests that run them beside later ones,
+# and the files that they write as testdata/VERSION.tar.gz, which every later version must read.
 set -eu
 releases=$(cd "$(dirname "$0")/releases" && pwd)
 checkout=$(cd "$(dirname "$0")/../.." && pwd)
@@ -11,4 +12,6 @@ cd "$folder/package"
 version=$(node -p 'require("./package.json").version')
 tar -czf "$releases/$version.tar.gz" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner \
   package.json dist
-ls -l "$releases/$version.tar.gz"
+cd "$checkout"
+node --import tsx test/compat/main.ts "$version"
+ls -l "$releases/$version.tar.gz" "test/compat/testdata/$version.tar.gz"

@@ -36,6 +36,8 @@ export interface ClusterOptions {
   readonly flags?: readonly string[] | ((node: LocalNode) => readonly string[]);
   /** Starts skepds without a swarm. */
   readonly apart?: boolean;
+  /** An earlier release instead of the current build. */
+  readonly program?: string;
 }
 
 export class TestNode {
@@ -173,6 +175,7 @@ export class TestCluster {
     const nodes = plan.nodes.map(
       (node) => new TestNode({ ...node, flags: [...node.flags, ...flagsOf(node)] }),
     );
+    for (const node of nodes) node.program = options.program ?? SKEPD;
     const cluster = new TestCluster(folder, nodes);
     try {
       await Promise.all(nodes.map((node) => node.start()));

@@ -1,0 +1,151 @@
+/** Reads the log, the snapshot and the backup that each release wrote (main.ts makes them). */
+import { execFileSync } from "node:child_process";
+import { createReadStream, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Entry, isConfChange } from "raft-ts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { NodeDisk } from "../../manager/raft/log/adapters/node-disk.ts";
+import { KeyRing } from "../../manager/raft/log/keyring.ts";
+import { RAFT_DIR, SNAPSHOT_DIR, WAL_DIR } from "../../manager/raft/log/raft-folders.ts";
+import { SnapshotStore } from "../../manager/raft/log/snapshot-store.ts";
+import { loadState } from "../../manager/raft/log/stored-state.ts";
+import { Wal } from "../../manager/raft/log/wal.ts";
+import { STORE_FORMAT } from "../../manager/store/format.ts";
+import { TABLE_NAMES } from "../../manager/store/schema.ts";
+import { RaftStore } from "../../manager/store/store.ts";
+import type { ReadTx } from "../../manager/store/types.ts";
+import type { LogIndex, NodeId, Term } from "../../shared/ids.ts";
+import { silentLogger } from "../../shared/logger.ts";
+import { backupChunks, verifyBackup } from "../../shared/node/backup-file.ts";
+import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
+
+const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const VERSIONS = readdirSync(here("releases")).map((name) => name.replace(".tar.gz", ""));
+
+function apply(store: RaftStore, entries: readonly Entry[]): RaftStore {
+  const committed = entries.map((entry) => ({
+    index: entry.index as LogIndex,
+    term: entry.term as Term,
+    data: isConfChange(entry) ? new Uint8Array() : entry.data,
+  }));
+  store.apply(committed);
+  return store;
+}
+
+function emptyStore(): RaftStore {
+  return new RaftStore({
+    clock,
+    onUnreadable: (_entry, error) => {
+      throw error;
+    },
+  });
+}
+
+/** Returns the whole log, and a store with the snapshot's state. */
+async function readRaft(folder: string): Promise<{ entries: readonly Entry[]; store: RaftStore }> {
+  const disk = new NodeDisk(folder);
+  const ciphers = await KeyRing.open(disk, RAFT_DIR, { kind: "local" });
+  const { wal, log } = await Wal.open({ disk, dir: WAL_DIR, ciphers, clock });
+  await wal.close();
+  const rng = systemRng();
+  const snapshots = await SnapshotStore.open({ disk, dir: SNAPSHOT_DIR, ciphers, rng });
+  const { snapshot } = await loadState(log, snapshots, silentLogger, STORE_FORMAT);
+  if (snapshot === undefined) throw new Error("expected a snapshot");
+  const [reader, store] = [await snapshots.read(snapshot), emptyStore()];
+  await store.restore(snapshot.index as LogIndex, reader.chunks());
+  await reader.close();
+  return { entries: log.entries, store };
+}
+
+function expectCluster(tx: ReadTx, version: string): void {
+  const [cluster] = tx.all("cluster");
+  expect(cluster?.rootCa.certPem).toContain("BEGIN CERTIFICATE");
+  expect(cluster?.rootCa.joinTokenWorker).toMatch(/^SWMTKN-1-/);
+  for (const role of ["manager", "worker"]) {
+    const description = { hostname: `${role}-1`, runtime: "process", skepVersion: version };
+    expect(tx.by("node", "role", role)).toMatchObject([{ spec: { Role: role }, description }]);
+  }
+}
+
+/** The objects of `createObjects` in main.ts. */
+function expectObjects(tx: ReadTx, name: string): void {
+  const [network] = tx.by("network", "name", name);
+  const [secret] = tx.by("secret", "name", name);
+  const [config] = tx.by("config", "name", name);
+  expect(network).toMatchObject({
+    spec: { Driver: "overlay", Attachable: true },
+    ipam: { pools: [expect.anything()] },
+  });
+  expect(new TextDecoder().decode(secret?.data)).toBe(`secret ${name}`);
+  expect(new TextDecoder().decode(config?.data)).toBe(`config ${name}`);
+
+  const step = (n: number): object => ({ TaskTemplate: { ContainerSpec: { Env: [`STEP=${n}`] } } });
+  const [service] = tx.by("service", "name", name);
+  expect(service).toMatchObject({ specVersion: 2, spec: step(2), previousSpec: step(1) });
+  const revisions = tx.by("specRevision", "service", service?.id ?? "");
+  expect(revisions.toSorted((a, b) => a.specVersion - b.specVersion)).toMatchObject([
+    { specVersion: 1, spec: step(1) },
+    { specVersion: 2, spec: step(2) },
+  ]);
+  const tasks = tx.by("task", "service", service?.id ?? "");
+  const rows = tasks.map((task) => `${task.slot} v${task.specVersion} ${task.status.state}`);
+  expect(rows.sort()).toEqual(["1 v1 shutdown", "1 v2 running", "2 v1 shutdown", "2 v2 running"]);
+  for (const task of tasks) expect(tx.get("node", task.nodeId as NodeId)).toBeDefined();
+
+  const [pending] = tx.by("service", "name", `${name}-pending`);
+  expect(pending?.spec.TaskTemplate?.ContainerSpec).toMatchObject({
+    Secrets: [{ SecretID: secret?.id }],
+    Configs: [{ ConfigID: config?.id }],
+  });
+  expect(pending?.endpoint?.ports).toMatchObject([{ targetPort: 80, publishMode: "ingress" }]);
+  expect(pending?.endpoint?.virtualIps.map((vip) => vip.networkId)).toContain(network?.id);
+  const [task] = tx.by("task", "service", pending?.id ?? "");
+  expect(task?.status.state).toBe("pending");
+  expect(task?.networks.map((one) => one.networkId)).toContain(network?.id);
+}
+
+const contentOf = (store: RaftStore): unknown =>
+  store.view((tx) => TABLE_NAMES.map((table) => [...tx.all(table)]));
+
+describe.each(VERSIONS)("the files of version %s", (version) => {
+  let folder: string;
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), "skep-golden-"));
+    execFileSync("tar", ["-xzf", here(`testdata/${version}.tar.gz`), "-C", folder]);
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  function expectAll(tx: ReadTx): void {
+    expectCluster(tx, version);
+    expectObjects(tx, "early");
+    expectObjects(tx, "late");
+  }
+
+  test("the log holds every object", async () => {
+    const { entries } = await readRaft(folder);
+    apply(emptyStore(), entries).view(expectAll);
+  });
+
+  test("the snapshot holds the early objects, and the log continues from it", async () => {
+    const { entries, store } = await readRaft(folder);
+    const index = store.view((tx) => {
+      expectCluster(tx, version);
+      expectObjects(tx, "early");
+      expect(tx.by("service", "name", "late")).toEqual([]);
+      return tx.index;
+    });
+    const later = entries.filter((entry) => entry.index > index);
+    expect(contentOf(apply(store, later))).toEqual(contentOf(apply(emptyStore(), entries)));
+  });
+
+  test("the backup holds every object", async () => {
+    const file = join(folder, "backup");
+    const facts = await verifyBackup(createReadStream(file));
+    expect(facts.skepVersion).toBe(version);
+    const store = emptyStore();
+    await store.restore(facts.index as LogIndex, backupChunks(createReadStream(file)));
+    store.view(expectAll);
+  });
+});

@@ -1,0 +1,65 @@
+/**
+ * Runs a kept release on loopback, and keeps its log, its snapshot and a backup in
+ * testdata/VERSION.tar.gz, for golden.test.ts. The keys in them belong to that cluster alone.
+ *
+ *     node --import tsx test/compat/main.ts VERSION
+ */
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { formSwarm, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { unpackRelease } from "../lib/release.ts";
+import { eventually } from "../lib/wait.ts";
+
+const WAIT_MS = 30_000;
+
+/** A network, a secret, a config, and a service that has changed once; all are called `name`. */
+async function createObjects(manager: TestNode, name: string): Promise<void> {
+  const post = (path: string, body: object): Promise<unknown> =>
+    manager.api(path, { method: "POST", body });
+  await post("/networks/create", { Name: name, Driver: "overlay", Attachable: true });
+  await post("/secrets/create", { Name: name, Data: btoa(`secret ${name}`) });
+  await post("/configs/create", { Name: name, Data: btoa(`config ${name}`) });
+  const flags = ["--quiet", "--no-resolve-image", "--update-monitor", "100ms"];
+  const service = ["--name", name, "--replicas", "2", "--env", "STEP=1", "host", "sleep", "3600"];
+  await manager.dockerOk("service", "create", ...flags, ...service);
+  await manager.dockerOk("service", "update", ...flags, "--env-add", "STEP=2", name);
+  // No node has the label, so the task keeps its address and stays pending.
+  await manager.dockerOk(
+    ...["service", "create", "--detach", "--no-resolve-image", "--name", `${name}-pending`],
+    ...["--network", name, "--secret", name, "--config", name, "--publish", "80"],
+    ...["--constraint", "node.labels.absent==true", "example/web:1"],
+  );
+  await eventually("the scheduler has refused the task", WAIT_MS, async () =>
+    (await manager.dockerOk("service", "ps", `${name}-pending`)).includes("no suitable node"),
+  );
+}
+
+async function setSnapshotInterval(manager: TestNode, entries: number): Promise<void> {
+  await manager.dockerOk("swarm", "update", "--snapshot-interval", String(entries));
+}
+
+const [version] = process.argv.slice(2);
+if (version === undefined) throw new Error("expected the version of a kept release");
+const target = fileURLToPath(new URL(`./testdata/${version}.tar.gz`, import.meta.url));
+const program = unpackRelease(version);
+const cluster = await TestCluster.start({ managers: 1, workers: 1, apart: true, program });
+try {
+  const manager = cluster.first;
+  const state = join(manager.plan.dataRoot, "swarm");
+  await formSwarm(cluster.nodes);
+  await createObjects(manager, "early");
+  await setSnapshotInterval(manager, 10);
+  await eventually("there is a snapshot", WAIT_MS, () =>
+    readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
+  );
+  await setSnapshotInterval(manager, 10_000);
+  await createObjects(manager, "late");
+  await manager.skepOk("backup", "create", join(state, "backup"));
+  await manager.stop();
+  const anonymous = ["--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];
+  execFileSync("tar", ["-czf", target, ...anonymous, "-C", state, "raft", "backup"]);
+} finally {
+  await cluster.stop();
+}
