@@ -1,4 +1,5 @@
 /** Maps the docker CLI's flags to the ServiceSpec. Update changes lists by NAME-add and NAME-rm. */
+import { DEFAULTS } from "../shared/domain/spec.ts";
 import { type Document, getAt, setAt } from "./document-path.ts";
 import {
   FORMATS,
@@ -118,7 +119,7 @@ const PORT_KEYS = {
 
 /** 8080:80/udp, or published=8080,target=80,protocol=tcp,mode=host. */
 function parsePorts(value: string, flag: string): object {
-  const usual = { Protocol: "tcp", PublishMode: "ingress" };
+  const usual = DEFAULTS.port;
   if (value.includes("=")) {
     const expected = "published, target, protocol or mode";
     const port = { ...usual, ...longForm(value, flag, PORT_KEYS, expected) };

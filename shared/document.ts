@@ -31,6 +31,8 @@ export type Fields = Readonly<Record<string, Shape>>;
 export type Shape<Value = unknown> = Form & {
   /** The first API version with this field. */
   readonly since?: string;
+  /** What an absent field means. `conform` does not insert it. */
+  readonly default?: unknown;
   /** Only carries the type. */
   readonly is?: Value;
 };
@@ -59,11 +61,29 @@ export const map = <Item>(of: Shape<Item>): Shape<Readonly<Record<string, Item>>
 });
 export const object = <const Of extends Fields>(
   fields: Of,
-): Shape<{ readonly [Name in keyof Of]?: TypeOf<Of[Name]> }> => ({ kind: "object", fields });
+): Shape<{ readonly [Name in keyof Of]?: TypeOf<Of[Name]> }> & { readonly fields: Of } => ({
+  kind: "object",
+  fields,
+});
+export const withDefault = <Value>(
+  shape: Shape<Value>,
+  value: NoInfer<Value>,
+): Shape<Value> & { readonly default: Value } => ({ ...shape, default: value });
 export const since = <Value>(version: string, shape: Shape<Value>): Shape<Value> => ({
   ...shape,
   since: version,
 });
+
+type Defaults<Of extends Fields> = {
+  readonly [Name in keyof Of as Of[Name] extends { default: unknown } ? Name : never]: TypeOf<
+    Of[Name]
+  >;
+};
+
+export function defaultsOf<Of extends Fields>({ fields }: { readonly fields: Of }): Defaults<Of> {
+  const all = Object.entries(fields).map(([name, field]) => [name, field.default]);
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
+}
 
 const MAX_DEPTH = 32;
 const SHOWN_CHARACTERS = 80;

@@ -4,7 +4,7 @@
  */
 import type { Clock } from "../../shared/clock.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
-import type { Driver } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type Driver } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
@@ -38,7 +38,6 @@ export type HealthEvent = Extract<RuntimeEvent, { kind: "health" }>;
 
 const DEFAULT_PARALLEL = 10;
 const LEASE_MS = 2_000;
-const DEFAULT_GRACE_MS = 10_000;
 const RELIST_MS = 1_000;
 const REMOVAL_CHECK_MS = 50;
 const MS = 1e6;
@@ -100,10 +99,10 @@ export class TaskWorker {
         const remembered = this.#stopping.get(id);
         if (remembered !== undefined) return remembered;
         const container = this.#assignment.specOf(id)?.TaskTemplate?.ContainerSpec;
-        const grace = container?.StopGracePeriod;
+        const grace = container?.StopGracePeriod ?? DEFAULTS.container.StopGracePeriod;
         return {
           signal: container?.StopSignal ?? "",
-          graceMs: grace === undefined || grace === null ? DEFAULT_GRACE_MS : grace / MS,
+          graceMs: grace / MS,
         };
       },
       onStatus: (id, status) => {

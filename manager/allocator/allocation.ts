@@ -3,7 +3,7 @@
  * starts as PENDING, which saves a commit; others wait for the allocator as NEW.
  */
 import type { Endpoint, Port, Service } from "../../shared/domain/objects.ts";
-import type { EndpointSpec } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type EndpointSpec } from "../../shared/domain/spec.ts";
 import { needsAllocation } from "./needs.ts";
 
 export const PENDING_MESSAGE = "pending task scheduling";
@@ -55,9 +55,9 @@ function keepPort(port: Port, chosen: Port[]): Port {
 export function portsOf(spec: EndpointSpec | undefined): readonly Port[] {
   return (spec?.Ports ?? []).map((port) => ({
     name: port.Name ?? "",
-    protocol: port.Protocol ?? "tcp",
+    protocol: port.Protocol ?? DEFAULTS.port.Protocol,
     targetPort: port.TargetPort ?? 0,
     publishedPort: port.PublishedPort ?? 0,
-    publishMode: port.PublishMode ?? "ingress",
+    publishMode: port.PublishMode ?? DEFAULTS.port.PublishMode,
   }));
 }

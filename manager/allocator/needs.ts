@@ -1,5 +1,9 @@
 /** Finds the networks that a spec needs. */
-import type { NetworkAttachmentConfig, ServiceSpec } from "../../shared/domain/spec.ts";
+import {
+  DEFAULTS,
+  type NetworkAttachmentConfig,
+  type ServiceSpec,
+} from "../../shared/domain/spec.ts";
 import { isNodeLocal } from "../../shared/network/node-local.ts";
 
 /** Networks that every node has; they need no allocation. */
@@ -22,7 +26,7 @@ export function overlaysOf(networks: readonly NetworkAttachmentConfig[]): readon
 
 export function publishesIngress(spec: ServiceSpec): boolean {
   return (spec.EndpointSpec?.Ports ?? []).some(
-    (port) => (port.PublishMode ?? "ingress") === "ingress",
+    (port) => (port.PublishMode ?? DEFAULTS.port.PublishMode) === "ingress",
   );
 }
 

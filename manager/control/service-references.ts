@@ -2,7 +2,11 @@
 import { refuse } from "../../shared/document.ts";
 import type { Network, Service } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
-import type { NetworkAttachmentConfig, ServiceSpec } from "../../shared/domain/spec.ts";
+import {
+  DEFAULTS,
+  type NetworkAttachmentConfig,
+  type ServiceSpec,
+} from "../../shared/domain/spec.ts";
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/ids.ts";
 import { isPredefined, publishesIngress } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -40,7 +44,7 @@ export function checkPorts(tx: ReadTx, spec: ServiceSpec, self: ServiceId | unde
   for (const port of spec.EndpointSpec?.Ports ?? []) {
     const { PublishedPort: number = 0, Protocol: protocol = "tcp" } = port;
     if (number === 0) continue;
-    const ingress = (port.PublishMode ?? "ingress") === "ingress";
+    const ingress = (port.PublishMode ?? DEFAULTS.port.PublishMode) === "ingress";
     for (const other of tx.by("service", "port", portKey(number, protocol))) {
       if (other.id === self) continue;
       const modes = publishedModes(other, number, protocol);
@@ -92,8 +96,8 @@ export function findNetwork(tx: ReadTx, target: string): Network | undefined {
 function publishedModes(service: Service, port: number, protocol: string): ReadonlySet<string> {
   const modes = new Set<string>();
   for (const p of service.spec.EndpointSpec?.Ports ?? []) {
-    if (p.PublishedPort === port && (p.Protocol ?? "tcp") === protocol) {
-      modes.add(p.PublishMode ?? "ingress");
+    if (p.PublishedPort === port && (p.Protocol ?? DEFAULTS.port.Protocol) === protocol) {
+      modes.add(p.PublishMode ?? DEFAULTS.port.PublishMode);
     }
   }
   // Includes ports that the allocator chose.

@@ -7,6 +7,7 @@ import { parseConstraints } from "../../shared/domain/constraint.ts";
 import { expandSpec } from "../../shared/domain/expand-spec.ts";
 import { LABEL_PREFIX, SERVICE_LABELS } from "../../shared/domain/service-labels.ts";
 import {
+  DEFAULTS,
   type EndpointSpec,
   type Labels,
   type NetworkAttachmentConfig,
@@ -178,7 +179,7 @@ function checkUpdate(
   if (config === undefined) return;
   notNegative(`${word}-delay`, config.Delay);
   notNegative(`${word}-monitor`, config.Monitor);
-  const ratio = config.MaxFailureRatio ?? 0;
+  const ratio = config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio;
   if (ratio < 0) refuse("TaskSpec", `${word}-maxfailureratio cannot be less than 0: ${ratio}`);
   if (ratio > 1) refuse("TaskSpec", `${word}-maxfailureratio cannot be bigger than 1: ${ratio}`);
   if (word === "rollback" && config.FailureAction === "rollback") {
@@ -196,12 +197,12 @@ function checkEndpoint(endpoint: EndpointSpec | undefined): void {
     }
     const number = port.PublishedPort ?? 0;
     if (number > 65535) refuse(`${at}.PublishedPort`, `${number}: expected at most 65535`);
-    const mode = port.PublishMode ?? "ingress";
+    const mode = port.PublishMode ?? DEFAULTS.port.PublishMode;
     if (endpoint?.Mode === "dnsrr" && mode === "ingress") {
       refuse("EndpointSpec", "port published with ingress mode can't be used with dnsrr mode");
     }
     if (number === 0) continue;
-    const key = `${number}/${port.Protocol ?? "tcp"}`;
+    const key = `${number}/${port.Protocol ?? DEFAULTS.port.Protocol}`;
     if (published.has(key)) {
       refuse("EndpointSpec", `duplicate published ports provided: ${key}`);
     }

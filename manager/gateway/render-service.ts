@@ -1,10 +1,11 @@
 /** Renders a service, with all fields that Go's encoder always writes. */
 import type { Port, Service, UpdateStatus } from "../../shared/domain/objects.ts";
-import type {
-  EndpointSpec,
-  ServiceSpec,
-  TaskSpec,
-  UpdateConfig,
+import {
+  DEFAULTS,
+  type EndpointSpec,
+  type ServiceSpec,
+  type TaskSpec,
+  type UpdateConfig,
 } from "../../shared/domain/spec.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";
 import { renderMeta, timestamp } from "./json.ts";
@@ -15,8 +16,6 @@ export interface ServiceStatus {
   readonly DesiredTasks: number;
   readonly CompletedTasks: number;
 }
-
-const SECOND_NS = 1_000_000_000;
 
 export function renderService(
   service: Service,
@@ -59,7 +58,7 @@ export function renderTaskSpec(task: TaskSpec): object {
     ContainerSpec: { Image: "", Isolation: "default", ...container },
     ...(task.Placement !== undefined && { Placement: task.Placement }),
     ForceUpdate: task.ForceUpdate ?? 0,
-    Runtime: task.Runtime ?? "container",
+    Runtime: task.Runtime ?? DEFAULTS.task.Runtime,
   };
 }
 
@@ -67,27 +66,31 @@ function renderMode(mode: ServiceSpec["Mode"]): object {
   if (mode?.Global !== undefined) return { Global: {} };
   if (mode?.GlobalJob !== undefined) return { GlobalJob: {} };
   if (mode?.ReplicatedJob !== undefined) {
-    const concurrent = mode.ReplicatedJob.MaxConcurrent ?? 1;
+    const concurrent = mode.ReplicatedJob.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent;
     const total = mode.ReplicatedJob.TotalCompletions ?? concurrent;
     return { ReplicatedJob: { MaxConcurrent: concurrent, TotalCompletions: total } };
   }
-  return { Replicated: { Replicas: mode?.Replicated?.Replicas ?? 1 } };
+  return { Replicated: { Replicas: mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas } };
 }
 
 function renderUpdate(config: UpdateConfig): UpdateConfig {
   return {
     ...config,
-    Parallelism: config.Parallelism ?? 0,
-    FailureAction: config.FailureAction ?? "pause",
-    MaxFailureRatio: config.MaxFailureRatio ?? 0,
-    Order: config.Order ?? "stop-first",
+    Parallelism: config.Parallelism ?? DEFAULTS.update.Parallelism,
+    FailureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
+    MaxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
+    Order: config.Order ?? DEFAULTS.update.Order,
   };
 }
 
 /** Go's encoder writes these defaults. */
 function renderEndpointSpec(spec: EndpointSpec): object {
-  const ports = spec.Ports?.map((port) => ({ Protocol: "tcp", PublishMode: "ingress", ...port }));
-  return { ...spec, Mode: spec.Mode ?? "vip", ...(ports !== undefined && { Ports: ports }) };
+  const ports = spec.Ports?.map((port) => ({ ...DEFAULTS.port, ...port }));
+  return {
+    ...spec,
+    Mode: spec.Mode ?? DEFAULTS.endpoint.Mode,
+    ...(ports !== undefined && { Ports: ports }),
+  };
 }
 
 export function renderPort(port: Port): object {
@@ -144,22 +147,15 @@ function renderUpdateStatus(status: UpdateStatus): object {
 export function withDefaults(spec: ServiceSpec): ServiceSpec {
   const task = spec.TaskTemplate ?? {};
   const job = spec.Mode?.ReplicatedJob !== undefined || spec.Mode?.GlobalJob !== undefined;
-  const update: UpdateConfig = {
-    Parallelism: 1,
-    FailureAction: "pause",
-    Monitor: 5 * SECOND_NS,
-    MaxFailureRatio: 0,
-    Order: "stop-first",
-  };
+  const update = { ...DEFAULTS.update, ...DEFAULTS.service.UpdateConfig };
   return {
     ...spec,
     TaskTemplate: {
       ...task,
-      ContainerSpec: { StopGracePeriod: 10 * SECOND_NS, DNSConfig: {}, ...task.ContainerSpec },
+      ContainerSpec: { ...DEFAULTS.container, DNSConfig: {}, ...task.ContainerSpec },
       Resources: { Limits: {}, Reservations: {}, ...task.Resources },
       RestartPolicy: {
-        Condition: "any",
-        Delay: 5 * SECOND_NS,
+        ...DEFAULTS.restart,
         MaxAttempts: restartRulesOf(spec).maxAttempts,
         ...task.RestartPolicy,
       },
@@ -170,6 +166,6 @@ export function withDefaults(spec: ServiceSpec): ServiceSpec {
       UpdateConfig: { ...update, ...spec.UpdateConfig },
       RollbackConfig: { ...update, ...spec.RollbackConfig },
     }),
-    EndpointSpec: { Mode: "vip", ...spec.EndpointSpec },
+    EndpointSpec: { ...DEFAULTS.endpoint, ...spec.EndpointSpec },
   };
 }

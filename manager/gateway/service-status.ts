@@ -1,5 +1,6 @@
 /** Counts tasks for `docker service ls`. Pure. */
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { DEFAULTS } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { isWanted } from "../orchestrator/policy.ts";
 import type { ServiceStatus } from "./render-service.ts";
@@ -39,6 +40,7 @@ function isReplaced(task: Task, isDown: (node: NodeId) => boolean): boolean {
 function desired(service: Service, wanted: number): number {
   const mode = service.spec.Mode;
   if (mode?.Global !== undefined || mode?.GlobalJob !== undefined) return wanted;
-  if (mode?.ReplicatedJob !== undefined) return mode.ReplicatedJob.MaxConcurrent ?? 1;
-  return mode?.Replicated?.Replicas ?? 1;
+  if (mode?.ReplicatedJob !== undefined)
+    return mode.ReplicatedJob.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent;
+  return mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas;
 }

@@ -4,7 +4,7 @@
  */
 import type { Node, Port, Service, Task } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import type { Labels, ServiceSpec } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
   LiveChanges,
   LiveNode,
@@ -75,7 +75,10 @@ function modeOf({ Mode: mode = {} }: ServiceSpec): Pick<LiveService, "mode" | "r
     const { MaxConcurrent: concurrent = 1, TotalCompletions: total } = mode.ReplicatedJob;
     return { mode: "replicated-job", replicas: total ?? concurrent };
   }
-  return { mode: "replicated", replicas: mode.Replicated?.Replicas ?? 1 };
+  return {
+    mode: "replicated",
+    replicas: mode.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas,
+  };
 }
 
 function portText({ protocol, targetPort, publishedPort }: Port): string {

@@ -1,12 +1,10 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import type { ServiceSpec, UpdateConfig } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
 
 const NANOS_A_MS = 1e6;
-const DEFAULT_RESTART_DELAY_MS = 5_000;
-const DEFAULT_MONITOR_MS = 5_000;
 const DEFAULT_HISTORY_LIMIT = 5;
 /** Of a scheduled run. Without an end it would keep out all later ones. */
 const DEFAULT_RUN_RESTARTS = 3;
@@ -26,9 +24,9 @@ export function replicasOf({ Mode: mode }: ServiceSpec, tasks: number): number {
   if (mode?.Global !== undefined || mode?.GlobalJob !== undefined) return tasks;
   if (mode?.ReplicatedJob !== undefined) {
     const { TotalCompletions, MaxConcurrent } = mode.ReplicatedJob;
-    return TotalCompletions ?? MaxConcurrent ?? 1;
+    return TotalCompletions ?? MaxConcurrent ?? DEFAULTS.job.MaxConcurrent;
   }
-  return mode?.Replicated?.Replicas ?? 1;
+  return mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas;
 }
 
 export function isPerNode(mode: Mode): boolean {
@@ -55,10 +53,10 @@ export interface RestartRules {
 
 export function restartRulesOf(spec: ServiceSpec): RestartRules {
   const policy = spec.TaskTemplate?.RestartPolicy;
-  const condition = policy?.Condition ?? "any";
+  const condition = policy?.Condition ?? DEFAULTS.restart.Condition;
   return {
     condition: condition === "any" && isJob(modeOf(spec)) ? "on-failure" : condition,
-    delayMs: policy?.Delay === undefined ? DEFAULT_RESTART_DELAY_MS : policy.Delay / NANOS_A_MS,
+    delayMs: (policy?.Delay ?? DEFAULTS.restart.Delay) / NANOS_A_MS,
     maxAttempts: policy?.MaxAttempts ?? (isScheduled(spec) ? DEFAULT_RUN_RESTARTS : 0),
     windowMs: (policy?.Window ?? 0) / NANOS_A_MS,
   };
@@ -100,18 +98,17 @@ export interface UpdateRules {
   readonly timeoutMs: number | undefined;
 }
 
-const DEFAULT_UPDATE: UpdateConfig = { Parallelism: 1 };
-
 export function updateRulesOf(service: Service): UpdateRules {
-  const back = service.updateStatus?.state === "rollback_started";
-  const config = (back ? service.spec.RollbackConfig : service.spec.UpdateConfig) ?? DEFAULT_UPDATE;
+  const field =
+    service.updateStatus?.state === "rollback_started" ? "RollbackConfig" : "UpdateConfig";
+  const config = service.spec[field] ?? DEFAULTS.service[field];
   return {
-    parallelism: config.Parallelism ?? 0,
+    parallelism: config.Parallelism ?? DEFAULTS.update.Parallelism,
     delayMs: (config.Delay ?? 0) / NANOS_A_MS,
-    failureAction: config.FailureAction ?? "pause",
-    monitorMs: config.Monitor ? config.Monitor / NANOS_A_MS : DEFAULT_MONITOR_MS,
-    maxFailureRatio: config.MaxFailureRatio ?? 0,
-    startFirst: config.Order === "start-first",
+    failureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
+    monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NANOS_A_MS,
+    maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
+    startFirst: (config.Order ?? DEFAULTS.update.Order) === "start-first",
     timeoutMs: parseDuration(service.spec.Labels?.["skep.update.timeout"] ?? ""),
   };
 }
@@ -148,7 +145,7 @@ export function isWanted({ desiredState }: Task): boolean {
   return desiredState !== "shutdown" && desiredState !== "remove";
 }
 
-/** The one that is next to running. */
+/** Returns the task whose state is the most advanced. */
 export function furthest(tasks: readonly Task[]): Task | undefined {
   return tasks.toSorted((a, b) => compareTaskStates(b.status.state, a.status.state))[0];
 }

@@ -1,5 +1,6 @@
 /** Plans replicated services: as many occupied slots as replicas. */
 import type { Service } from "../../shared/domain/objects.ts";
+import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { removals } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
@@ -10,7 +11,7 @@ import type { ServiceView, Slot } from "./service-view.ts";
 const MAX_GROUPS = 2_000;
 
 export function planScale(plan: Plan, service: Service): void {
-  const replicas = service.spec.Mode?.Replicated?.Replicas ?? 1;
+  const replicas = service.spec.Mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas;
   const { occupied } = plan.view;
   if (occupied < replicas) scaleUp(plan, service, Math.min(replicas - occupied, MAX_GROUPS));
   if (occupied > replicas) scaleDown(plan, replicas);

@@ -1,5 +1,5 @@
 /** Names what differs between two specs, in one line for a service's history. */
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { deepEqual } from "./dirty.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -19,7 +19,7 @@ export function changedFields(before: ServiceSpec, after: ServiceSpec): readonly
 function flat({ TaskTemplate: template, Mode: mode, ...spec }: ServiceSpec): Fields {
   const { ContainerSpec: container, ...task } = template ?? {};
   const { Labels: containerLabels, Image: image, ...fields } = container ?? {};
-  const Replicas = mode?.Replicated && (mode.Replicated.Replicas ?? 1);
+  const Replicas = mode?.Replicated && (mode.Replicated.Replicas ?? DEFAULTS.replicated.Replicas);
   const Image = image?.replace(/@sha256:.*/, "");
   const digest = image?.slice(Image?.length);
   const all: Fields = { Image, Replicas, ...fields, ContainerLabels: containerLabels, ...task };

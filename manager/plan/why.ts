@@ -2,6 +2,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { PastTask, WhyReport } from "../../shared/domain/plan-report.ts";
+import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
@@ -47,7 +48,9 @@ function hasFailed({ status: { state, err = "" } }: Task): boolean {
 
 /** @param tasks as many as a global service or a job has */
 function wantedOf({ spec }: Service, tasks: number): number {
-  return modeOf(spec) === "replicated" ? (spec.Mode?.Replicated?.Replicas ?? 1) : tasks;
+  return modeOf(spec) === "replicated"
+    ? (spec.Mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas)
+    : tasks;
 }
 
 interface Found {

@@ -1,6 +1,7 @@
 /** Derives Docker's events from the store's changes. As in Swarm, tasks have none. */
 import type { Instant } from "../../shared/clock.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
+import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { isSame } from "../is-same.ts";
 import { changedRuns } from "../orchestrator/schedule.ts";
 import type { Change } from "../store/types.ts";
@@ -38,7 +39,7 @@ function imageOf(service: Service): string {
 function replicasOf(service: Service): number | undefined {
   const mode = service.spec.Mode;
   if (mode?.Replicated === undefined) return undefined;
-  return mode.Replicated.Replicas ?? 1;
+  return mode.Replicated.Replicas ?? DEFAULTS.replicated.Replicas;
 }
 
 function serviceAttributes(before: Service, after: Service): Attributes {

@@ -9,6 +9,7 @@ import {
   base64,
   boolean,
   choice,
+  defaultsOf,
   int64,
   integer,
   list,
@@ -21,7 +22,10 @@ import {
   type TypeOf,
   uint32,
   uint64,
+  withDefault,
 } from "../document.ts";
+
+const SECOND = 1_000_000_000;
 
 const LABELS = map(string);
 const DRIVER = object({ Name: string, Options: LABELS });
@@ -37,7 +41,7 @@ const HEALTH = object({
 });
 
 const MOUNT = object({
-  Type: choice("bind", "volume", "tmpfs", "npipe", "cluster", "image"),
+  Type: withDefault(choice("bind", "volume", "tmpfs", "npipe", "cluster", "image"), "bind"),
   Source: string,
   Target: string,
   ReadOnly: boolean,
@@ -104,7 +108,7 @@ const CONTAINER = object({
   OpenStdin: boolean,
   ReadOnly: boolean,
   Mounts: list(MOUNT),
-  StopGracePeriod: int64,
+  StopGracePeriod: withDefault(int64, 10 * SECOND),
   Healthcheck: HEALTH,
   Hosts: list(string),
   DNSConfig: object({ Nameservers: list(string), Search: list(string), Options: list(string) }),
@@ -137,8 +141,8 @@ const RESOURCES = object({
 });
 
 const RESTART = object({
-  Condition: choice("none", "on-failure", "any"),
-  Delay: int64,
+  Condition: withDefault(choice("none", "on-failure", "any"), "any"),
+  Delay: withDefault(int64, 5 * SECOND),
   MaxAttempts: uint64,
   Window: int64,
 });
@@ -166,43 +170,49 @@ const TASK = object({
   RestartPolicy: RESTART,
   Placement: PLACEMENT,
   ForceUpdate: uint64,
-  Runtime: choice("container", "plugin", "attachment"),
+  Runtime: withDefault(choice("container", "plugin", "attachment"), "container"),
   Networks: list(NETWORK_ATTACHMENT),
   LogDriver: DRIVER,
 });
 
 const UPDATE = object({
-  Parallelism: uint64,
+  Parallelism: withDefault(uint64, 0),
   Delay: int64,
-  FailureAction: choice("pause", "continue", "rollback"),
-  Monitor: int64,
-  MaxFailureRatio: number,
-  Order: choice("stop-first", "start-first"),
+  FailureAction: withDefault(choice("pause", "continue", "rollback"), "pause"),
+  Monitor: withDefault(int64, 5 * SECOND),
+  MaxFailureRatio: withDefault(number, 0),
+  Order: withDefault(choice("stop-first", "start-first"), "stop-first"),
 });
 
+/** As in Swarm, a policy without `Parallelism` replaces all tasks at once; no policy, one by one. */
+const ONE_AT_A_TIME = { Parallelism: 1 };
+
+const REPLICATED = object({ Replicas: withDefault(uint64, 1) });
+const REPLICATED_JOB = object({ MaxConcurrent: withDefault(uint64, 1), TotalCompletions: uint64 });
+
 const MODE = object({
-  Replicated: object({ Replicas: uint64 }),
+  Replicated: REPLICATED,
   Global: object({}),
-  ReplicatedJob: since("1.41", object({ MaxConcurrent: uint64, TotalCompletions: uint64 })),
+  ReplicatedJob: since("1.41", REPLICATED_JOB),
   GlobalJob: since("1.41", object({})),
 });
 
 const PORT = object({
   Name: string,
-  Protocol: choice("tcp", "udp", "sctp"),
+  Protocol: withDefault(choice("tcp", "udp", "sctp"), "tcp"),
   TargetPort: uint32,
   PublishedPort: uint32,
-  PublishMode: choice("ingress", "host"),
+  PublishMode: withDefault(choice("ingress", "host"), "ingress"),
 });
 
-const ENDPOINT = object({ Mode: choice("vip", "dnsrr"), Ports: list(PORT) });
+const ENDPOINT = object({ Mode: withDefault(choice("vip", "dnsrr"), "vip"), Ports: list(PORT) });
 
 const SERVICE = object({
   ...ANNOTATIONS,
   TaskTemplate: TASK,
   Mode: MODE,
-  UpdateConfig: UPDATE,
-  RollbackConfig: UPDATE,
+  UpdateConfig: withDefault(UPDATE, ONE_AT_A_TIME),
+  RollbackConfig: withDefault(UPDATE, ONE_AT_A_TIME),
   Networks: list(NETWORK_ATTACHMENT),
   EndpointSpec: ENDPOINT,
 });
@@ -261,6 +271,19 @@ const NETWORK = object({
 
 const SECRET = object({ ...ANNOTATIONS, Data: base64, Driver: DRIVER, Templating: DRIVER });
 const CONFIG = object({ ...ANNOTATIONS, Data: base64, Templating: DRIVER });
+
+export const DEFAULTS = {
+  service: defaultsOf(SERVICE),
+  replicated: defaultsOf(REPLICATED),
+  job: defaultsOf(REPLICATED_JOB),
+  update: defaultsOf(UPDATE),
+  endpoint: defaultsOf(ENDPOINT),
+  port: defaultsOf(PORT),
+  task: defaultsOf(TASK),
+  restart: defaultsOf(RESTART),
+  container: defaultsOf(CONTAINER),
+  mount: defaultsOf(MOUNT),
+} as const;
 
 export type Labels = TypeOf<typeof LABELS>;
 export type Driver = TypeOf<typeof DRIVER>;

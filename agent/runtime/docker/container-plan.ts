@@ -1,13 +1,14 @@
 /** Translates a task's container spec into the engine's create request. */
 import type { Port, Task } from "../../../shared/domain/objects.ts";
-import type {
-  ContainerSpec,
-  Driver,
-  HealthConfig,
-  Labels,
-  Mount,
-  ResourceRequirements,
-  TaskSpec,
+import {
+  type ContainerSpec,
+  DEFAULTS,
+  type Driver,
+  type HealthConfig,
+  type Labels,
+  type Mount,
+  type ResourceRequirements,
+  type TaskSpec,
 } from "../../../shared/domain/spec.ts";
 import { taskName } from "../../../shared/domain/task-name.ts";
 import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-local.ts";
@@ -288,7 +289,7 @@ function extraHosts(line: string): readonly string[] {
 
 function engineMount(mount: Mount, index: number, apiVersion: string): object {
   const field = `ContainerSpec.Mounts[${index}]`;
-  const type = mount.Type ?? "bind";
+  const type = mount.Type ?? DEFAULTS.mount.Type;
   if (type === "npipe") {
     throw new TaskRejected(`${field}.Type: "npipe" is for Windows; expected bind, volume or tmpfs`);
   }

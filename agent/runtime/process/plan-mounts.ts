@@ -1,5 +1,5 @@
 /** Plans a process task's mounts. */
-import type { ContainerSpec, Mount } from "../../../shared/domain/spec.ts";
+import { type ContainerSpec, DEFAULTS, type Mount } from "../../../shared/domain/spec.ts";
 import type { PlacedFile } from "../docker/container-plan.ts";
 import { TaskRejected } from "../runtime.ts";
 import { isSet, unexpected } from "./container-fields.ts";
@@ -49,7 +49,7 @@ function planMount(
   } = mount;
   if (!target.startsWith("/")) throw unexpected(`${field}.Target`, target, "an absolute path");
   const access = mount.ReadOnly === true ? ["ro"] : [];
-  switch (mount.Type ?? "bind") {
+  switch (mount.Type ?? DEFAULTS.mount.Type) {
     case "bind": {
       if (!source.startsWith("/")) throw unexpected(`${field}.Source`, source, "an absolute path");
       const {

@@ -4,6 +4,7 @@
  */
 import type { Instant } from "../../../shared/clock.ts";
 import { NODE_STATES, type Service, type Task } from "../../../shared/domain/objects.ts";
+import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import { isTerminal, TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../../shared/ids.ts";
 import {
@@ -259,7 +260,9 @@ function countOf(counts: ReadonlyMap<string, number>, { status }: Stateful): num
 
 /** A job wants no task once it has ended. */
 function desired({ spec }: Service, wanted: number): number {
-  return modeOf(spec) === "replicated" ? (spec.Mode?.Replicated?.Replicas ?? 1) : wanted;
+  return modeOf(spec) === "replicated"
+    ? (spec.Mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas)
+    : wanted;
 }
 
 function schedulingDelay(

@@ -1,6 +1,6 @@
 /** Changes of a service's spec, and what they will do, in words. */
 import { taggedImage } from "../../../../shared/domain/image-name.ts";
-import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { DEFAULTS, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { formatCount, formatDuration } from "../../format.ts";
 
 export interface TemplateChange {
@@ -52,16 +52,25 @@ const ON_FAILURE = {
 
 /** How the tasks are replaced when the task template changes. */
 export function explainReplacement(spec: ServiceSpec, tasks: number): string {
-  const { Mode: mode, Labels: labels = {}, UpdateConfig: rules = { Parallelism: 1 } } = spec;
+  const {
+    Mode: mode,
+    Labels: labels = {},
+    UpdateConfig: rules = DEFAULTS.service.UpdateConfig,
+  } = spec;
   if (mode?.ReplicatedJob !== undefined || mode?.GlobalJob !== undefined)
     return labels["skep.cron"] === undefined ? "Runs the job again." : "The next run uses it.";
-  const { Parallelism: atOnce = 0, Delay: delay = 0, Order: order, FailureAction: action } = rules;
+  const {
+    Parallelism: atOnce,
+    Delay: delay = 0,
+    Order: order,
+    FailureAction: action,
+  } = { ...DEFAULTS.update, ...rules };
   const isAll = atOnce === 0 || atOnce >= tasks;
   const steps = isAll ? "at once" : `${atOnce} at a time`;
   const pause = delay > 0 && !isAll ? `, ${formatDuration(delay / NANOS_A_MS)} apart` : "";
   const turn =
     order === "start-first" ? "New tasks start before old ones stop." : "Old tasks stop first.";
-  const failure = `If a new task fails, ${ON_FAILURE[action ?? "pause"]}.`;
+  const failure = `If a new task fails, ${ON_FAILURE[action]}.`;
   const canary = canaryOf(labels);
   return [`Replaces ${formatCount(tasks, "task")}, ${steps}${pause}.`, turn, canary, failure]
     .filter(Boolean)
