@@ -29,6 +29,7 @@ import {
 import { ClusterImages } from "./images/cluster-images-loop.ts";
 import { Images } from "./images/images-driver.ts";
 import { serveNodeImages } from "./images/node-images-server.ts";
+import { serveMetrics } from "./metrics-server.ts";
 import { NodeLifecycle } from "./node/node-loop.ts";
 import { findStopReason } from "./node/stop-reason-driver.ts";
 import { type NodePage, serveNodePage } from "./page/node-page-driver.ts";
@@ -40,7 +41,6 @@ import { FakeRuntime } from "./runtime/fake/fake-runtime.ts";
 import { ProcessRuntime } from "./runtime/process/process-driver.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import { AgentMetrics } from "./stats/agent-metrics.ts";
-import { serveMetrics } from "./stats/metrics-server.ts";
 import { ProcessApi, type ServedTask } from "./task-api/process-api-server.ts";
 
 const STOP_TIMEOUT_MS = 30_000;

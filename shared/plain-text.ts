@@ -4,6 +4,7 @@
 const UNSAFE = /[\p{Cc}\u2028\u2029\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 const REPLACEMENT = "\ufffd";
 const CUT = "…";
+const MAX_HOSTNAME = 255;
 
 export function plainLine(text: string, most: number = Number.POSITIVE_INFINITY): string {
   return plain(text, most, (char) => (/\s/.test(char) ? " " : REPLACEMENT));
@@ -12,6 +13,11 @@ export function plainLine(text: string, most: number = Number.POSITIVE_INFINITY)
 /** Keeps line breaks and tabs. */
 export function plainText(text: string, most: number = Number.POSITIVE_INFINITY): string {
   return plain(text, most, (char) => (char === "\n" || char === "\t" ? char : REPLACEMENT));
+}
+
+/** ASCII only, so that no name imitates another. */
+export function parseHostname(text: string): string {
+  return plainLine(text, MAX_HOSTNAME).replace(/[^\w.-]/g, "?");
 }
 
 function plain(text: string, most: number, replace: (char: string) => string): string {

@@ -15,7 +15,7 @@ const files = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], {
 
 const sources = files.filter((file) => /\.tsx?$/.test(file) && !file.startsWith("proto/gen/"));
 const product = sources.filter(
-  (file) => !file.startsWith("test/") && !file.includes("/testing/") && !isTest(file),
+  (file) => !file.startsWith("test/") && !/\/testing(\/|\.ts$)/.test(file) && !isTest(file),
 );
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
@@ -76,6 +76,27 @@ test("layers import only the layers below them", () => {
     }
   }
   expect(wrong).toEqual([]);
+});
+
+test("the folders of manager/ and agent/ import each other's values in one direction", () => {
+  const folderOf = (path: string): string | undefined =>
+    /^(manager|agent)\/[^/]+\//.exec(path)?.[0];
+  const edges = product.flatMap((file) =>
+    valueImportsOf(file)
+      .filter((specifier) => specifier.startsWith("."))
+      .map((specifier) => join(dirname(file), specifier))
+      .map((target) => ({ file, target, from: folderOf(file), to: folderOf(target) }))
+      .filter(({ from, to }) => from !== undefined && to !== undefined && from !== to),
+  );
+  const inCycle = edges.filter((edge) => {
+    // The loop also visits what it adds to the set.
+    const reached = new Set([edge.to]);
+    for (const folder of reached) {
+      for (const { from, to } of edges) if (from === folder) reached.add(to);
+    }
+    return reached.has(edge.from);
+  });
+  expect(inCycle.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
 });
 
 const CLIENTS = [

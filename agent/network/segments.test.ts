@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { NetworkId } from "../../shared/ids.ts";
+import { engineNetworkName, isEngineNetworkOf } from "../../shared/network/engine-names.ts";
 import { ip, ips, subnet } from "../../test/lib/network-values.ts";
-import { bridgeName, engineNetworkName, isEngineNetworkOf, vxlanName } from "./kernel/names.ts";
+import { bridgeName, vxlanName } from "./kernel/names.ts";
 import type { OverlayNetwork } from "./model.ts";
 import { overlaysOf, SegmentIndex } from "./segments.ts";
 

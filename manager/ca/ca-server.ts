@@ -19,14 +19,14 @@ import {
   type IssueRequest,
   issueCertificate,
 } from "../../shared/node/pki.ts";
+import { parseHostname } from "../../shared/plain-text.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
-import { nodeAddresses } from "../dispatcher/node-address.ts";
-import { parseHostname } from "../dispatcher/parse-description.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { AuthorizationFacts } from "./authorization.ts";
 import { decideIssuance, type Issuance, isRemoved, theCluster } from "./issuance.ts";
+import { nodeAddresses } from "./node-address.ts";
 import { signingRoot, trustedRoots } from "./root-rotation.ts";
 import { rotationBasis } from "./wanted-root.ts";
 

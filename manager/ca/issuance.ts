@@ -6,8 +6,8 @@ import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import type { Cluster, Node, NodeRole } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import type { NodeAddresses } from "../dispatcher/node-address.ts";
 import type { ReadTx } from "../store/types.ts";
+import type { NodeAddresses } from "./node-address.ts";
 
 export interface IssuanceRequest {
   readonly caller: Caller;

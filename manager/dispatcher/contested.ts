@@ -4,9 +4,9 @@
  */
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import { parseWireguardKey } from "../../shared/network/values.ts";
+import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isInside, subnetsOf } from "./data-addresses.ts";
-import type { NodeAddresses } from "./node-address.ts";
 
 export interface Claimed {
   readonly description: NodeDescription;

@@ -3,9 +3,9 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Node, NodeDescription, NodeState } from "../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { settle } from "./contested.ts";
-import type { NodeAddresses } from "./node-address.ts";
 
 export interface NodeUpdate {
   readonly state?: {

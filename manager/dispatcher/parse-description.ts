@@ -15,21 +15,15 @@ import { parseIp, parseIpAddress } from "../../shared/ip.ts";
 import { parseSubnet } from "../../shared/network/subnet.ts";
 import { parsePort, parseWireguardKey } from "../../shared/network/values.ts";
 import { networkHostId } from "../../shared/node/network-host.ts";
-import { plainLine } from "../../shared/plain-text.ts";
+import { parseHostname, plainLine } from "../../shared/plain-text.ts";
 
 type Wire = skep.v1.NodeDescription.$Properties;
 
 const WORD = 128;
-const MAX_HOSTNAME = 255;
 const MAX_LABEL = 4_096;
 /** Every change rewrites the whole node. */
 const MAX_BYTES = 64 * 1024;
 const MAX_ITEMS = 1_000;
-
-/** ASCII only, so that no name imitates another. */
-export function parseHostname(text: string): string {
-  return plainLine(text, MAX_HOSTNAME).replace(/[^\w.-]/g, "?");
-}
 
 export interface ParsedDescription {
   readonly description: NodeDescription;

@@ -1,8 +1,8 @@
 /** Counts tasks for `docker service ls`. Pure. */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
-import { isWanted } from "../orchestrator/policy.ts";
 import type { ServiceStatus } from "./render-service.ts";
 
 export function serviceStatus(

@@ -1,8 +1,9 @@
 /** Plans an update's canary: which slots have it, and when the others may follow. */
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import { canarySize, canaryWaitMs, isHeldBack, promoted } from "./canary.ts";
 import type { Plan } from "./context.ts";
-import { endedByItself, isWanted, updateRulesOf } from "./policy.ts";
+import { endedByItself, updateRulesOf } from "./policy.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
 
 /** Scaling and placement give tasks of either version, so the version alone does not tell. */

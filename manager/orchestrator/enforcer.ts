@@ -6,11 +6,11 @@ import type { Instant } from "../../shared/clock.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { isTerminal } from "../../shared/domain/task-state.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { Change } from "../store/types.ts";
 import { changeTask } from "./actions.ts";
 import { isFinished } from "./history.ts";
-import { isJob, isWanted } from "./policy.ts";
+import { isJob } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 
 const REASON = "assigned node no longer meets constraints";

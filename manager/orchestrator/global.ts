@@ -1,10 +1,11 @@
 /** Plans global services: one task on each eligible node. */
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import { desire } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
-import { isLost, isWanted } from "./policy.ts";
+import { isLost } from "./policy.ts";
 import { planSlot } from "./slot-plan.ts";
 
 export type Participation =

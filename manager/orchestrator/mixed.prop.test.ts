@@ -2,11 +2,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import { seededRng } from "../../shared/rng.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { NO_BYTES } from "../control/requests.ts";
 import { parseServiceAction } from "../control/service-actions.ts";
-import { isWanted } from "./policy.ts";
 import { SETTLE_MS } from "./rebalance-loop.ts";
 
 const REPLICAS = 4;

@@ -141,10 +141,6 @@ export function mustStop(task: Task, nodes: ReadonlyMap<string, Node>): boolean 
   return isOnNode && !isUnreachable(nodes.get(task.nodeId));
 }
 
-export function isWanted({ desiredState }: Task): boolean {
-  return desiredState !== "shutdown" && desiredState !== "remove";
-}
-
 /** Returns the task whose state is the most advanced. */
 export function furthest(tasks: readonly Task[]): Task | undefined {
   return tasks.toSorted((a, b) => compareTaskStates(b.status.state, a.status.state))[0];

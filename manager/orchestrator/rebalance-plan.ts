@@ -2,7 +2,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { Rebalance, Service } from "../../shared/domain/objects.ts";
 import { REBALANCE_LABEL } from "../../shared/domain/service-labels.ts";
-import { isTerminal } from "../../shared/domain/task-state.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { tally } from "../../shared/tally.ts";
@@ -10,7 +10,7 @@ import { type Movable, type Move, planMoves } from "../scheduler/rebalance.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { newTask } from "./new-task.ts";
-import { isUnreachable, isWanted, modeOf, restartRulesOf } from "./policy.ts";
+import { isUnreachable, modeOf, restartRulesOf } from "./policy.ts";
 import type { SlotMove } from "./slot-move.ts";
 import { isUpToDate } from "./up-to-date.ts";
 

@@ -1,8 +1,9 @@
 /** Ends the runs of a scheduled job, and starts the next ones. */
 import type { Instant } from "../../shared/clock.ts";
 import type { JobSchedule, Service, Task } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
-import { isWanted, mustStop } from "./policy.ts";
+import { mustStop } from "./policy.ts";
 import { currentRun, endedRun, planTick } from "./schedule.ts";
 import type { Slot } from "./service-view.ts";
 

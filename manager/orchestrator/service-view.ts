@@ -4,10 +4,11 @@
  */
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { tally } from "../../shared/tally.ts";
 import { isDirty } from "./dirty.ts";
-import { isPerNode, isWanted, type Mode, modeOf, restartRulesOf, shouldRestart } from "./policy.ts";
+import { isPerNode, type Mode, modeOf, restartRulesOf, shouldRestart } from "./policy.ts";
 import type { UpdateRun } from "./update-run.ts";
 
 type Nodes = ReadonlyMap<string, Node>;

@@ -3,18 +3,11 @@
  * the old one stops, so that the service never has too few. A lost node's tasks can't wait.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isTerminal } from "../../shared/domain/task-state.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { desire } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
-import {
-  endedByItself,
-  furthest,
-  isLost,
-  isUnreachable,
-  isWanted,
-  restartRulesOf,
-} from "./policy.ts";
+import { endedByItself, furthest, isLost, isUnreachable, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 
 /** Whether the task, on a lost or drained node, stays until the slot's next one runs. */

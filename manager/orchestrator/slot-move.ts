@@ -4,10 +4,10 @@
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
-import { isTerminal } from "../../shared/domain/task-state.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { desire } from "./actions.ts";
 import type { Plan } from "./context.ts";
-import { isLost, isWanted, restartRulesOf, shouldRestart } from "./policy.ts";
+import { isLost, restartRulesOf, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";
 

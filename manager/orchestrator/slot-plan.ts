@@ -4,7 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { desire } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan, PlanContext } from "./context.ts";
@@ -13,7 +13,6 @@ import {
   isJob,
   isLost,
   isPerNode,
-  isWanted,
   mustStop,
   restartRulesOf,
   shouldRestart,

@@ -10,10 +10,10 @@ import {
   parseAfter,
   type StartCondition,
 } from "../../shared/domain/start-condition.ts";
-import type { TaskState } from "../../shared/domain/task-state.ts";
+import { isWanted, type TaskState } from "../../shared/domain/task-state.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
-import { isJob, isWanted, modeOf, replicasOf } from "./policy.ts";
+import { isJob, modeOf, replicasOf } from "./policy.ts";
 
 /** A task with a health check is running only once it is healthy. */
 const MET_BY: Readonly<Record<StartCondition, ReadonlySet<TaskState>>> = {

@@ -1,6 +1,6 @@
 /** Plans rolling updates: which slots to replace now, and whether the update failed or finished. */
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
-import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Change } from "../store/types.ts";
 import { desire } from "./actions.ts";
@@ -8,14 +8,7 @@ import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { isFinished } from "./history.ts";
-import {
-  endedByItself,
-  furthest,
-  isWanted,
-  mustStop,
-  type UpdateRules,
-  updateRulesOf,
-} from "./policy.ts";
+import { endedByItself, furthest, mustStop, type UpdateRules, updateRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";

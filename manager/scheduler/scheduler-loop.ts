@@ -4,9 +4,9 @@
  */
 import type { Clock, Instant } from "../../shared/clock.ts";
 import type { Task } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
-import { isWanted } from "../orchestrator/policy.ts";
 import { followStore } from "../store/follow-store.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";

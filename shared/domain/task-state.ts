@@ -44,3 +44,7 @@ export function compareTaskStates(a: TaskState, b: TaskState): number {
 
 export const DESIRED_STATES = ["ready", "running", "complete", "shutdown", "remove"] as const;
 export type DesiredState = (typeof DESIRED_STATES)[number];
+
+export function isWanted({ desiredState }: { readonly desiredState: DesiredState }): boolean {
+  return desiredState !== "shutdown" && desiredState !== "remove";
+}

@@ -2,12 +2,12 @@
 import type { ServerResponse } from "node:http";
 import { ClusterError } from "../../../shared/errors.ts";
 import type { NetworkId } from "../../../shared/ids.ts";
-import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
 import {
   engineNetworkName,
   isEngineNetworkOf,
   overlayOfEngineNetwork,
-} from "../../network/kernel/names.ts";
+} from "../../../shared/network/engine-names.ts";
+import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
 import {
   addressesAsked,
   aliasesAsked,

@@ -2,7 +2,7 @@
  * Collects containers' names on the engine's own networks, such as a Compose project's. Our name
  * server (kernel/plan-resolver.ts) needs them for containers that are also on a cluster network.
  */
-import { overlayOfEngineNetwork } from "../kernel/names.ts";
+import { overlayOfEngineNetwork } from "../../../shared/network/engine-names.ts";
 import type { LocalNetwork } from "../names/resolve.ts";
 import type { EngineContainer } from "./plan-attachments.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { TaskId } from "../../../shared/ids.ts";
 import { type IpNumber, parseIp, sameIp } from "../../../shared/ip.ts";
-import { isEngineNetworkOf } from "../kernel/names.ts";
+import { isEngineNetworkOf } from "../../../shared/network/engine-names.ts";
 import type { NetworkMember } from "../model.ts";
 
 export interface EngineEndpoint {

@@ -7,9 +7,10 @@ import { silentLogger } from "../../../shared/logger.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { freePort } from "../../../test/lib/free-port.ts";
 import { networkUpdate } from "../../../test/lib/network-values.ts";
+import type { Backend } from "../../sockets/forward.ts";
+import { Forwards } from "../../sockets/forwards-driver.ts";
 import { NetworkModel } from "../model.ts";
-import { Forwards } from "./forwards-driver.ts";
-import { type Backend, planForwards } from "./plan-forwards.ts";
+import { planForwards } from "./plan-forwards.ts";
 
 const ends: (() => void)[] = [];
 afterEach(() => {

@@ -2,24 +2,8 @@
  * Plans the published ports of a machine without a container engine. It is on no overlay, so it
  * reaches containers through a port that their node publishes.
  */
+import { type Backend, type Forward, forwardKey } from "../../sockets/forward.ts";
 import type { NetworkMember, NetworkModel } from "../model.ts";
-
-export interface Backend {
-  readonly host: string;
-  readonly port: number;
-}
-
-export interface Forward {
-  readonly protocol: "tcp" | "udp";
-  readonly port: number;
-  readonly service: string;
-  /** Sorted; empty if no task is ready. */
-  readonly backends: readonly Backend[];
-}
-
-export function forwardKey({ protocol, port }: Pick<Forward, "protocol" | "port">): string {
-  return `${port}/${protocol}`;
-}
 
 export function planForwards(model: NetworkModel): readonly Forward[] {
   const ingress = model.ingress();

@@ -1,5 +1,6 @@
 /** Adopts, creates, replaces and removes the engine's network for each overlay. */
 import type { Logger } from "../../../shared/logger.ts";
+import { isOverlayId } from "../../../shared/network/engine-names.ts";
 import { EngineClient, EngineError } from "../../runtime/docker/adapters/engine-client.ts";
 import { cmd } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
@@ -13,7 +14,7 @@ import {
   usesNftables,
 } from "./engine-network.ts";
 import { nameServersIn } from "./name-servers-driver.ts";
-import { bridgeName, isOverlayId, NETWORK_LABEL } from "./names.ts";
+import { bridgeName, NETWORK_LABEL } from "./names.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 
 interface ContainerView {

@@ -1,11 +1,9 @@
-/** Names in the kernel and in the engine; all begin with `sk`. */
+/** Names of devices, tables and chains in the kernel. */
 import { type CommandText, cmd, identifier } from "./command-text.ts";
 
 /** The kernel allows 15 characters. */
 const ID_PART = 12;
 
-/** By segment id; the first segment has the network's id. */
-export const engineNetworkName = (id: string): string => `skep-${id}`;
 export const bridgeName = (id: string): CommandText => identifier(`skb${deviceId(id)}`);
 export const vxlanName = (id: string): CommandText => identifier(`skx${deviceId(id)}`);
 
@@ -14,20 +12,6 @@ function deviceId(id: string): string {
   const [networkId = "", segment = ""] = id.split(".");
   if (segment === "") return networkId.slice(0, ID_PART);
   return `${networkId.slice(0, ID_PART - 1 - segment.length)}-${segment}`;
-}
-
-export const isOverlayId = (text: string): boolean => /^[0-9a-z]{25}(?:\.\d+)?$/.test(text);
-
-/** Undefined: not ours. */
-export function overlayOfEngineNetwork(name: string): string | undefined {
-  const [prefix, id = ""] = [name.slice(0, 5), name.slice(5)];
-  return prefix === "skep-" && isOverlayId(id) ? id.split(".")[0] : undefined;
-}
-
-/** Matches any segment. */
-export function isEngineNetworkOf(name: string, networkId: string): boolean {
-  const first = engineNetworkName(networkId);
-  return name === first || name.startsWith(`${first}.`);
 }
 
 export const isVxlan = (device: string): boolean => device.startsWith("skx");

@@ -4,13 +4,14 @@
  * unreachable.
  */
 import type { IpAddress } from "../../../shared/ip.ts";
+import { engineNetworkName } from "../../../shared/network/engine-names.ts";
 import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../shared/network/mac.ts";
 import type { NetworkSubnet } from "../model.ts";
 import type { Overlay } from "../segments.ts";
 import { encryptedMtu } from "../tunnel/plan-tunnel.ts";
 import { tunnelAddress } from "../tunnel/tunnel-address.ts";
 import { type CommandText, cmd, identifier } from "./command-text.ts";
-import { bridgeName, engineNetworkName, vxlanName } from "./names.ts";
+import { bridgeName, vxlanName } from "./names.ts";
 import { isIpv6, type Peer, type Topology } from "./topology.ts";
 
 interface Way {

@@ -1,8 +1,8 @@
 /** Listens for queries on UDP and TCP port 53 of our own addresses. */
 import { createServer, type Socket } from "node:net";
 import type { Clock } from "../../../shared/clock.ts";
-import { type Listener, listenTcp, listenUdp, type OnDatagram } from "../sockets/listen-driver.ts";
-import { ListenerSet } from "../sockets/listener-set-driver.ts";
+import { type Listener, listenTcp, listenUdp, type OnDatagram } from "../../sockets/bind-driver.ts";
+import { ListenerSet } from "../../sockets/listener-set-driver.ts";
 import { frame, readFrames } from "./frames.ts";
 import type { Place } from "./name-resolver-driver.ts";
 

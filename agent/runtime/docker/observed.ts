@@ -2,9 +2,9 @@
 import type { Instant } from "../../../shared/clock.ts";
 import type { GenericResource, NodeDescription, Port } from "../../../shared/domain/objects.ts";
 import type { TaskId } from "../../../shared/ids.ts";
+import { overlayOfEngineNetwork } from "../../../shared/network/engine-names.ts";
 import { parseSubnet } from "../../../shared/network/subnet.ts";
 import { splitKeyValue } from "../../key-value.ts";
-import { overlayOfEngineNetwork } from "../../network/kernel/names.ts";
 import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import type { EngineContainer, EngineInfo, EngineNetwork, EngineStats } from "./engine-types.ts";

@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Logger } from "../../../shared/logger.ts";
-import { Forwards } from "../../network/host/forwards-driver.ts";
-import type { Forward } from "../../network/host/plan-forwards.ts";
+import type { Forward } from "../../sockets/forward.ts";
+import { Forwards } from "../../sockets/forwards-driver.ts";
 import type { LaunchPort } from "./launch.ts";
 
 const EVERYWHERE = ["0.0.0.0", "::"];

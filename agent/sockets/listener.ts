@@ -1,6 +1,6 @@
 /** A published port on several of the machine's addresses. */
-import type { Listener } from "../sockets/listen-driver.ts";
-import type { Backend } from "./plan-forwards.ts";
+import type { Listener } from "./bind-driver.ts";
+import type { Backend } from "./forward.ts";
 
 /** Backends for a new connection, best first. */
 export type Choose = () => readonly Backend[];

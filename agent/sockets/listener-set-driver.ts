@@ -1,7 +1,7 @@
 /** Keeps a listener open for each wanted key, and retries those that can't be opened. */
-import type { Clock, Timer } from "../../../shared/clock.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { Listener } from "./listen-driver.ts";
+import type { Clock, Timer } from "../../shared/clock.ts";
+import { messageOf } from "../../shared/errors.ts";
+import type { Listener } from "./bind-driver.ts";
 
 export interface ListenerSetOptions {
   readonly open: (key: string) => Promise<Listener>;

@@ -4,10 +4,10 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
-import { parseAddr } from "../listen-driver.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import { silentLogger } from "../shared/logger.ts";
+import { parseAddr } from "./listen-driver.ts";
 import { serveMetrics } from "./metrics-server.ts";
+import type { LocalNodeStatus } from "./node/lifecycle.ts";
 
 const stops: (() => void)[] = [];
 afterEach(() => {

@@ -12,14 +12,14 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { AddressInfo } from "node:net";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { mergeExpositions } from "../../shared/metrics.ts";
-import { limitConnections } from "../connection-limit-driver.ts";
-import { createPageGuard, type PageGuard } from "../engine-proxy/adapters/page-guard.ts";
-import { refusalOfSwarmRoute } from "../engine-proxy/swarm-info.ts";
-import { parseAddr } from "../listen-driver.ts";
-import type { NodeLife } from "../node/lifecycle.ts";
+import { ClusterError, messageOf } from "../shared/errors.ts";
+import type { Logger } from "../shared/logger.ts";
+import { mergeExpositions } from "../shared/metrics.ts";
+import { limitConnections } from "./connection-limit-driver.ts";
+import { createPageGuard, type PageGuard } from "./engine-proxy/adapters/page-guard.ts";
+import { refusalOfSwarmRoute } from "./engine-proxy/swarm-info.ts";
+import { parseAddr } from "./listen-driver.ts";
+import type { NodeLife } from "./node/lifecycle.ts";
 
 export interface MetricsServiceOptions {
   /** host:port; the host may be empty or in brackets. */

@@ -1,10 +1,10 @@
 /** Publishes ports as listening sockets that pass connections to a backend. */
-import type { Clock } from "../../../shared/clock.ts";
-import type { Logger } from "../../../shared/logger.ts";
-import type { Listener } from "../sockets/listen-driver.ts";
-import { ListenerSet } from "../sockets/listener-set-driver.ts";
+import type { Clock } from "../../shared/clock.ts";
+import type { Logger } from "../../shared/logger.ts";
+import type { Listener } from "./bind-driver.ts";
+import { type Backend, type Forward, forwardKey } from "./forward.ts";
 import { type Choose, listenOnEach } from "./listener.ts";
-import { type Backend, type Forward, forwardKey } from "./plan-forwards.ts";
+import { ListenerSet } from "./listener-set-driver.ts";
 import { forwardTcp } from "./tcp-driver.ts";
 import { forwardUdp } from "./udp-driver.ts";
 

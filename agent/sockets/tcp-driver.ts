@@ -1,8 +1,8 @@
 /** Forwards a TCP port's connections to backends. */
 import { connect, createServer, type Socket } from "node:net";
-import { type Listener, listenTcp } from "../sockets/listen-driver.ts";
+import { type Listener, listenTcp } from "./bind-driver.ts";
+import type { Backend } from "./forward.ts";
 import type { Choose } from "./listener.ts";
-import type { Backend } from "./plan-forwards.ts";
 
 const CONNECT_BOUND_MS = 3_000;
 const TRIES = 3;
