@@ -17,6 +17,7 @@ import { hostNetworks } from "../shared/node/host-networks.ts";
 import { serveContent } from "../shared/node/images/content-server.ts";
 import { ContentStore, imagesIn } from "../shared/node/images/content-store.ts";
 import { issuerFacts } from "../shared/node/pki.ts";
+import { SerialQueue } from "../shared/node/slots.ts";
 import { listenOnSocket } from "../shared/node/unix-socket.ts";
 import type { Rng } from "../shared/rng.ts";
 import { accessRules } from "./ca/authorization.ts";
@@ -112,7 +113,7 @@ class Manager implements RunningManager {
   #metrics: ManagerMetrics | undefined;
   #scheduler: SchedulerLoop | undefined;
   #sealed: ((key: Uint8Array) => void) | undefined;
-  #reloading: Promise<void> = Promise.resolve();
+  readonly #reloads = new SerialQueue();
   #reload: Timer | undefined;
 
   constructor(options: ManagerOptions, identity: ManagerIdentity) {
@@ -387,8 +388,7 @@ class Manager implements RunningManager {
   /** One at a time, so that the newest is in use. */
   reloadCertificate(): Promise<void> {
     this.#reload?.cancel();
-    this.#reloading = this.#reloading.then(() => this.#reloadNow());
-    return this.#reloading;
+    return this.#reloads.run(() => this.#reloadNow());
   }
 
   async #reloadNow(): Promise<void> {

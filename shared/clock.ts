@@ -11,3 +11,19 @@ export interface Clock {
   /** Fires after at least `delayMs`, never synchronously. */
   after(delayMs: number, fire: () => void): Timer;
 }
+
+/** Calls `run` until it is cancelled, with `periodMs` between one call's end and the next. */
+export function every(clock: Clock, periodMs: number, run: () => void): Timer {
+  let timer: Timer | undefined;
+  const fire = (): void => {
+    run();
+    if (timer !== undefined) timer = clock.after(periodMs, fire);
+  };
+  timer = clock.after(periodMs, fire);
+  return {
+    cancel: () => {
+      timer?.cancel();
+      timer = undefined;
+    },
+  };
+}

@@ -2,7 +2,7 @@
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
-import { bounded } from "../../shared/node/bounded.ts";
+import { bounded } from "../../shared/node/with-timeout.ts";
 import { applyProbe, type HealthPlan, type HealthState, startHealth } from "./health.ts";
 
 export interface ProbeOutcome {

@@ -10,6 +10,7 @@ import { type NodeCertificates, writeCertificates } from "../../shared/node/cert
 import { BACKDATE_MS, isIssuedBy, readCertificate } from "../../shared/node/pki.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import { SerialQueue } from "../../shared/node/slots.ts";
 import { splitPem } from "../../shared/node/split-pem.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -72,7 +73,7 @@ export class ClusterMember {
   #unlockKey: Uint8Array;
   #forceNewCluster: boolean;
   readonly #steps: Reconciler;
-  #writes: Promise<void> = Promise.resolve();
+  readonly #writes = new SerialQueue();
 
   constructor(options: MemberOptions) {
     this.#options = options;
@@ -130,7 +131,7 @@ export class ClusterMember {
     await parts?.stop(why);
     if (why === "leave") await this.#announceLeave();
     await this.#options.supervisor.stop();
-    await this.#writes;
+    await this.#writes.run(async () => {});
   }
 
   /** After the containers' removal, so that no task runs twice. */
@@ -223,15 +224,9 @@ export class ClusterMember {
   }
 
   #store(what: string, write: () => Promise<void>): void {
-    this.#inOrder(write).catch((error: unknown) => {
+    this.#writes.run(write).catch((error: unknown) => {
       this.#options.log.error({ error: messageOf(error) }, `could not store the ${what}`);
     });
-  }
-
-  #inOrder(write: () => Promise<void>): Promise<void> {
-    const written = this.#writes.then(write);
-    this.#writes = written.catch(() => {});
-    return written;
   }
 
   #onSupervisor(event: SupervisorEvent): void {
@@ -360,7 +355,7 @@ export class ClusterMember {
       this.#unlockKey = new Uint8Array();
     }
     const before = this.#certified;
-    await this.#inOrder(async () => {
+    await this.#writes.run(async () => {
       // A root that arrived during the renewal is newer than the answer's.
       const newer = this.#rootNews === newsBefore ? undefined : this.identity.rootPem;
       const rootPem = newer ?? issued.rootPem;

@@ -9,7 +9,9 @@ import type { ManagerStart } from "../../shared/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { readCertificate } from "../../shared/node/pki.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import { SerialQueue } from "../../shared/node/slots.ts";
 import { requireSocketPath } from "../../shared/node/unix-socket.ts";
+import { waitInBackground } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
 import { endOrphan } from "./adapters/orphan.ts";
@@ -28,7 +30,6 @@ import {
   resolveAddresses,
   storedAddresses,
 } from "./addresses.ts";
-import { waitInBackground } from "./background-wait.ts";
 import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
 import type {
   InitRequest,
@@ -91,7 +92,7 @@ export class NodeLifecycle implements NodeLife {
   readonly #supervisor: ManagerSupervisor;
   readonly #listeners = new Set<(status: LocalNodeStatus) => void>();
   #phase: Phase = { kind: "inactive" };
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #exclusive = new SerialQueue();
   #joining: Promise<void> = Promise.resolve();
 
   constructor(options: NodeLifecycleOptions) {
@@ -112,7 +113,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   start(): Promise<void> {
-    return this.#exclusive(async () => {
+    return this.#exclusive.run(async () => {
       const { stateDir, log } = this.#options;
       await mkdir(stateDir, { recursive: true, mode: 0o700 });
       await endOrphan(stateDir, ORPHAN_GRACE_MS, log);
@@ -147,7 +148,7 @@ export class NodeLifecycle implements NodeLife {
   /** Keeps the containers. */
   async stop(why: "restart" | "shutdown" = "restart"): Promise<void> {
     this.#giveUpAttempt();
-    await this.#exclusive(async () => {
+    await this.#exclusive.run(async () => {
       if (this.#phase.kind === "pending") await this.#joining;
       if (this.#phase.kind === "active") await this.#phase.member.stop(why);
       else await this.#supervisor.stop();
@@ -156,7 +157,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   init(request: InitRequest): Promise<NodeId> {
-    return this.#exclusive(async () => {
+    return this.#exclusive.run(async () => {
       if (request.forceNewCluster && this.#phase.kind === "active") {
         return await this.#forceNewCluster(this.#phase.member, request);
       }
@@ -175,7 +176,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   restore(request: RestoreRequest, bytes: AsyncIterable<Uint8Array>): Promise<NodeId> {
-    return this.#exclusive(async () => {
+    return this.#exclusive.run(async () => {
       this.#refuseInside();
       return await this.#found(request, RESTORE_TIMEOUT_MS, async (signal) => ({
         kind: "restore",
@@ -185,7 +186,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   join(request: SwarmJoinRequest): Promise<void> {
-    return this.#exclusive(async () => {
+    return this.#exclusive.run(async () => {
       this.#refuseInside();
       parseTokenIfAny(request.joinToken);
       const [remote] = request.remoteAddrs;
@@ -203,7 +204,7 @@ export class NodeLifecycle implements NodeLife {
 
   async leave(force: boolean): Promise<void> {
     this.#giveUpAttempt();
-    await this.#exclusive(async () => {
+    await this.#exclusive.run(async () => {
       if (this.#phase.kind === "pending") await this.#joining;
       const phase = this.#phase;
       if (phase.kind === "inactive") throw unavailable("notInSwarm");
@@ -223,7 +224,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   unlock(key: string): Promise<void> {
-    return this.#exclusive(async () => {
+    return this.#exclusive.run(async () => {
       if (this.#phase.kind !== "locked") throw nothingToUnlock(this.status());
       const unlockKey = parseUnlockKey(key);
       const { state } = this.#phase;
@@ -420,7 +421,7 @@ export class NodeLifecycle implements NodeLife {
       log.error({ error: messageOf(error) }, "the node did not shut down cleanly");
     });
     // A leave or a join must not meet its last writes, or its removal of containers.
-    void this.#exclusive(() => stopped);
+    void this.#exclusive.run(() => stopped);
   }
 
   #managerStart(
@@ -474,12 +475,6 @@ export class NodeLifecycle implements NodeLife {
   #addressContext(routeAddress = ""): Parameters<typeof resolveAddresses>[1] {
     const { interfaces, defaultAdvertiseAddr } = this.#options;
     return { interfaces: interfaces(), defaultAdvertiseAddr, routeAddress };
-  }
-
-  #exclusive<Result>(work: () => Promise<Result>): Promise<Result> {
-    const mine = this.#queue.then(work);
-    this.#queue = mine.catch(() => undefined);
-    return mine;
   }
 
   #become(phase: Phase): void {

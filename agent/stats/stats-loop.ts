@@ -8,8 +8,8 @@ import { messageOf } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { MetricFamily } from "../../shared/metrics.ts";
-import { bounded } from "../../shared/node/bounded.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Runtime, UsageSample } from "../runtime/runtime.ts";
 import {
   type AgentState,

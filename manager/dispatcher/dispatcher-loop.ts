@@ -3,7 +3,7 @@
  * concerns, and writes what agents report.
  */
 import type { skep } from "../../proto/messages.ts";
-import type { Clock, Timer } from "../../shared/clock.ts";
+import { type Clock, every, type Timer } from "../../shared/clock.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId, ServiceId } from "../../shared/ids.ts";
@@ -100,7 +100,7 @@ export class LeaderLoop {
   }
 
   start(): void {
-    const { store, consensus } = this.#options;
+    const { store, consensus, clock } = this.#options;
     const { initial, subscription } = store.watch(
       (tx) => {
         this.#networks.load(tx);
@@ -121,12 +121,14 @@ export class LeaderLoop {
     const status = consensus.onStatus(() => {
       if (this.#views.refresh()) this.#allViewsChanged();
     });
-    this.#every(SWEEP_MS, () => this.#sweep());
-    this.#every(ANSWER_MS, () => this.#window.expire());
-    this.#every(ORPHAN_CHECK_MS, () => {
-      this.#reports.orphans();
-      this.#reports.settleAgain(this.#networks.cutOff);
-    });
+    this.#timers.add(every(clock, SWEEP_MS, () => this.#sweep()));
+    this.#timers.add(every(clock, ANSWER_MS, () => this.#window.expire()));
+    this.#timers.add(
+      every(clock, ORPHAN_CHECK_MS, () => {
+        this.#reports.orphans();
+        this.#reports.settleAgain(this.#networks.cutOff);
+      }),
+    );
     this.#lead.addEventListener(
       "abort",
       () => {
@@ -440,16 +442,6 @@ export class LeaderLoop {
       this.#drop(session);
       session.fail(new ClusterError("UNAVAILABLE", message));
     }
-  }
-
-  #every(periodMs: number, run: () => void): void {
-    const timer = this.#options.clock.after(periodMs, () => {
-      this.#timers.delete(timer);
-      if (this.#lead.aborted) return;
-      run();
-      this.#every(periodMs, run);
-    });
-    this.#timers.add(timer);
   }
 
   #stop(): void {

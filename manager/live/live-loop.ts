@@ -2,7 +2,7 @@
  * The live thread's work: applies what the main thread sends, groups the changes into lines, and
  * gives the lines to readers and to the history.
  */
-import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+import { type Clock, every, type Instant, type Timer } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import { applyChanges, emptyMaps } from "../../shared/live/live-tables.ts";
 import type { LiveChanges, Timeline, TimelineEvent } from "../../shared/live/protocol.ts";
@@ -77,9 +77,9 @@ export class LiveLoop {
       record: (atMs, bytes) => this.#recordUsage(atMs, bytes),
       ask: options.askUsage,
     });
-    this.#every(ALIVE_MS, () => this.#sayAlive());
-    this.#every(REPEAT_MS, () => this.#sendCounts());
-    this.#every(FLUSH_MS, () => this.#flushHistory());
+    this.#timers.add(every(options.clock, ALIVE_MS, () => this.#sayAlive()));
+    this.#timers.add(every(options.clock, REPEAT_MS, () => this.#sendCounts()));
+    this.#timers.add(every(options.clock, FLUSH_MS, () => this.#flushHistory()));
   }
 
   /** On the disk. */
@@ -271,15 +271,6 @@ export class LiveLoop {
   #sayAlive(): void {
     const atMs = this.#options.clock.now();
     this.stream.send({ kind: "alive", atMs, hasLeader: this.#cluster.hasLeader });
-  }
-
-  #every(periodMs: number, act: () => void): void {
-    const timer = this.#options.clock.after(periodMs, () => {
-      this.#timers.delete(timer);
-      act();
-      this.#every(periodMs, act);
-    });
-    this.#timers.add(timer);
   }
 
   /** Undefined if it is older than the history. */

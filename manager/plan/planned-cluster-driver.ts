@@ -10,6 +10,7 @@ import { ClusterError } from "../../shared/errors.ts";
 import type { LogIndex, NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemRng } from "../../shared/node/clock.ts";
+import { SerialQueue } from "../../shared/node/slots.ts";
 import { Control } from "../control/control-server.ts";
 import { startDeciding } from "../deciding-duties.ts";
 import type { GatewayPorts, PlanQuestion } from "../gateway/ports.ts";
@@ -57,7 +58,7 @@ export class PlannedCluster {
   readonly #log = new ChangeLog();
   #begun: Promise<void> | undefined;
   #finished = true;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #questions = new SerialQueue();
 
   static async open(origin: PlanOrigin, image: AsyncIterable<Uint8Array>): Promise<PlannedCluster> {
     const clock = new JumpingClock(origin.now);
@@ -79,11 +80,8 @@ export class PlannedCluster {
     };
   }
 
-  /** One question after another. */
   ask(question: PlanQuestion): Promise<ApiAnswer> {
-    const answer = this.#last.then(() => this.#ask(question)).catch(refused);
-    this.#last = answer;
-    return answer;
+    return this.#questions.run(() => this.#ask(question)).catch(refused);
   }
 
   close(): void {

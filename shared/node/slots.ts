@@ -38,3 +38,14 @@ export class Slots {
     });
   }
 }
+
+/** Runs work one after the other. Unlike `Slots(1)`, it runs all of it: no caller can give up. */
+export class SerialQueue {
+  #last: Promise<unknown> = Promise.resolve();
+
+  run<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(work);
+    this.#last = result.catch(() => {});
+    return result;
+  }
+}

@@ -1,4 +1,17 @@
 /**
+ * Three ways to limit a wait:
+ *
+ * | | time | after the limit |
+ * |---|---|---|
+ * | `withTimeout` | real; for streams that outlive a call | the signal aborts |
+ * | `bounded` | a `Clock`, so that simulations control it | the work's signal aborts |
+ * | `waitInBackground` | a `Clock` | the caller gets an error, and its attempt to join continues |
+ */
+import type { Clock } from "../clock.ts";
+import { messageOf } from "../errors.ts";
+import type { Logger } from "../logger.ts";
+
+/**
  * Returns a signal that aborts with `signal`, or after `ms`.
  *
  * Not `AbortSignal.any([signal, AbortSignal.timeout(ms)])`: Node 20 holds its members weakly, so
@@ -8,4 +21,47 @@ export function withTimeout(signal: AbortSignal, ms: number): AbortSignal {
   const timeout = AbortSignal.timeout(ms);
   timeout.addEventListener("abort", () => {}, { once: true });
   return AbortSignal.any([signal, timeout]);
+}
+
+/** Runs `work` with a signal that aborts after `ms` on the clock, or with `signal`. */
+export async function bounded<T>(
+  clock: Clock,
+  ms: number,
+  signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const bound = new AbortController();
+  const forward = (): void => bound.abort(signal.reason);
+  if (signal.aborted) forward();
+  signal.addEventListener("abort", forward, { once: true });
+  const timer = clock.after(ms, () => bound.abort(new Error(`no answer within ${ms} ms`)));
+  try {
+    return await work(bound.signal);
+  } finally {
+    timer.cancel();
+    signal.removeEventListener("abort", forward);
+  }
+}
+
+export interface BackgroundWait {
+  readonly clock: Clock;
+  readonly ms: number;
+  readonly late: () => Error;
+  /** Gets a failure that comes after the caller has given up. */
+  readonly log: Logger;
+}
+
+export function waitInBackground<T>(
+  work: Promise<T>,
+  { clock, ms, late, log }: BackgroundWait,
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    let fail = reject;
+    const timer = clock.after(ms, () => {
+      fail = (error) =>
+        log.warn({ error: messageOf(error) }, "the background attempt to join ended");
+      reject(late());
+    });
+    void work.then(resolve, (error: unknown) => fail(error)).finally(() => timer.cancel());
+  });
 }

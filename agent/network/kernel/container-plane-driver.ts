@@ -4,9 +4,9 @@
 import { messageOf } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
+import { SerialQueue } from "../../../shared/node/slots.ts";
 import { namespaceInode } from "../network-namespace-driver.ts";
 import type { LeftOut } from "../parse-rows.ts";
-import { SerialQueue } from "../serial-queue.ts";
 import { cmd } from "./command-text.ts";
 import { enterProcess, NetCommands } from "./commands-driver.ts";
 import type { EngineNetworks } from "./engine-networks-driver.ts";

@@ -6,11 +6,11 @@ import type { Clock, Instant } from "../../../shared/clock.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
+import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { NetCommands } from "../kernel/commands-driver.ts";
 import type { Underlay } from "../kernel/plan-overlay.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";
 import type { EncryptionStatus, NetworkDescription } from "../network.ts";
-import { SerialQueue } from "../serial-queue.ts";
 import { type TunnelAbility, tunnelAbility } from "./ability-driver.ts";
 import { KeyStore, newKeyPair } from "./key-store-driver.ts";
 import {

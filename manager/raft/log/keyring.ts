@@ -7,6 +7,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { ClusterError } from "../../../shared/errors.ts";
+import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { SealingKey } from "../options.ts";
 import { AesGcmCipher, KEY_BYTES } from "./adapters/aes-gcm.ts";
 import type { Cipher, Ciphers } from "./cipher.ts";
@@ -44,7 +45,7 @@ export class KeyRing implements Ciphers {
   #earlier: SealingKey[] = [];
   #keys = new Map<number, { readonly key: Uint8Array; readonly cipher: AesGcmCipher }>();
   #current = 0;
-  #saved: Promise<void> = Promise.resolve();
+  readonly #saves = new SerialQueue();
 
   private constructor(disk: Disk, dir: string, seal: SealingKey) {
     this.#disk = disk;
@@ -115,9 +116,7 @@ export class KeyRing implements Ciphers {
   }
 
   #save(): Promise<void> {
-    const saved = this.#saved.then(() => this.#write());
-    this.#saved = saved.catch(() => undefined);
-    return saved;
+    return this.#saves.run(() => this.#write());
   }
 
   async #write(): Promise<void> {

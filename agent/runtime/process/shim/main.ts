@@ -16,6 +16,7 @@ import {
 import { createServer, Socket as NetSocket, type Socket } from "node:net";
 import { constants as os } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { closeInheritedFiles } from "../../../../shared/node/inherited-files.ts";
 import {
   cgroupFolders,
@@ -219,7 +220,7 @@ class Shim {
         return;
       }
       if (Date.now() > untilMs) throw new Error(`the command of task ${taskId} was not found`);
-      await new Promise((resolve) => setTimeout(resolve, COMMAND_POLL_MS));
+      await sleep(COMMAND_POLL_MS);
     }
   }
 
