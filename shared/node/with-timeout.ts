@@ -5,7 +5,7 @@
  * |---|---|---|
  * | `withTimeout` | real; for streams that outlive a call | the signal aborts |
  * | `bounded` | a `Clock`, so that simulations control it | the work's signal aborts |
- * | `waitInBackground` | a `Clock` | the caller gets an error, and its attempt to join continues |
+ * | `waitInBackground` | a `Clock` | the caller gets an error, and the work continues |
  */
 import type { Clock } from "../clock.ts";
 import { messageOf } from "../errors.ts";

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import type { MemoryDisk } from "../../manager/raft/log/memory-disk.ts";
+import type { MemoryDisk } from "../../manager/raft/testing/memory-disk.ts";
 import { SimCluster, SimManager } from "../../manager/raft/testing/sim-cluster.ts";
 
 const DATA = fileURLToPath(new URL("./testdata", import.meta.url));

@@ -3,7 +3,7 @@
  * interrupt them.
  */
 import type { Disk, DiskFile } from "../../manager/raft/log/disk.ts";
-import { MemoryDisk } from "../../manager/raft/log/memory-disk.ts";
+import { MemoryDisk } from "../../manager/raft/testing/memory-disk.ts";
 import type { Life } from "./life.ts";
 import type { World } from "./world.ts";
 

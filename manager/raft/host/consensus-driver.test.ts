@@ -10,8 +10,8 @@ import { createRoot, createSigningRequest, issueCertificate } from "../../../sha
 import { type KeyPair, TlsIdentity } from "../../../shared/node/tls.ts";
 import type { ConsensusOptions, RunningConsensus, StartMode, TlsMaterial } from "../options.ts";
 import { serveJoin } from "../peers/adapters/join-server.ts";
+import { startConsensusInline } from "../testing/inline-consensus.ts";
 import { Recorder } from "../testing/recorder.ts";
-import { startConsensusInline } from "./consensus-driver.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 

@@ -3,7 +3,7 @@ import type { Worker } from "node:worker_threads";
 import { ClusterError } from "../../../shared/errors.ts";
 import { StateLockedError } from "../log/keyring.ts";
 import type { ConsensusOptions, RunningConsensus } from "../options.ts";
-import type { FromLoop, ToLoop } from "../protocol.ts";
+import type { ToLoop } from "../protocol.ts";
 import { HostConsensus } from "./host-consensus.ts";
 import type { RaftThreadOptions } from "./raft-thread.ts";
 import { type FromThread, ownBuffers } from "./thread-protocol.ts";
@@ -24,8 +24,8 @@ export async function startConsensusThread(
   options.signal?.throwIfAborted();
   worker.postMessage(threadOptions(options));
   const post = (message: ToLoop): void => worker.postMessage(message, ownBuffers(message));
-  const host = newHost(options, lazyApplied(post));
-  const { logger } = options;
+  const { machine, logger } = options;
+  const host = new HostConsensus({ machine, logger, post: lazyApplied(post) });
   const refused = new Promise<never>((_, reject) => {
     worker.on("message", (message: FromThread) => {
       if (message.kind === "log") logger[message.level](message.fields, message.message);
@@ -60,18 +60,6 @@ export async function startConsensusThread(
   return host;
 }
 
-/** In this thread, for tests without a build. */
-export async function startConsensusInline(options: ConsensusOptions): Promise<RunningConsensus> {
-  // Loaded only here, so that managers start faster.
-  const { startRaft } = await import("./raft-thread.ts");
-  const host = newHost(options, (message) => void setImmediate(() => raft.handle(message)));
-  const emit = (message: FromLoop): void => void setImmediate(() => host.receive(message));
-  const raft = startRaft(threadOptions(options), emit, options.logger);
-  await raft.started;
-  await host.started;
-  return host;
-}
-
 /** Delays `applied` until the next message: waking the other thread costs more. */
 function lazyApplied(post: (message: ToLoop) => void): (message: ToLoop) => void {
   let held: ToLoop | undefined;
@@ -94,11 +82,6 @@ function lazyApplied(post: (message: ToLoop) => void): (message: ToLoop) => void
       flush();
     }, APPLIED_LATER_MS);
   };
-}
-
-function newHost(options: ConsensusOptions, post: (message: ToLoop) => void): HostConsensus {
-  const { machine, logger } = options;
-  return new HostConsensus({ machine, logger, post });
 }
 
 function threadOptions(options: ConsensusOptions): RaftThreadOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { SealingKey } from "../options.ts";
+import { MemoryDisk } from "../testing/memory-disk.ts";
 import { KeyRing, StateLockedError } from "./keyring.ts";
-import { MemoryDisk } from "./memory-disk.ts";
 
 const local: SealingKey = { kind: "local" };
 const unlock = (byte: number): SealingKey => ({

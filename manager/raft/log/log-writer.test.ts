@@ -1,10 +1,10 @@
 import { LOCAL_APPEND_THREAD, type Message, MessageType, newMessage } from "raft-ts";
 import { expect, it, vi } from "vitest";
 import type { Clock } from "../../../shared/clock.ts";
+import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";
 import type { Ciphers } from "./cipher.ts";
 import { LogWriter } from "./log-writer.ts";
-import { MemoryDisk } from "./memory-disk.ts";
 import { Wal } from "./wal.ts";
 
 const cipher = new AesGcmCipher(7, new Uint8Array(32).fill(3));

@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { seededRng } from "../../../shared/rng.ts";
 import { NO_MEMBERS } from "../membership.ts";
+import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";
 import type { Ciphers } from "./cipher.ts";
-import { MemoryDisk } from "./memory-disk.ts";
 import { SnapshotStore } from "./snapshot-store.ts";
 
 const cipher = new AesGcmCipher(1, new Uint8Array(32).fill(3));

@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Clock } from "../../../shared/clock.ts";
 import { type Rng, seededRng } from "../../../shared/rng.ts";
+import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";
 import type { Ciphers } from "./cipher.ts";
 import { LogReplay, type StoredLog } from "./log-replay.ts";
-import { MemoryDisk } from "./memory-disk.ts";
 import { Wal } from "./wal.ts";
 import type { WalRecord } from "./wal-record.ts";
 

@@ -2,11 +2,11 @@ import { expect, test } from "vitest";
 import { silentLogger } from "../../../shared/logger.ts";
 import { seededRng } from "../../../shared/rng.ts";
 import { KeyRing } from "../log/keyring.ts";
-import { MemoryDisk } from "../log/memory-disk.ts";
 import { SnapshotStore } from "../log/snapshot-store.ts";
 import { Wal } from "../log/wal.ts";
 import { NO_MEMBERS } from "../membership.ts";
 import type { SealingKey } from "../options.ts";
+import { MemoryDisk } from "../testing/memory-disk.ts";
 import { VirtualClock } from "../testing/virtual-clock.ts";
 import { KeyRotation } from "./key-rotation.ts";
 

@@ -7,8 +7,6 @@ import {
   tryDecodeConfChange,
 } from "./conf-change.ts";
 import { describeId } from "./describe-membership.ts";
-import { type JointVoters, jointIds } from "./joint-quorum.ts";
-import { type AckedIndex, EVERY_INDEX } from "./majority.ts";
 import {
   type ConfState,
   type Entry,
@@ -201,23 +199,4 @@ export function describeProgressMap(progress: ReadonlyMap<number, ProgressStatus
     return one === undefined ? "" : `${id}: ${describeProgress(one)}\n`;
   });
   return lines.join("");
-}
-
-/** An empty set of voters has committed ∞. */
-export function describeIndex(index: number): string {
-  return index === EVERY_INDEX ? "∞" : String(index);
-}
-
-/** A voter's bar is as long as the number of voters behind it. */
-export function describeAcked(voters: JointVoters, acked: AckedIndex): string {
-  const ids = jointIds(voters);
-  const n = ids.length;
-  if (n === 0) return "<empty majority quorum>";
-  const lines = ids.map((id) => {
-    const index = acked(id);
-    const behind = ids.filter((other) => (acked(other) ?? 0) < (index ?? 0)).length;
-    const bar = index === undefined ? "?".padEnd(n + 1) : `${"x".repeat(behind)}>`.padEnd(n + 1);
-    return `${bar} ${String(index ?? 0).padStart(5)}    (id=${describeId(id)})\n`;
-  });
-  return `${" ".repeat(n)}    idx\n${lines.join("")}`;
 }

@@ -1,12 +1,16 @@
 /** The quorum scripts' commands. */
-import { describeAcked, describeIndex } from "../../../shared/raft-ts/src/describe.ts";
+import { describeId } from "../../../shared/raft-ts/src/describe-membership.ts";
 import {
   type JointVoters,
   jointCommitted,
   jointIds,
   jointVote,
 } from "../../../shared/raft-ts/src/joint-quorum.ts";
-import type { VoteResult } from "../../../shared/raft-ts/src/majority.ts";
+import {
+  type AckedIndex,
+  EVERY_INDEX,
+  type VoteResult,
+} from "../../../shared/raft-ts/src/majority.ts";
 import { number, ScriptError } from "./parse.ts";
 import type { Command } from "./script.ts";
 
@@ -127,4 +131,23 @@ function votes(vote: boolean | undefined): number {
 function parseVote(value: string): boolean {
   if (value !== "y" && value !== "n") throw new ScriptError(`vote ${value}, expected y, n or _`);
   return value === "y";
+}
+
+/** An empty set of voters has committed ∞. */
+function describeIndex(index: number): string {
+  return index === EVERY_INDEX ? "∞" : String(index);
+}
+
+/** A voter's bar is as long as the number of voters behind it. */
+function describeAcked(voters: JointVoters, acked: AckedIndex): string {
+  const ids = jointIds(voters);
+  const n = ids.length;
+  if (n === 0) return "<empty majority quorum>";
+  const lines = ids.map((id) => {
+    const index = acked(id);
+    const behind = ids.filter((other) => (acked(other) ?? 0) < (index ?? 0)).length;
+    const bar = index === undefined ? "?".padEnd(n + 1) : `${"x".repeat(behind)}>`.padEnd(n + 1);
+    return `${bar} ${String(index ?? 0).padStart(5)}    (id=${describeId(id)})\n`;
+  });
+  return `${" ".repeat(n)}    idx\n${lines.join("")}`;
 }
