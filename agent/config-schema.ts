@@ -122,7 +122,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   uiAddr: flag("ui-addr", "Address of the web page on managers, over TLS; empty: off", {
     placeholder: "ip:port",
   }),
-  uiTlsCert: flag("ui-tls-cert", "The web page's certificate (default: one that skepd makes)", {
+  uiTlsCert: flag("ui-tls-cert", "The web page's certificate (default: skepd makes its own)", {
     placeholder: "file",
   }),
   uiTlsKey: flag("ui-tls-key", "Key of --ui-tls-cert", { placeholder: "file" }),

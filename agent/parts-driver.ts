@@ -18,7 +18,7 @@ import type { Images } from "./images/images-driver.ts";
 import { splitKeyValue } from "./key-value.ts";
 import { LogPublisher } from "./logs/log-loop.ts";
 import { Attachments } from "./network/attachments/attachments-loop.ts";
-import { chooseNetwork } from "./network/choose-driver.ts";
+import { chooseNetwork } from "./network/choose-network-driver.ts";
 import { doctorFacts } from "./network/doctor/facts-driver.ts";
 import { findingsOf } from "./network/doctor/findings.ts";
 import { NetworkModel } from "./network/model.ts";
@@ -30,9 +30,9 @@ import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
 import type { Runtime } from "./runtime/runtime.ts";
+import { AgentSession } from "./session/agent-session-loop.ts";
 import { ManagerChannels } from "./session/grpc-driver.ts";
-import { AgentSession } from "./session/session-loop.ts";
-import { TaskStreams } from "./session/task-streams.ts";
+import { TaskStreamClient } from "./session/task-streams.ts";
 import type { MetricsSource } from "./stats/agent-metrics.ts";
 import { NodeUsageReader } from "./stats/node-usage-driver.ts";
 import { UsageLoop } from "./stats/stats-loop.ts";
@@ -81,7 +81,7 @@ export async function startParts(
     logger,
     db,
   });
-  const taskStreams = new TaskStreams({ identity, clock, serve: options.serveTask });
+  const taskStreams = new TaskStreamClient({ identity, clock, serve: options.serveTask });
   await options.images.join(
     new ClusterContent({
       nodeId,

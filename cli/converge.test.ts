@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ApiNode, ApiService, ApiTask } from "./commands/types.ts";
+import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
 import { progressOf } from "./converge.ts";
 
 const service = (over: Partial<ApiService> = {}): ApiService => ({

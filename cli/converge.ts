@@ -1,7 +1,7 @@
 /** Waits until a service has converged. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { plainLine } from "../shared/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "./commands/types.ts";
+import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
 import type { CliContext } from "./context.ts";
 import { filtersQuery } from "./context.ts";
 import { CliError, EXIT } from "./exit.ts";

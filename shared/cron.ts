@@ -1,6 +1,6 @@
 /**
  * Reads cron expressions. Over a change to summer time, a time that the clock skips is due at the
- * next one that exists, and a time that comes twice is due once. Expressions with `*` or a step in
+ * next time that exists, and a time that comes twice is due once. Expressions with `*` or a step in
  * their hours or minutes simply follow the clock.
  */
 import { Cron } from "croner";

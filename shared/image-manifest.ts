@@ -8,7 +8,7 @@ export function parseDigest(text: string): Digest | undefined {
   return /^sha256:[0-9a-f]{64}$/.test(text) ? (text as Digest) : undefined;
 }
 
-export interface Platform {
+export interface ImagePlatform {
   readonly architecture: string;
   readonly os: string;
   readonly variant?: string;
@@ -17,7 +17,7 @@ export interface Platform {
 interface Child {
   readonly digest: Digest;
   /** Absent for attestations, which are no image. */
-  readonly platform?: Platform;
+  readonly platform?: ImagePlatform;
 }
 
 export interface Manifest {
@@ -49,7 +49,7 @@ export function parseManifest(bytes: Uint8Array): Manifest {
 }
 
 /** Reads a manifest's `platform`, or an image's configuration. */
-export function platformOf(value: unknown): Platform | undefined {
+export function platformOf(value: unknown): ImagePlatform | undefined {
   const { architecture, os, variant } = Object(value) as Record<string, unknown>;
   if (typeof architecture !== "string" || typeof os !== "string" || os === "unknown")
     return undefined;

@@ -1,7 +1,7 @@
 /** A follower forwards writes to the leader. */
 import { afterEach, expect, test } from "vitest";
-import { serveControl } from "../manager/control/adapters/control-grpc.ts";
 import { createLeaderControl } from "../manager/control/adapters/leader-control.ts";
+import { serveControl } from "../manager/control/adapters/remote-control-server.ts";
 import { Control, type ControlPorts } from "../manager/control/control-server.ts";
 import { updateRequest } from "../manager/control/requests.ts";
 import { gatewayForTest } from "../manager/gateway/testing/gateway.ts";

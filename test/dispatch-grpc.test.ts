@@ -2,11 +2,11 @@
 import { afterEach, expect, test } from "vitest";
 import { LogPublisher } from "../agent/logs/log-loop.ts";
 import { FakeRuntime } from "../agent/runtime/fake/fake-runtime.ts";
+import { AgentSession } from "../agent/session/agent-session-loop.ts";
 import { ManagerChannels } from "../agent/session/grpc-driver.ts";
-import { AgentSession } from "../agent/session/session-loop.ts";
 import { TaskWorker } from "../agent/task/worker-loop.ts";
 import { Dispatcher } from "../manager/dispatcher/dispatcher-server.ts";
-import { readOverGrpc } from "../manager/dispatcher/log-broker/grpc-driver.ts";
+import { readOverGrpc } from "../manager/dispatcher/log-broker/leader-logs-driver.ts";
 import { LogBroker } from "../manager/dispatcher/log-broker/log-broker-server.ts";
 import { storeForTest } from "../manager/store/testing.ts";
 import type { ClusterId, NodeId, TaskId } from "../shared/ids.ts";

@@ -1,7 +1,7 @@
 /** Dispatcher, session, tasks and logs on virtual time. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { LogItem } from "../manager/dispatcher/log-broker/types.ts";
+import type { LogItem } from "../manager/dispatcher/log-broker/log-types.ts";
 import { clusterForTest } from "../manager/gateway/testing/gateway.ts";
 import type { Change } from "../manager/store/types.ts";
 import type { Secret, Task } from "../shared/domain/objects.ts";
@@ -148,7 +148,7 @@ describe("during a root CA rotation", () => {
     const [one, two] = [agent("n1"), agent("n2")];
     const heard = ({ sent }: Agent) => {
       const view = sent.map(({ cluster, welcome }) => cluster ?? welcome?.cluster);
-      const { rootCaPem, renewCertificate } = view.findLast((news) => news) ?? {};
+      const { rootCaPem, renewCertificate } = view.findLast((update) => update) ?? {};
       return [Buffer.from(rootCaPem ?? []).toString(), renewCertificate];
     };
     const rotate = (askedUpTo: string): Promise<unknown> =>

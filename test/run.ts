@@ -52,7 +52,7 @@ async function vitest(where: Run, args: readonly string[]): Promise<Outcome> {
 
 async function main(paths: readonly string[]): Promise<number> {
   const started = performance.now();
-  say("Debian's packages are fetched meanwhile");
+  say("fetching Debian's packages in the background");
   const preparing = prepareInside();
   preparing.catch(() => {}); // awaited below
   const built = await run(["npm", "run", "--silent", "build"]);

@@ -373,7 +373,12 @@ describe("network names", () => {
 
   it.each([
     ["a swarm's, as the id of an engine's begins", "db", 200, { removed: "db" }],
-    ["one that both have", "cafe", 400, { message: /ambiguous \(2 matches found based on name/ }],
+    [
+      "a prefix that both have",
+      "cafe",
+      400,
+      { message: /ambiguous \(2 matches found based on name/ },
+    ],
     ["the whole id of an engine's", "fe00000000", 200, { method: "DELETE" }],
     ["the beginning of an engine's id alone", "fe", 200, { method: "DELETE" }],
     ["the beginning of ids of both", "be", 400, { message: /ambiguous/ }],

@@ -65,7 +65,7 @@ export class ClusterContent {
     return shuffled.sort((a, b) => a.order - b.order).map(({ addr }) => addr);
   }
 
-  /** Asks all at once: one that lost its power is silent, and would delay each pull of the node. */
+  /** Asks all at once, because a machine without power is silent and would delay each pull. */
   async #holderOf(
     path: ContentPath,
     managers: readonly string[],

@@ -5,8 +5,8 @@ import { refuse } from "../../shared/document.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { Digest } from "../../shared/ids.ts";
 import {
+  type ImagePlatform,
   MAX_MANIFEST_BYTES,
-  type Platform,
   parseDigest,
   parseManifest,
   platformOf,
@@ -39,7 +39,7 @@ export interface KeptImage {
 export interface ImageDescription {
   readonly mediaType: string;
   readonly size: number;
-  readonly platforms: readonly Platform[];
+  readonly platforms: readonly ImagePlatform[];
 }
 
 export interface ImagesOptions {
@@ -51,7 +51,7 @@ export interface ImagesOptions {
 
 type Read = (path: ContentPath, signal: AbortSignal) => Promise<Content | undefined>;
 
-/** Content without a kept image may belong to one that is just arriving. */
+/** Content without a kept image may belong to an image that is just arriving. */
 const ARRIVAL_MS = 60 * 60_000;
 
 export class Images implements ClusterImageSource {

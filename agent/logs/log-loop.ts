@@ -11,11 +11,11 @@ import type { Logger } from "../../shared/logger.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { LogChunk, LogRequest, Runtime } from "../runtime/runtime.ts";
 import type {
-  LogSource,
   LogSubscription,
+  LogSubscriptions,
   ManagerConnection,
   PublishStream,
-} from "../session/session-loop.ts";
+} from "../session/agent-session-loop.ts";
 
 export interface LogPublisherOptions {
   readonly nodeId: NodeId;
@@ -45,7 +45,7 @@ interface Publishing {
   flush: { cancel(): void } | undefined;
 }
 
-export class LogPublisher implements LogSource {
+export class LogPublisher implements LogSubscriptions {
   readonly #options: LogPublisherOptions;
   readonly #rate: Allowance;
   readonly #publishing = new Map<string, Publishing>();

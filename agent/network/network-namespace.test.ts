@@ -10,7 +10,7 @@ const TABLE = `Num       RefCount Protocol Flags    Type St Inode Path
 `;
 
 test.each([
-  ["the one that listens, not its connections", ["/run/docker.sock"], ["2147"]],
+  ["the listening socket, not its connections", ["/run/docker.sock"], ["2147"]],
   ["a path with a space", ["/tmp/a folder/docker.sock"], ["31478"]],
   ["by either of two names", ["/var/run/docker.sock", "/run/docker.sock"], ["2147"]],
   ["no process", ["/run/podman.sock"], []],

@@ -17,7 +17,7 @@ export interface HostPort {
   readonly port: number;
 }
 
-export interface NodeAddresses {
+export interface OwnAddresses {
   readonly listen: HostPort;
   readonly advertise: HostPort;
   /** Without a port; empty: the advertised address. */
@@ -49,7 +49,7 @@ const BAD_DEFAULT_ADVERTISE =
 const BAD_DATA_PATH =
   "data path address must be a non-zero IP address or network interface (without a port number)";
 
-export function resolveAddresses(request: AddressRequest, context: AddressContext): NodeAddresses {
+export function resolveAddresses(request: AddressRequest, context: AddressContext): OwnAddresses {
   const listen = resolveListen(request.listenAddr, context);
   return {
     listen,
@@ -142,7 +142,7 @@ export function parseRemote(text: string): HostPort {
 }
 
 /** As `state.json` has them. */
-export function storedAddresses({ listen, advertise, dataPath }: NodeAddresses): {
+export function storedAddresses({ listen, advertise, dataPath }: OwnAddresses): {
   readonly listenAddr: string;
   readonly advertiseAddr: string;
   readonly dataPathAddr: string;

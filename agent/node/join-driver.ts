@@ -14,7 +14,7 @@ import {
   mayHelpElsewhere,
 } from "./adapters/ca-client.ts";
 import { writeState } from "./adapters/state-file.ts";
-import { formatHostPort, type NodeAddresses, parseRemote, storedAddresses } from "./addresses.ts";
+import { formatHostPort, type OwnAddresses, parseRemote, storedAddresses } from "./addresses.ts";
 import type { ManagerAddr, SwarmJoinRequest } from "./lifecycle.ts";
 import type { StoredNode } from "./phase.ts";
 
@@ -28,7 +28,7 @@ export interface JoinOptions {
   readonly stateDir: string;
   readonly hostname: string;
   readonly request: SwarmJoinRequest;
-  readonly addresses: NodeAddresses;
+  readonly addresses: OwnAddresses;
   readonly clock: Clock;
   readonly log: Logger;
 }

@@ -80,7 +80,7 @@ export interface JoinedNode {
   readonly nodeAddr: string;
   managers(): readonly ManagerAddr[];
   /** Called for every Welcome, ClusterView and Redirect. */
-  learn(news: Partial<ClusterUpdate>): void;
+  learn(update: Partial<ClusterUpdate>): void;
   /** The managers removed this node, or its certificate expired. */
   refused(reason: string): void;
 }

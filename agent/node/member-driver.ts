@@ -164,23 +164,24 @@ export class ClusterMember {
       identity: this.identity,
       nodeAddr: dataPathAddr || bareHost(advertiseAddr),
       managers: () => this.managers(),
-      learn: (news) => this.#learn(news),
+      learn: (update) => this.#learn(update),
       refused: (reason) => {
         if (!this.#over.signal.aborted) this.#options.onGone({ kind: "refused", reason });
       },
     };
   }
 
-  #learn(news: Partial<ClusterUpdate>): void {
-    if (news.desiredRole !== undefined && news.desiredRole !== this.#desired) {
-      this.#options.log.info({ role: news.desiredRole }, "the cluster assigned this node a role");
-      this.#desired = news.desiredRole;
+  #learn(update: Partial<ClusterUpdate>): void {
+    if (update.desiredRole !== undefined && update.desiredRole !== this.#desired) {
+      this.#options.log.info({ role: update.desiredRole }, "the cluster assigned this node a role");
+      this.#desired = update.desiredRole;
       this.#renewNotBefore = 0;
     }
-    if (news.renewCertificate !== undefined) this.#renewalAsked = news.renewCertificate;
+    if (update.renewCertificate !== undefined) this.#renewalAsked = update.renewCertificate;
     // Both roots, during a rotation.
-    if (news.rootCaPem !== undefined && news.rootCaPem !== "") this.#learnRoot(news.rootCaPem);
-    const { managers } = news;
+    if (update.rootCaPem !== undefined && update.rootCaPem !== "")
+      this.#learnRoot(update.rootCaPem);
+    const { managers } = update;
     if (managers !== undefined && managers.length > 0) this.#learnManagers(managers);
     this.#steps.wake();
   }

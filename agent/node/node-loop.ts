@@ -25,7 +25,7 @@ import {
 import {
   type AddressRequest,
   type InterfaceAddress,
-  type NodeAddresses,
+  type OwnAddresses,
   parseRemote,
   resolveAddresses,
   storedAddresses,
@@ -266,13 +266,13 @@ export class NodeLifecycle implements NodeLife {
     }
   }
 
-  #beginAttempt({ advertise }: NodeAddresses): AbortSignal {
+  #beginAttempt({ advertise }: OwnAddresses): AbortSignal {
     const attempt = new AbortController();
     this.#become({ kind: "pending", attempt, advertiseHost: advertise.host });
     return attempt.signal;
   }
 
-  async #begin(addresses: NodeAddresses, how: How, timeoutMs: number): Promise<NodeId> {
+  async #begin(addresses: OwnAddresses, how: How, timeoutMs: number): Promise<NodeId> {
     const { stateDir, clock, log } = this.#options;
     let unlockKey = new Uint8Array();
     this.#supervisor.listen((event) => {
@@ -299,7 +299,7 @@ export class NodeLifecycle implements NodeLife {
     return nodeId;
   }
 
-  async #joinAddresses(request: SwarmJoinRequest, remote: string): Promise<NodeAddresses> {
+  async #joinAddresses(request: SwarmJoinRequest, remote: string): Promise<OwnAddresses> {
     const { host, port } = parseRemote(remote);
     let noWay: unknown;
     const route = await this.#options.routeTo(host, port).catch((error: unknown) => {
@@ -319,7 +319,7 @@ export class NodeLifecycle implements NodeLife {
 
   async #join(
     request: SwarmJoinRequest,
-    addresses: NodeAddresses,
+    addresses: OwnAddresses,
     signal: AbortSignal,
   ): Promise<void> {
     const { stateDir, hostname, clock, log } = this.#options;

@@ -1,4 +1,4 @@
-/** The certificate of this node's web page: the operator's files, or one that skepd makes and keeps. */
+/** The certificate of this node's web page: the operator's files, or skepd's own. */
 import { X509Certificate } from "node:crypto";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -29,7 +29,7 @@ test("makes a certificate for the machine's names, and keeps it until a month be
   expect(await loadCertificate(source, NOW + 800 * DAY_MS)).not.toEqual(first);
 });
 
-test("reads the operator's files again each time, and names one that is missing", async () => {
+test("reads the operator's files again each time, and names a missing file", async () => {
   const { certPem, keyPem } = await loadCertificate(sourceFor(), NOW);
   const folder = mkdtempSync(join(tmpdir(), "skep-certificate-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -6,7 +6,7 @@ import { systemClock } from "../../shared/node/clock.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../shared/node/pki.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
-import { TaskStreams } from "./task-streams.ts";
+import { TaskStreamClient } from "./task-streams.ts";
 
 test("close() breaks off the streams of tasks", async () => {
   const now = Date.now();
@@ -16,7 +16,7 @@ test("close() breaks off the streams of tasks", async () => {
   const certPem = await issueCertificate({ root, csrPem, ...who, now, lifeMs: 3_600_000 });
   const identity = new TlsIdentity(root.certPem, { certPem, keyPem });
   const server = new GrpcServer({ identity, authorize: () => undefined, log: silentLogger });
-  const streams = new TaskStreams({ identity, clock: systemClock, serve: () => {} });
+  const streams = new TaskStreamClient({ identity, clock: systemClock, serve: () => {} });
   const ended = new Promise((resolve) => {
     server.stream(taskStreamsService.open, (stream) => {
       stream.onClose(resolve);

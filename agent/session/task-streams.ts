@@ -13,7 +13,7 @@ import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { ServedTask } from "../task-api/process-api-server.ts";
 
-export interface TaskStreamsOptions {
+export interface TaskStreamClientOptions {
   readonly identity: TlsIdentity;
   readonly clock: Clock;
   /** Answers HTTP requests on the connection. Without a task, they are about images. */
@@ -31,12 +31,12 @@ interface Line {
 const IDLE_MS = 10_000;
 const WINDOW_BYTES = 4 << 20;
 
-export class TaskStreams {
-  readonly #options: TaskStreamsOptions;
+export class TaskStreamClient {
+  readonly #options: TaskStreamClientOptions;
   readonly #lines = new Map<string, Line>();
   readonly #life = new AbortController();
 
-  constructor(options: TaskStreamsOptions) {
+  constructor(options: TaskStreamClientOptions) {
     this.#options = options;
   }
 

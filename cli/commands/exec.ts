@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import type { CliContext } from "../context.ts";
 import { filtersQuery, gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
+import type { ApiService, ApiTask } from "./api-types.ts";
 import { framesOf } from "./service-logs.ts";
-import type { ApiService, ApiTask } from "./types.ts";
 
 interface ExecOptions {
   readonly interactive?: boolean;

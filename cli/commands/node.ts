@@ -5,9 +5,9 @@ import { gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { capital, type OutputRow } from "../output.ts";
 import { parsePairs } from "../units.ts";
+import type { ApiNode } from "./api-types.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { addTasks } from "./task-rows.ts";
-import type { ApiNode } from "./types.ts";
 
 const COLUMNS = {
   ID: "ID",

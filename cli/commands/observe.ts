@@ -8,7 +8,7 @@ import { CliError, EXIT } from "../exit.ts";
 import type { OutputOptions, OutputRow } from "../output.ts";
 import { expand, factLines, renderObject, renderRows } from "../output.ts";
 import { formatBytes, parseCount } from "../units.ts";
-import type { ApiNode } from "./types.ts";
+import type { ApiNode } from "./api-types.ts";
 
 export interface TopEntry {
   readonly Name: string;

@@ -2,19 +2,19 @@
 import type { Command } from "commander";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { CallOptions } from "../api-client.ts";
+import type { FlagValues } from "../apply-flags.ts";
+import { changedServiceSpec, newServiceSpec, scaledServiceSpec } from "../apply-flags.ts";
 import { type CliContext, gather, parsed } from "../context.ts";
 import { waitUntilConverged } from "../converge.ts";
 import { CliError, EXIT } from "../exit.ts";
 import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
-import type { FlagValues } from "../service-spec.ts";
-import { changedServiceSpec, newServiceSpec, scaledServiceSpec } from "../service-spec.ts";
 import { parseCount } from "../units.ts";
+import type { ApiService } from "./api-types.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerHistory } from "./service-history.ts";
 import { registerServiceLogs } from "./service-logs.ts";
 import { addTasks, imageText, portsText } from "./task-rows.ts";
-import type { ApiService } from "./types.ts";
 
 const COLUMNS = {
   ID: "ID",

@@ -5,7 +5,7 @@ import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
 import { capital, type OutputRow, renderRows } from "../output.ts";
 import { formatAgo } from "../units.ts";
-import type { ApiNode, ApiPort, ApiService, ApiTask } from "./types.ts";
+import type { ApiNode, ApiPort, ApiService, ApiTask } from "./api-types.ts";
 
 const COLUMNS = {
   ID: "ID",

@@ -1,7 +1,7 @@
 /** Deploys the example service and waits until every replica answers. */
 import { packageFile } from "../../shared/node/package-file.ts";
 import type { ApiClient } from "../api-client.ts";
-import type { ApiNode, ApiTask } from "../commands/types.ts";
+import type { ApiNode, ApiTask } from "../commands/api-types.ts";
 import type { CliContext } from "../context.ts";
 import { filtersQuery } from "../context.ts";
 import { answers, buildExampleImage, isImageFresh } from "./engine-image.ts";

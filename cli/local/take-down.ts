@@ -13,7 +13,7 @@ import { messageOf } from "../../shared/errors.ts";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { ApiClient, targetFrom } from "../api-client.ts";
-import type { ApiService, ApiTask } from "../commands/types.ts";
+import type { ApiService, ApiTask } from "../commands/api-types.ts";
 import { filtersQuery } from "../context.ts";
 import { isRunning, readClusterFile } from "./cluster-file.ts";
 import { endProcesses } from "./processes.ts";

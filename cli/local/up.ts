@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findOwnFolder, makeOwnFolder } from "../../shared/node/own-folder.ts";
 import { ApiClient, type ApiTarget, type CreateConnection, targetFrom } from "../api-client.ts";
-import type { ApiNode } from "../commands/types.ts";
+import type { ApiNode } from "../commands/api-types.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type LocalPage, openPage } from "../page.ts";

@@ -1,5 +1,5 @@
 /**
- * Turns a Compose file, as `docker compose config` resolves it, into one that `docker stack deploy`
+ * Turns a Compose file, as `docker compose config` resolves it, into a file that `docker stack deploy`
  * takes: Compose's own format has gone on since, and Swarm lacks some of it.
  */
 import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";

@@ -8,7 +8,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { followStore } from "../store/follow-store.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
-import { executeAction } from "./actions.ts";
+import { executeAction } from "./allocator-actions.ts";
 import { AllocatorView } from "./allocator-view.ts";
 import { type AllocatorAction, planAllocations } from "./plan.ts";
 

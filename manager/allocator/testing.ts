@@ -5,7 +5,7 @@ import { holdsAddresses } from "../../shared/domain/task-networks.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { seededRng } from "../../shared/rng.ts";
 import { newTask } from "../orchestrator/new-task.ts";
-import { changedService, newService } from "../orchestrator/service-spec.ts";
+import { changedService, newService } from "../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { planNetwork } from "./network-plan.ts";
 

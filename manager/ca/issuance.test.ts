@@ -36,11 +36,11 @@ const cluster: Cluster = {
   encryptionKeyLamport: 0,
 };
 
-function node(id: string, wish: NodeRole, role: NodeRole): Node {
+function node(id: string, desired: NodeRole, role: NodeRole): Node {
   return {
     id: id as NodeId,
     meta: META,
-    spec: { Role: wish },
+    spec: { Role: desired },
     status: { state: "ready", message: "", addr: "" },
     role,
     membership: "accepted",

@@ -10,11 +10,11 @@ const LEADER = "leader" as NodeId;
 
 function node(
   id: NodeId,
-  wish: NodeRole,
+  desired: NodeRole,
   role: NodeRole,
   manager?: { raftId: number; addr: string },
 ): RoleNode {
-  const base = { id, spec: { Role: wish }, role };
+  const base = { id, spec: { Role: desired }, role };
   return manager === undefined ? base : { ...base, manager };
 }
 

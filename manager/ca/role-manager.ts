@@ -1,7 +1,7 @@
 /**
  * Plans the changes of roles and Raft members that nodes' specs ask for, by these rows:
  *
- * | row | wish    | role    | member         | action                                         |
+ * | row | desired | role    | member         | action                                         |
  * |-----|---------|---------|----------------|------------------------------------------------|
  * | A   | worker  | worker  | no             | none                                           |
  * | B   | worker  | any     | this manager   | transfer the lead; the next leader does C      |

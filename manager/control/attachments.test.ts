@@ -9,7 +9,7 @@ import { seededRng } from "../../shared/rng.ts";
 import { AllocatorLoop } from "../allocator/allocator-loop.ts";
 import { descriptionFor } from "../allocator/testing.ts";
 import { type GatewayForTest, gatewayForTest, nodeForTest } from "../gateway/testing/gateway.ts";
-import { serveAttachments } from "./adapters/attachment-grpc.ts";
+import { serveAttachments } from "./adapters/attachment-server.ts";
 import { parseNetworkSpec } from "./network-rules.ts";
 import { createNetwork } from "./network-writes.ts";
 

@@ -13,7 +13,7 @@ import type { ConfigId, SecretId } from "../../shared/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, Tables, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
-import { checkFileName } from "./names.ts";
+import { checkFileName } from "./name-rules.ts";
 import type { UpdateRequest } from "./requests.ts";
 
 export type FileKind = "secret" | "config";

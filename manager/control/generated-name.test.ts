@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { seededRng } from "../../shared/rng.ts";
 import { generatedName, named } from "./generated-name.ts";
-import { checkDnsName } from "./names.ts";
+import { checkDnsName } from "./name-rules.ts";
 
 test("generates valid names that rarely repeat", () => {
   const rng = seededRng(1);

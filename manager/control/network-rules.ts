@@ -15,7 +15,7 @@ import {
 import { NODE_LOCAL_DRIVERS } from "../../shared/network/node-local.ts";
 import { memberRange } from "../allocator/address-pool.ts";
 import { isPredefined } from "../allocator/needs.ts";
-import { checkDnsName } from "./names.ts";
+import { checkDnsName } from "./name-rules.ts";
 
 const DRIVER = "overlay";
 const LOCAL_DRIVERS: ReadonlySet<string> = new Set(["host", "null", ...NODE_LOCAL_DRIVERS]);

@@ -13,6 +13,7 @@ import {
   uint64,
 } from "../../shared/document.ts";
 import type { JobSchedule, Service } from "../../shared/domain/objects.ts";
+import { changedService } from "../orchestrator/next-spec.ts";
 import { newRebalance, obstacleOf } from "../orchestrator/rebalance-plan.ts";
 import {
   currentRun,
@@ -20,7 +21,6 @@ import {
   scheduleRulesOf,
   startedJob,
 } from "../orchestrator/schedule.ts";
-import { changedService } from "../orchestrator/service-spec.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { ServiceActionRequest } from "./requests.ts";
 import { writeSpec } from "./service-writes.ts";

@@ -21,7 +21,7 @@ import {
 import { TemplateError } from "../../shared/domain/template.ts";
 import { isJob, modeOf } from "../orchestrator/policy.ts";
 import { checkContainer } from "./container-rules.ts";
-import { checkDnsName } from "./names.ts";
+import { checkDnsName } from "./name-rules.ts";
 
 const MIN_NANO_CPUS = 1_000_000;
 const MIN_MEMORY = 4 * 1024 * 1024;

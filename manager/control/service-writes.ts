@@ -6,13 +6,13 @@ import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
-import { modeOf } from "../orchestrator/policy.ts";
 import {
   changedService,
   newService,
   rolledBackService,
   type ServiceWithRevision,
-} from "../orchestrator/service-spec.ts";
+} from "../orchestrator/next-spec.ts";
+import { modeOf } from "../orchestrator/policy.ts";
 import { findCircle, reasonToWait } from "../orchestrator/start-order.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";

@@ -5,7 +5,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
-import { returnedService, rolledBackService } from "../orchestrator/service-spec.ts";
+import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
 import type { WriteTx } from "../store/types.ts";
 import { checkPorts, checkReferences } from "./service-references.ts";

@@ -49,7 +49,7 @@ export class ClusterViews {
     this.#periodMs = periodMs;
   }
 
-  /** @returns whether agents must be told */
+  /** @returns whether the dispatcher must send the view again */
   refresh(): boolean {
     const before = this.#common;
     const after = this.#read();

@@ -71,7 +71,7 @@ export class AssignmentSet {
   #seq = 0;
   #complete = true;
 
-  /** Returns whether the agent must be told. Most changes are its own reports. */
+  /** Returns whether the agent needs an update. Most changes are its own reports. */
   note(id: TaskId, task: Task | undefined): boolean {
     const concerns =
       task !== undefined &&

@@ -78,7 +78,7 @@ const FAILURES: Readonly<Record<Presence["kind"], string>> = {
 
 /** A crowd of nodes was missing at once, as after a change of leader. */
 interface MassReturn {
-  /** Each node counts once, so that one that reconnects again and again hides no dead ones. */
+  /** Each node counts once, so that a node that keeps reconnecting hides no dead nodes. */
   readonly back: Set<NodeId>;
   readonly since: Instant;
   /** Its start, or the latest return. */

@@ -36,52 +36,53 @@ export function shutDown(at: Instant): NonNullable<NodeUpdate["state"]> {
 const MAX_NODES = 500;
 
 export class NodeWrites {
-  readonly #news = new Map<NodeId, NodeUpdate>();
+  readonly #updates = new Map<NodeId, NodeUpdate>();
 
   get size(): number {
-    return this.#news.size;
+    return this.#updates.size;
   }
 
-  add(nodeId: NodeId, news: NodeUpdate): void {
-    this.#news.set(nodeId, { ...this.#news.get(nodeId), ...news });
+  add(nodeId: NodeId, update: NodeUpdate): void {
+    this.#updates.set(nodeId, { ...this.#updates.get(nodeId), ...update });
   }
 
   take(): ReadonlyMap<NodeId, NodeUpdate> {
     const taken = new Map<NodeId, NodeUpdate>();
-    for (const [nodeId, news] of this.#news) {
+    for (const [nodeId, update] of this.#updates) {
       if (taken.size >= MAX_NODES) break;
-      taken.set(nodeId, news);
-      this.#news.delete(nodeId);
+      taken.set(nodeId, update);
+      this.#updates.delete(nodeId);
     }
     return taken;
   }
 
   /** Keeps newer changes. */
   putBack(taken: ReadonlyMap<NodeId, NodeUpdate>): void {
-    for (const [nodeId, news] of taken) {
-      this.#news.set(nodeId, { ...news, ...this.#news.get(nodeId) });
+    for (const [nodeId, update] of taken) {
+      this.#updates.set(nodeId, { ...update, ...this.#updates.get(nodeId) });
     }
   }
 }
 
 /** @returns why part of the description was not accepted, or "" */
-export function applyNodeUpdate(tx: WriteTx, nodeId: NodeId, news: NodeUpdate): string {
+export function applyNodeUpdate(tx: WriteTx, nodeId: NodeId, update: NodeUpdate): string {
   const node = tx.get("node", nodeId);
   if (node === undefined) return "";
-  const settled = news.description && settle(tx, node, { ...news, description: news.description });
-  const next = withUpdate(node, settled === undefined ? news : { ...news, ...settled });
+  const settled =
+    update.description && settle(tx, node, { ...update, description: update.description });
+  const next = withUpdate(node, settled === undefined ? update : { ...update, ...settled });
   if (next !== node) tx.update("node", next);
   return settled?.contested ?? "";
 }
 
 /** Returns the same object when nothing changes. */
-export function withUpdate(node: Node, news: NodeUpdate & { readonly contested?: string }): Node {
-  const { state, addresses, description } = news;
+export function withUpdate(node: Node, update: NodeUpdate & { readonly contested?: string }): Node {
+  const { state, addresses, description } = update;
   const { addr, dataAddr } = addresses ?? node.status;
   const moves =
     state !== undefined &&
     (state.state !== node.status.state || state.awaitedUntilMs !== node.awaitedUntilMs);
-  const message = messageOf(node, news, moves);
+  const message = messageOf(node, update, moves);
   const moved = addr !== node.status.addr || dataAddr !== node.status.dataAddr;
   const changed = description !== undefined && !sameDescription(description, node.description);
   if (!moves && !moved && !changed && message === node.status.message) return node;

@@ -58,9 +58,9 @@ export class ReportLoop {
     this.#statusWriter.wake();
   }
 
-  node(nodeId: NodeId, news: NodeUpdate): void {
-    if (news.description !== undefined) this.#contested.delete(nodeId);
-    this.#nodes.add(nodeId, news);
+  node(nodeId: NodeId, update: NodeUpdate): void {
+    if (update.description !== undefined) this.#contested.delete(nodeId);
+    this.#nodes.add(nodeId, update);
     this.#nodeWriter.wake();
   }
 
@@ -119,8 +119,8 @@ export class ReportLoop {
       const contested = new Map<NodeId, string>();
       await this.#write(
         NODES,
-        [...taken].map(([nodeId, news]) => ({ nodeId, news })),
-        (tx, { nodeId, news }) => contested.set(nodeId, applyNodeUpdate(tx, nodeId, news)),
+        [...taken].map(([nodeId, update]) => ({ nodeId, update })),
+        (tx, { nodeId, update }) => contested.set(nodeId, applyNodeUpdate(tx, nodeId, update)),
         () => this.#nodes.putBack(taken),
       );
       for (const [nodeId, reason] of contested) {

@@ -99,8 +99,8 @@ describe("a node update", () => {
       { status: { state: "ready", message: "", addr: "10.0.0.2" } },
     ],
   ];
-  test.each(rows)("%s", (_, before, news, expected) => {
-    const after = withUpdate(before, news);
+  test.each(rows)("%s", (_, before, update, expected) => {
+    const after = withUpdate(before, update);
     if (expected === "same") expect(after).toBe(before);
     else expect(after).toEqual({ ...before, ...expected });
   });

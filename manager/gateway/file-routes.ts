@@ -1,11 +1,10 @@
 /** /secrets and /configs. */
-
 import type { Config, Secret } from "../../shared/domain/objects.ts";
 import { filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { dataVersionOf, type FileKind, versionsOf } from "../control/file-writes.ts";
 import { NO_BYTES, updateRequest } from "../control/requests.ts";
-import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./filters.ts";
 import { renderMeta } from "./json.ts";
+import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
 import { lookUp } from "./lookup.ts";
 import type { GatewayPorts } from "./ports.ts";
 import { renderConfig, renderSecret } from "./render-file.ts";

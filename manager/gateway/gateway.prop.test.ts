@@ -7,7 +7,7 @@ import type { Method } from "../../proto/method.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
-import { serveControl } from "../control/adapters/control-grpc.ts";
+import { serveControl } from "../control/adapters/remote-control-server.ts";
 import { ROUTES } from "./router.ts";
 import { type GatewayForTest, gatewayForTest } from "./testing/gateway.ts";
 import { listen, type TestClient } from "./testing/http-client.ts";

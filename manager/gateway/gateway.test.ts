@@ -371,9 +371,9 @@ describe("streams", () => {
   it("frames log lines with timestamps and details", async () => {
     await create();
     gateway.lines.push({
-      taskId: "t",
-      nodeId: "n",
-      serviceId: "s",
+      taskId: "t" as TaskId,
+      nodeId: "n" as NodeId,
+      serviceId: "s" as ServiceId,
       timestampMs: 1_700_000_000_020,
       timestampNanos: 45,
       stream: "stderr",

@@ -4,7 +4,7 @@ import type { Network } from "../../shared/domain/objects.ts";
 import { parseDuration } from "../../shared/duration.ts";
 import { type Filters, instantOf, refuse } from "../../shared/node/docker-query.ts";
 import type { ReadTx } from "../store/types.ts";
-import { allLabels, anyExact } from "./filters.ts";
+import { allLabels, anyExact } from "./list-filters.ts";
 import { isOn } from "./render-network.ts";
 
 export const NETWORK_FILTERS = [

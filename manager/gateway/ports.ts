@@ -2,6 +2,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { Control } from "../control/control-server.ts";
+import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { Store } from "../store/types.ts";
@@ -22,19 +23,6 @@ export interface LogOptions {
   readonly sinceMs: Instant;
   /** 0: no end. `tail` counts the lines before it. */
   readonly untilMs: Instant;
-}
-
-export interface LogLine {
-  readonly taskId: string;
-  readonly nodeId: string;
-  readonly serviceId: string;
-  readonly timestampMs: Instant;
-  /** Below the millisecond. */
-  readonly timestampNanos: number;
-  readonly stream: "stdout" | "stderr";
-  /** The log driver's `k=v` pairs, URL-encoded and separated by commas. */
-  readonly attributes?: string;
-  readonly data: Uint8Array;
 }
 
 export interface LogReader {

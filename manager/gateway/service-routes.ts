@@ -21,7 +21,7 @@ import {
   TASK_FILTERS,
   type TaskContext,
   taskMatches,
-} from "./filters.ts";
+} from "./list-filters.ts";
 import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "./lookup.ts";
 import { renderHistory } from "./render-history.ts";
 import { renderService } from "./render-service.ts";

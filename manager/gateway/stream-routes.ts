@@ -8,9 +8,10 @@ import {
   logRangeOf,
   refuse,
 } from "../../shared/node/docker-query.ts";
+import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import { encodeEvent, eventMatches } from "./event-filter.ts";
 import { lookUp, lookUpTask } from "./lookup.ts";
-import type { GatewayPorts, LogLine, LogOptions, LogSelector } from "./ports.ts";
+import type { GatewayPorts, LogOptions, LogSelector } from "./ports.ts";
 import { specOf } from "./render-task.ts";
 import { type ApiAnswer, type ApiRequest, type Handler, idOf, type Route, read } from "./route.ts";
 

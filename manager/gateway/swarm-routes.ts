@@ -5,7 +5,7 @@ import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import { onlyCluster } from "../control/node-writes.ts";
 import { updateRequest } from "../control/requests.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
-import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./filters.ts";
+import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./list-filters.ts";
 import { lookUpNode } from "./lookup.ts";
 import { renderNode } from "./render-node.ts";
 import { renderClusterInfo, renderSwarm, renderUnlockKey, signerOf } from "./render-swarm.ts";

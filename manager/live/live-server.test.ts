@@ -146,7 +146,7 @@ describe("GET /skep/v1/live", () => {
     expect(lines[1]).toMatchObject({ kind: "alive", hasLeader: true });
     see(undefined);
     await clock.advance(300);
-    await eventually("the news", 5_000, () => lines.length === 4);
+    await eventually("the update", 5_000, () => lines.length === 4);
     expect(lines[2]).toMatchObject({ kind: "alive", hasLeader: false });
     const after = [{ id: "n1", reachability: "reachable" }];
     expect(lines[3]).toMatchObject({ changes: { set: { nodes: after } } });

@@ -4,8 +4,8 @@ import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { Change } from "../store/types.ts";
-import type { ActionGroup } from "./actions.ts";
 import { ANY_NODE, newTask } from "./new-task.ts";
+import type { ActionGroup } from "./orchestrator-actions.ts";
 import { isPerNode } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 

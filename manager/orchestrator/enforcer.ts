@@ -8,8 +8,8 @@ import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { Change } from "../store/types.ts";
-import { changeTask } from "./actions.ts";
 import { isFinished } from "./history.ts";
+import { changeTask } from "./orchestrator-actions.ts";
 import { isJob } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 

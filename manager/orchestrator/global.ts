@@ -2,9 +2,9 @@
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { desire } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
+import { desire } from "./orchestrator-actions.ts";
 import { isLost } from "./policy.ts";
 import { planSlot } from "./slot-plan.ts";
 

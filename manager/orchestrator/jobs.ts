@@ -5,8 +5,8 @@
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { desire, removals } from "./actions.ts";
 import type { Plan } from "./context.ts";
+import { desire, removals } from "./orchestrator-actions.ts";
 import { isScheduled } from "./policy.ts";
 import { currentRun, scheduleOf } from "./schedule.ts";
 import { isStopping, planSchedule } from "./scheduled-job.ts";

@@ -1,10 +1,10 @@
 /** Plans what one service needs, from the view alone. Repeating a plan is harmless. */
 import type { Service } from "../../shared/domain/objects.ts";
-import { removals } from "./actions.ts";
 import { Plan, type PlanContext } from "./context.ts";
 import { participation, planGlobalNode } from "./global.ts";
 import { unneededRevisions } from "./history.ts";
 import { planJob } from "./jobs.ts";
+import { removals } from "./orchestrator-actions.ts";
 import { planScale } from "./replicated.ts";
 import type { ServiceView, Touched } from "./service-view.ts";
 import { planReaping, planSlot } from "./slot-plan.ts";

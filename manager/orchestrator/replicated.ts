@@ -2,9 +2,9 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { removals } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
+import { removals } from "./orchestrator-actions.ts";
 import type { ServiceView, Slot } from "./service-view.ts";
 
 /** Per plan; the next one does the rest. */

@@ -4,9 +4,9 @@
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { desire } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
+import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, isLost, isUnreachable, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 
@@ -28,7 +28,7 @@ export function planHandover(plan: Plan, service: Service, slot: Slot, task: Tas
     return;
   }
   const newest = slot.tasks.at(-1) ?? task;
-  // One that failed is restarted as the service's restart policy says, or not at all.
+  // The service's restart policy decides whether a failed task restarts.
   if (others.length > 0 || endedByItself(newest)) return;
   const after = plan.newTask(serviceForTask(plan, service, task), slot.key, "running");
   plan.act({ table: "task", kind: "create", after });

@@ -5,8 +5,8 @@
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { desire } from "./actions.ts";
 import type { Plan } from "./context.ts";
+import { desire } from "./orchestrator-actions.ts";
 import { isLost, restartRulesOf, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";

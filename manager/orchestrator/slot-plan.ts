@@ -5,9 +5,9 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { desire } from "./actions.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan, PlanContext } from "./context.ts";
+import { desire } from "./orchestrator-actions.ts";
 import {
   historyLimitOf,
   isJob,

@@ -3,8 +3,8 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Service, UpdateState } from "../../shared/domain/objects.ts";
 import type { Plan } from "./context.ts";
 import { withVersion } from "./history.ts";
+import { automaticallyRolledBack } from "./next-spec.ts";
 import { updateRulesOf } from "./policy.ts";
-import { automaticallyRolledBack } from "./service-spec.ts";
 
 const ENDED: ReadonlySet<UpdateState> = new Set(["completed", "rollback_completed"]);
 

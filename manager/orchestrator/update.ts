@@ -3,11 +3,11 @@ import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts"
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Change } from "../store/types.ts";
-import { desire } from "./actions.ts";
 import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { isFinished } from "./history.ts";
+import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, mustStop, type UpdateRules, updateRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";

@@ -8,7 +8,7 @@ import type { ReadTx } from "../store/types.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { fieldChanges } from "./field-changes.ts";
 import { actionOf, type Pair } from "./pair.ts";
-import { serviceChanges } from "./service-report.ts";
+import { serviceChanges } from "./service-changes.ts";
 
 export function reportOn(tx: ReadTx, log: ChangeLog, now: Instant): PlanReport["Objects"] {
   return [

@@ -8,7 +8,7 @@ import type { ServiceId } from "../../shared/ids.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import type { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
-import { hostnameOf, slotLabel } from "./names.ts";
+import { hostnameOf, slotLabel } from "./display-names.ts";
 
 const MAX_NAMES = 100;
 

@@ -12,7 +12,7 @@ import { modeOf } from "../orchestrator/policy.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
-import { hostnameOf, slotLabel } from "./names.ts";
+import { hostnameOf, slotLabel } from "./display-names.ts";
 import { waitingTasks } from "./waiting.ts";
 
 const MAX_PAST = 20;

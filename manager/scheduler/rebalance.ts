@@ -87,7 +87,7 @@ interface Place {
   readonly node: SchedulerNode;
   /** Outermost branch first, the node's own last. */
   readonly counts: readonly Count[];
-  /** Those that may move. */
+  /** The node's tasks that may move. */
   readonly tasks: Task[];
 }
 

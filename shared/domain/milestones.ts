@@ -16,7 +16,7 @@ export function allocatedAt({ meta }: Task, now: Instant): readonly number[] {
   return [Math.max(0, now - meta.createdMs)];
 }
 
-/** Also those that follow from a status of the managers, which are not written down yet. */
+/** Adds the milestones of PENDING and ASSIGNED, which the task does not store yet. */
 export function milestonesOf({ milestonesMs = [], status, meta }: Task): readonly number[] {
   // A task that needs no addresses is created as PENDING.
   const [pendingMs = 0] = milestonesMs;

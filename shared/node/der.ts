@@ -14,7 +14,7 @@ export const TAG = {
   set: 0x31,
 } as const;
 
-/** The tag `[number]` of a primitive value, and of one that holds other elements. */
+/** The tag `[number]` of a primitive value, and of a value that holds other elements. */
 export const implicit = (number: number): number => 0x80 | number;
 export const explicit = (number: number): number => 0xa0 | number;
 

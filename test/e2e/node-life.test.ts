@@ -254,14 +254,14 @@ test("promotion starts a manager on the node, demotion stops it", async () => {
   await node.life.join(joinRequest(manager, node.listenAddr, joinWorker));
   const nodeId = node.life.status().nodeId;
 
-  await order(manager, { do: "role", nodeId, wish: "manager", role: "worker" });
+  await order(manager, { do: "role", nodeId, desired: "manager", role: "worker" });
   node.membership().learn({ desiredRole: "manager" });
   await eventually("it is a manager", BOUND_MS, () => node.life.status().controlAvailable);
   expect((await order(node, { do: "state" })).how).toBe("join");
   expect(node.membership().identity.self).toMatchObject({ role: "manager" });
 
   // The certificate remains a manager's until the node has left Raft.
-  await order(manager, { do: "role", nodeId, wish: "worker", role: "manager" });
+  await order(manager, { do: "role", nodeId, desired: "worker", role: "manager" });
   const { renewals } = await order(manager, { do: "state" });
   node.membership().learn({ desiredRole: "worker" });
   await eventually("it asked", BOUND_MS, async () => {
@@ -269,7 +269,7 @@ test("promotion starts a manager on the node, demotion stops it", async () => {
   });
   expect(node.life.status()).toMatchObject({ isManager: true, controlAvailable: true });
 
-  await order(manager, { do: "role", nodeId, wish: "worker", role: "worker" });
+  await order(manager, { do: "role", nodeId, desired: "worker", role: "worker" });
   await order(node, { do: "say", message: { kind: "removed" } });
   await eventually("it is a worker", BOUND_MS, () => !node.life.status().isManager);
   expect(node.life.status()).toMatchObject({ state: "active", controlAvailable: false, error: "" });

@@ -1,7 +1,7 @@
 import { LogPublisher } from "../../agent/logs/log-loop.ts";
 import { FakeRuntime } from "../../agent/runtime/fake/fake-runtime.ts";
-import type { AgentSession as Session } from "../../agent/session/session-loop.ts";
-import { AgentSession, type Connect } from "../../agent/session/session-loop.ts";
+import type { AgentSession as Session } from "../../agent/session/agent-session-loop.ts";
+import { AgentSession, type Connect } from "../../agent/session/agent-session-loop.ts";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { mustRenew } from "../../manager/ca/root-rotation.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";

@@ -1,8 +1,8 @@
 /** A real store and orchestrator on virtual time; `step` plays scheduler and agents. */
+import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
 import { isLost, isUnreachable } from "../../manager/orchestrator/policy.ts";
 import { RebalanceLoop } from "../../manager/orchestrator/rebalance-loop.ts";
-import { changedService, newService } from "../../manager/orchestrator/service-spec.ts";
 import { type StoreForTest, storeForTest } from "../../manager/store/testing.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";

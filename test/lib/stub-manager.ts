@@ -24,7 +24,7 @@ export type StubCommand =
   | {
       readonly do: "role";
       readonly nodeId: string;
-      readonly wish: "worker" | "manager";
+      readonly desired: "worker" | "manager";
       readonly role: "worker" | "manager";
     }
   | { readonly do: "remove-node"; readonly nodeId: string }
@@ -173,7 +173,7 @@ async function obey(command: StubCommand): Promise<void> {
       tx.update("node", {
         ...node,
         role: command.role,
-        spec: { ...node.spec, Role: command.wish },
+        spec: { ...node.spec, Role: command.desired },
       });
     });
   }

@@ -17,7 +17,7 @@ import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 import { messages } from "./arbitrary-messages.ts";
 import { dialAs, stolenIdentity } from "./attacker.ts";
-import { stateIsFollowed } from "./node-news.ts";
+import { stateIsFollowed } from "./node-state.ts";
 
 const SECONDS = Number(process.env["HOSTILE_SECONDS"] ?? 20);
 const PORT = 18_080;

@@ -9,7 +9,7 @@ import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 import { dialAs, stolenIdentity } from "./attacker.ts";
-import { stateIsFollowed } from "./node-news.ts";
+import { stateIsFollowed } from "./node-state.ts";
 import { heardBy, type PosingAgent, poseAsAgent } from "./posing-agent.ts";
 
 const SOON_MS = 15_000;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type BenchManager, startManagers } from "../bench/cluster/managers.ts";
-import { Crowd } from "../bench/rhythm/crowd.ts";
+import { Crowd } from "../bench/heartbeat-gap/crowd.ts";
 import { captureHello, Siege, says, saysNothing, saysTooMuch } from "../lib/siege.ts";
 
 const AGENTS = 1_000;

@@ -1,10 +1,10 @@
 /** A manager's consensus and store in simulated threads, as in a real process. */
 import type { CommittedEntry, StateMachine } from "../../manager/raft/consensus.ts";
 import { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
+import type { FromLoop, ToLoop } from "../../manager/raft/loop-protocol.ts";
 import type { RaftLoop } from "../../manager/raft/node/raft-loop.ts";
 import { startLoop } from "../../manager/raft/node/start.ts";
 import { DEFAULT_TIMING, type LogPolicy, type StartMode } from "../../manager/raft/options.ts";
-import type { FromLoop, ToLoop } from "../../manager/raft/protocol.ts";
 import { STORE_FORMAT } from "../../manager/store/format.ts";
 import { RaftStore } from "../../manager/store/store.ts";
 import type { ChangeBatch } from "../../manager/store/types.ts";

@@ -1,6 +1,6 @@
 /** A scheduled job runs once a tick, however often the lead changes. */
 import { expect, test } from "vitest";
-import { newService } from "../../manager/orchestrator/service-spec.ts";
+import { newService } from "../../manager/orchestrator/next-spec.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { TickWitness } from "./checkers/schedule.ts";
 import type { Violation } from "./checkers/violation.ts";

@@ -94,7 +94,7 @@ async function create(
       // A full name wins over the start of an id.
       if ((await localFound(exchange, engine, ping, network)) === "named") continue;
       const endpoint = endpointAsked(document, network);
-      const wish = {
+      const desired = {
         network,
         containerId: "",
         containerName,
@@ -102,7 +102,7 @@ async function create(
         aliases: aliasesOf(containerName, endpoint),
         resolvers: resolversAsked(document),
       };
-      const one = await attachments.attach(wish, signal).catch(unlessAbsent);
+      const one = await attachments.attach(desired, signal).catch(unlessAbsent);
       if (one === undefined) continue;
       attached.push(one);
       placements.set(network, one);
@@ -185,7 +185,7 @@ async function change(
     throw new ClusterError("ALREADY_EXISTS", words);
   }
   const endpoint = body["EndpointConfig"];
-  const wish = {
+  const desired = {
     network,
     containerId: container.id,
     containerName: container.name,
@@ -193,7 +193,7 @@ async function change(
     aliases: aliasesOf(container.name, endpoint),
     resolvers: [],
   };
-  const attaching = attachments.attach(wish, signal);
+  const attaching = attachments.attach(desired, signal);
   const attached = await (local === "begun" ? attaching.catch(unlessAbsent) : attaching);
   if (attached === undefined) return toEngine();
   const { place, settle } = attached;

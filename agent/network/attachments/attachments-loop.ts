@@ -25,7 +25,7 @@ import type { NetworkModel, OverlayNetwork } from "../model.ts";
 import type { Beside } from "../names/resolve.ts";
 import type { NodeNetwork } from "../network.ts";
 import { LocalNames } from "./local-names-driver.ts";
-import { type EngineContainer, matchAttachments } from "./plan-attachments.ts";
+import { type ListedContainer, matchAttachments } from "./plan-attachments.ts";
 
 export interface AttachmentsOptions {
   readonly membership: Pick<JoinedNode, "managers" | "identity" | "nodeId">;
@@ -114,15 +114,15 @@ export class Attachments {
     this.#timer?.cancel();
   }
 
-  async attach(wish: DesiredAttachment, signal: AbortSignal): Promise<Attached> {
+  async attach(desired: DesiredAttachment, signal: AbortSignal): Promise<Attached> {
     const { network, membership, logger } = this.#options;
     const { nodeId } = membership;
     const request = {
-      network: wish.network,
-      containerId: wish.containerId || randomBytes(16).toString("hex"),
-      containerName: wish.containerName,
-      addresses: [...wish.addresses],
-      aliases: [...wish.aliases],
+      network: desired.network,
+      containerId: desired.containerId || randomBytes(16).toString("hex"),
+      containerName: desired.containerName,
+      addresses: [...desired.addresses],
+      aliases: [...desired.aliases],
       nodeId,
     };
     const answer = await this.#atManager((channel) => {
@@ -141,12 +141,12 @@ export class Attachments {
         ...taskOf(taskId, nodeId),
         networks: [decodeAttachment(answer.attachment ?? {})],
       };
-      const ContainerSpec = { DNSConfig: { Nameservers: wish.resolvers } };
+      const ContainerSpec = { DNSConfig: { Nameservers: desired.resolvers } };
       const spec = { TaskTemplate: { ContainerSpec } };
       const { networks, nameServers } = await network.attach({ task, spec }, signal);
       const [place] = networks;
       if (place === undefined)
-        throw new Error(`network ${wish.network}: this node has no networks`);
+        throw new Error(`network ${desired.network}: this node has no networks`);
       return { taskId, place, nameServers, settle };
     } catch (error) {
       known.pending = false;
@@ -218,7 +218,7 @@ export class Attachments {
     const all =
       members.length === 0
         ? []
-        : await client.call<readonly EngineContainer[]>(
+        : await client.call<readonly ListedContainer[]>(
             "GET",
             "/containers/json",
             { query },

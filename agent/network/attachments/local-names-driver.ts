@@ -2,7 +2,7 @@
 import { type EngineClient, EngineError } from "../../runtime/docker/adapters/engine-client.ts";
 import type { LocalNetwork } from "../names/resolve.ts";
 import { localNetwork, localNetworksOf, type NamedEndpoint, namesOf } from "./local-names.ts";
-import type { EngineContainer } from "./plan-attachments.ts";
+import type { ListedContainer } from "./plan-attachments.ts";
 
 interface Inspected {
   readonly Name?: string;
@@ -11,7 +11,7 @@ interface Inspected {
   };
 }
 
-interface EngineNetwork {
+interface ListedNetwork {
   readonly Name: string;
   readonly Internal?: boolean;
 }
@@ -25,8 +25,8 @@ export class LocalNames {
   }
 
   async of(
-    container: EngineContainer,
-    all: readonly EngineContainer[],
+    container: ListedContainer,
+    all: readonly ListedContainer[],
     signal: AbortSignal,
   ): Promise<readonly LocalNetwork[]> {
     const wanted = new Set(localNetworksOf(container));
@@ -36,7 +36,7 @@ export class LocalNames {
     for (const id of this.#known.keys()) {
       if (!all.some(({ Id }) => Id === id)) this.#known.delete(id);
     }
-    const networks = await this.#client.call<readonly EngineNetwork[]>(
+    const networks = await this.#client.call<readonly ListedNetwork[]>(
       "GET",
       "/networks",
       {},
@@ -50,7 +50,7 @@ export class LocalNames {
       );
   }
 
-  async #ask(container: EngineContainer, signal: AbortSignal): Promise<void> {
+  async #ask(container: ListedContainer, signal: AbortSignal): Promise<void> {
     const { Id, NetworkSettings: settings } = container;
     // The engine sets names when it connects a container, which changes the endpoint's id.
     const key = JSON.stringify(

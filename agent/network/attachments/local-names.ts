@@ -4,7 +4,7 @@
  */
 import { overlayOfEngineNetwork } from "../../../shared/network/engine-names.ts";
 import type { LocalNetwork } from "../names/resolve.ts";
-import type { EngineContainer } from "./plan-attachments.ts";
+import type { ListedContainer } from "./plan-attachments.ts";
 
 export interface NamedEndpoint {
   readonly Aliases?: readonly string[] | null;
@@ -17,7 +17,7 @@ export type KnownNames = ReadonlyMap<string, ReadonlyMap<string, readonly string
 
 const NAMELESS: ReadonlySet<string> = new Set(["bridge", "host", "none"]);
 
-export function localNetworksOf({ NetworkSettings: settings }: EngineContainer): readonly string[] {
+export function localNetworksOf({ NetworkSettings: settings }: ListedContainer): readonly string[] {
   return Object.keys(settings?.Networks ?? {}).filter(
     (name) => !NAMELESS.has(name) && overlayOfEngineNetwork(name) === undefined,
   );
@@ -30,7 +30,7 @@ export function namesOf(name: string, { Aliases, DNSNames }: NamedEndpoint): rea
 
 export function localNetwork(
   network: { readonly name: string; readonly internal: boolean },
-  containers: readonly EngineContainer[],
+  containers: readonly ListedContainer[],
   known: KnownNames,
 ): LocalNetwork {
   const addresses = new Map<string, readonly string[]>();

@@ -18,7 +18,7 @@ export interface EngineEndpoint {
   } | null;
 }
 
-export interface EngineContainer {
+export interface ListedContainer {
   readonly Id: string;
   readonly State?: string;
   readonly NetworkSettings?: {
@@ -28,14 +28,14 @@ export interface EngineContainer {
 
 export interface Match {
   readonly taskId: TaskId;
-  readonly container: EngineContainer | undefined;
+  readonly container: ListedContainer | undefined;
   /** Podman doesn't report a stopped container's address. */
   readonly possible: boolean;
 }
 
 export function matchAttachments(
   members: readonly NetworkMember[],
-  containers: readonly EngineContainer[],
+  containers: readonly ListedContainer[],
 ): readonly Match[] {
   return members.map((member) => ({
     taskId: member.taskId,
@@ -49,7 +49,7 @@ export function matchAttachments(
 }
 
 function endpointsOn(
-  { NetworkSettings: settings }: EngineContainer,
+  { NetworkSettings: settings }: ListedContainer,
   { networkId }: NetworkMember,
 ): readonly EngineEndpoint[] {
   return Object.entries(settings?.Networks ?? {}).flatMap(([name, endpoint]) =>
@@ -63,7 +63,7 @@ function addressesOf(endpoint: EngineEndpoint): readonly IpNumber[] {
   return texts.flatMap((text) => parseIp(text ?? "") ?? []);
 }
 
-function holds(container: EngineContainer, member: NetworkMember): boolean {
+function holds(container: ListedContainer, member: NetworkMember): boolean {
   const known = endpointsOn(container, member).flatMap(addressesOf);
   return member.addresses.some((cidr) => {
     const own = parseIp(cidr.split("/")[0] ?? "");

@@ -1,6 +1,6 @@
 /** Reports whether packets of encrypted networks get through, and why not. */
 import type { EncryptionStatus } from "../network.ts";
-import { SESSION_MS } from "../tunnel/keyring.ts";
+import { SESSION_MS } from "../tunnel/wireguard-keys.ts";
 import { type Finding, ok, problem, warning } from "./finding.ts";
 
 export interface EncryptionFacts extends EncryptionStatus {

@@ -12,7 +12,7 @@ test.each([
   await expect(commands.must("skep-iptables", ["-S"], signal)).rejects.toThrow("skep-iptables");
 });
 
-test("takes a failed command for an empty list, but not one that cannot start", async () => {
+test("takes a failed command for an empty list, but throws if it cannot start", async () => {
   const list = (enter: string): Promise<readonly unknown[]> =>
     new NetCommands([enter]).listIfAny("ip", ["route", "show"], signal);
   expect(await list("false")).toEqual([]);

@@ -13,10 +13,10 @@ import type { EngineNetworks } from "./engine-networks-driver.ts";
 import type { LinkView, RouteView } from "./links.ts";
 import { TABLE } from "./names.ts";
 import { diffTable, type NftTable, removeTable, renderTable } from "./nft-table.ts";
+import { type ContainerRoute, planRoutes, routeWords } from "./plan-container-routes.ts";
 import { ANNOUNCE, planHardware } from "./plan-hardware.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { ASK, askedServers, ROUTE_LOOPBACK, resolverChains, resolverOf } from "./plan-resolver.ts";
-import { type ContainerRoute, planRoutes, routeWords } from "./plan-routes.ts";
 import { NO_VIRTUAL, planVirtual, type VirtualPlan } from "./plan-virtual.ts";
 import { isIpv6, type Topology, type TopologyMember } from "./topology.ts";
 

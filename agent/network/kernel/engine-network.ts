@@ -6,7 +6,7 @@ import { NETWORK_LABEL } from "./names.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { bare, isIpv6 } from "./topology.ts";
 
-export interface EngineNetwork {
+export interface BridgeNetwork {
   readonly id: string;
   /** Empty: not made for an overlay. */
   readonly overlayId: string;
@@ -19,7 +19,7 @@ export interface EngineNetwork {
   readonly containers: readonly { readonly id: string; readonly addresses: readonly string[] }[];
 }
 
-export type DesiredNetwork = OverlayPlan & Pick<EngineNetwork, "unfiltered">;
+export type DesiredNetwork = OverlayPlan & Pick<BridgeNetwork, "unfiltered">;
 
 export interface NetworkApi {
   /** True if a container keeps its first name servers when it joins another network. */
@@ -27,7 +27,7 @@ export interface NetworkApi {
   readonly createPath: string;
   body(plan: DesiredNetwork): object;
   inspectPath(name: string): string;
-  read(document: unknown): EngineNetwork;
+  read(document: unknown): BridgeNetwork;
 }
 
 const BRIDGE_OPTION = "com.docker.network.bridge.name";
@@ -165,8 +165,8 @@ export const LIBPOD_NETWORKS: NetworkApi = {
   },
 };
 
-export function sameNetwork(network: EngineNetwork, plan: DesiredNetwork): boolean {
-  const keyOf = (one: Omit<EngineNetwork, "id" | "containers">): string => {
+export function sameNetwork(network: BridgeNetwork, plan: DesiredNetwork): boolean {
+  const keyOf = (one: Omit<BridgeNetwork, "id" | "containers">): string => {
     const subnets = one.subnets.map(({ subnet, gateway }) => `${subnet} ${gateway}`);
     const { overlayId, internal, bridge, mtu, unfiltered } = one;
     return [overlayId, internal, bridge, mtu, unfiltered, ...subnets.toSorted()].join();

@@ -5,9 +5,9 @@ import { EngineClient, EngineError } from "../../runtime/docker/adapters/engine-
 import { cmd } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
 import {
+  type BridgeNetwork,
   DOCKER_NETWORKS,
   type EngineFirewall,
-  type EngineNetwork,
   LIBPOD_NETWORKS,
   type NetworkApi,
   sameNetwork,
@@ -26,7 +26,7 @@ export type Ensured =
   | { readonly kind: "made" | "there" | "kept" }
   | { readonly kind: "refused"; readonly reason: string };
 
-type MadeNetwork = Pick<EngineNetwork, "id" | "overlayId">;
+type MadeNetwork = Pick<BridgeNetwork, "id" | "overlayId">;
 
 export class EngineNetworks {
   readonly #client: EngineClient;
@@ -141,7 +141,7 @@ export class EngineNetworks {
     return found;
   }
 
-  async #inspect(name: string, signal: AbortSignal): Promise<EngineNetwork | undefined> {
+  async #inspect(name: string, signal: AbortSignal): Promise<BridgeNetwork | undefined> {
     const api = await this.#api(signal);
     const document = await this.#getIfAny<object>(api.inspectPath(name), signal);
     return document && api.read(document);

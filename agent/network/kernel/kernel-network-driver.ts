@@ -22,6 +22,7 @@ import type { LeftOut } from "../parse-rows.ts";
 import { SegmentIndex } from "../segments.ts";
 import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
 import { Withdrawals } from "../withdrawals-loop.ts";
+import { containerPorts } from "./bridge-ports-driver.ts";
 import { NetCommands } from "./commands-driver.ts";
 import { ContainerPlane, type InForce } from "./container-plane-driver.ts";
 import { EngineNetworks } from "./engine-networks-driver.ts";
@@ -34,11 +35,10 @@ import { type LinkView, vxlanState } from "./links.ts";
 import { OwnChanges } from "./own-changes-driver.ts";
 import { Ownership } from "./owner-driver.ts";
 import { macOf, type OverlayPlan, planOverlay } from "./plan-overlay.ts";
-import { containerPorts } from "./ports-driver.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
+import { parseTaskAddresses, type TaskAddresses } from "./task-addresses.ts";
 import { isIpv6, type Topology, topologyOf } from "./topology.ts";
 import { Troubles } from "./troubles.ts";
-import { type WantedPlace, wantedPlaces } from "./wanted-places.ts";
 import { type WatcherOptions, watchForeign } from "./watcher-driver.ts";
 
 export interface KernelNetworkOptions {
@@ -146,7 +146,7 @@ export class KernelNetwork implements NodeNetwork {
   }
 
   async attach(runnable: RunnableTask, signal: AbortSignal): Promise<ContainerNetworking> {
-    const wanted = wantedPlaces(runnable.task.networks);
+    const wanted = parseTaskAddresses(runnable.task.networks);
     if (wanted.length === 0) return { networks: [], nameServers: [], env: [], hostPorts: [] };
     for (const { networkId } of wanted) this.#refuse(networkId);
     const bound = withTimeout(signal, ATTACH_BOUND_MS);
@@ -184,7 +184,7 @@ export class KernelNetwork implements NodeNetwork {
     return { networks, nameServers: nameServers.slice(0, 1), env: [], hostPorts: [] };
   }
 
-  #plansFor(wanted: readonly WantedPlace[]): readonly OverlayPlan[] {
+  #plansFor(wanted: readonly TaskAddresses[]): readonly OverlayPlan[] {
     const places = new SegmentIndex(this.#options.model.networks());
     const ids = wanted.map((one) => places.overlayId(one.networkId, one.addresses));
     return ids.flatMap((id) => this.#inForce.overlays.find((overlay) => overlay.id === id) ?? []);

@@ -104,7 +104,7 @@ const rules = ({ table }: MeshPlan, chain: string): string =>
 test.each<[string, Topology, readonly string[]]>([
   ["a ready task", topology([port("tcp")], [member(5)]), ["10.0.0.5 . 80"]],
   [
-    "not one that is not",
+    "not a task that is not ready",
     topology([port("tcp")], [member(5), member(6, { ready: false })]),
     ["10.0.0.5 . 80"],
   ],

@@ -11,7 +11,7 @@ import { sourceStack } from "../../../shared/node/source-stack.ts";
 import { forwardQuestion } from "./forward-driver.ts";
 import { dnsListeners } from "./listeners-driver.ts";
 import { NameResolver } from "./name-resolver-driver.ts";
-import type { FromNameServer, ToNameServer } from "./protocol.ts";
+import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
 import { nameServersOf } from "./resolv-conf.ts";
 
 const ORPHAN_LIFE_MS = 120_000;

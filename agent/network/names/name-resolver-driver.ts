@@ -6,7 +6,7 @@ import type { NetworkUpdate } from "../model.ts";
 import type { DnsTransport, Resolver } from "./forward-driver.ts";
 import { type Query, readQuery, writeReply } from "./message.ts";
 import { NameIndex, plainAddress } from "./name-index.ts";
-import type { TaskFacts } from "./protocol.ts";
+import type { TaskFacts } from "./name-server-protocol.ts";
 import { type Asker, askerOf, resolve, taskAsker } from "./resolve.ts";
 
 export interface NameResolverOptions {

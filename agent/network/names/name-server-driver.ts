@@ -10,7 +10,7 @@ import { packageFile } from "../../../shared/node/package-file.ts";
 import type { NetworkModel, NetworkUpdate } from "../model.ts";
 import type { NameServerStatus } from "../network.ts";
 import { type NetworkNamespace, namespaceInode } from "../network-namespace-driver.ts";
-import type { FromNameServer, TaskFacts, ToNameServer } from "./protocol.ts";
+import type { FromNameServer, TaskFacts, ToNameServer } from "./name-server-protocol.ts";
 
 const PROGRAM = packageFile("dist/agent/network/names/main.js");
 

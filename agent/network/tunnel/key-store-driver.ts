@@ -9,8 +9,8 @@ import type { Instant } from "../../../shared/clock.ts";
 import { parseWireguardKey } from "../../../shared/network/values.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { createShared, SHARED_FOLDER } from "../shared-file-driver.ts";
-import { type Keyring, newRing, parseRing, type WireGuardKeyPair } from "./keyring.ts";
 import { inodeOf } from "./plan-tunnel.ts";
+import { type Keyring, newRing, parseRing, type WireGuardKeyPair } from "./wireguard-keys.ts";
 
 const OWN_FILE = "swarm-wireguard.json";
 const OWNER_ONLY = 0o600;

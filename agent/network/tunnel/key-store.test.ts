@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { KeyStore, newKeyPair } from "./key-store-driver.ts";
-import { type Keyring, rotate } from "./keyring.ts";
+import { type Keyring, rotate } from "./wireguard-keys.ts";
 
 let dir = "";
 beforeEach(async () => {

@@ -3,7 +3,6 @@ import { parseWireguardKey } from "../../../shared/network/values.ts";
 import { ip, ips, raw, wireguardKey } from "../../../test/lib/network-values.ts";
 import type { Peer, Topology } from "../kernel/topology.ts";
 import type { Overlay } from "../segments.ts";
-import type { Keyring } from "./keyring.ts";
 import {
   birthOf,
   type DevicePlan,
@@ -16,6 +15,7 @@ import {
   tunnelMtu,
 } from "./plan-tunnel.ts";
 import { tunnelAddress } from "./tunnel-address.ts";
+import type { Keyring } from "./wireguard-keys.ts";
 
 const NETWORK_HOST = "boot/4026531840";
 const own = (n: number, slot: 0 | 1) => ({

@@ -13,6 +13,9 @@ import { isIpv6, type Topology } from "../kernel/topology.ts";
 import type { EncryptionStatus, NetworkDescription } from "../network.ts";
 import { type TunnelAbility, tunnelAbility } from "./ability-driver.ts";
 import { KeyStore, newKeyPair } from "./key-store-driver.ts";
+import { answering, planTunnel, type TunnelPlan, tunnelDevice, tunnelMtu } from "./plan-tunnel.ts";
+import { TunnelSpace } from "./space-driver.ts";
+import { Tunnel } from "./tunnel-driver.ts";
 import {
   decideRotation,
   type Keyring,
@@ -20,10 +23,7 @@ import {
   lookAt,
   type RotationFacts,
   rotate,
-} from "./keyring.ts";
-import { answering, planTunnel, type TunnelPlan, tunnelDevice, tunnelMtu } from "./plan-tunnel.ts";
-import { TunnelSpace } from "./space-driver.ts";
-import { Tunnel } from "./tunnel-driver.ts";
+} from "./wireguard-keys.ts";
 
 export interface TunnelsOptions {
   readonly networkHost: string;

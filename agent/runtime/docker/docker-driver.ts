@@ -7,7 +7,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
-import { readUsage } from "../../stats/cgroup-driver.ts";
+import { readUsage } from "../../stats/cgroup-usage-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import {
   type LogChunk,

@@ -10,7 +10,7 @@ const NEWLINE = 10;
 const READ_BYTES = 64 * 1024;
 const POLL_MS = 100;
 
-export interface LogSource {
+export interface LogFolder {
   readonly folder: string;
   readonly clock: Clock;
   /** Called at the end of the file; true when it is complete. */
@@ -18,7 +18,7 @@ export interface LogSource {
 }
 
 export async function* readLog(
-  source: LogSource,
+  source: LogFolder,
   request: LogRequest,
   signal: AbortSignal,
 ): AsyncIterable<LogChunk> {

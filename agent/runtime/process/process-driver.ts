@@ -12,7 +12,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { HealthLoop } from "../../health/health-loop.ts";
-import { readCgroupUsage } from "../../stats/cgroup-driver.ts";
+import { readCgroupUsage } from "../../stats/cgroup-usage-driver.ts";
 import { readSessionUsage } from "../../stats/session-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import {
@@ -41,7 +41,7 @@ import { bindablePorts } from "./ports-driver.ts";
 import { prepareLaunch } from "./prepare-driver.ts";
 import { type RunningTask, runProbe } from "./probe-driver.ts";
 import { portEnv } from "./process-plan.ts";
-import { isTaskFolderName } from "./shim/protocol.ts";
+import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
 

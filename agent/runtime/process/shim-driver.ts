@@ -14,7 +14,7 @@ import {
   type ShimMessage,
   type ShimRequest,
   SOCKET_NAME,
-} from "./shim/protocol.ts";
+} from "./shim/shim-protocol.ts";
 
 export interface ShimOptions {
   readonly root: string;

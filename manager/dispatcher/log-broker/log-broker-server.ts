@@ -16,9 +16,9 @@ import { ItemQueue } from "../../item-queue.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { LeaderLoop } from "../dispatcher-loop.ts";
-import { decodeItem, decodeLine, encodeItem, READ } from "./codec.ts";
+import { decodeItem, decodeLine, encodeItem, READ } from "./log-codec.ts";
+import type { LogItem, LogOptions, LogSelector, ReadLogs } from "./log-types.ts";
 import { asksFor, Reading, tasksToRead } from "./reading.ts";
-import type { LogItem, LogOptions, LogSelector, ReadLogs } from "./types.ts";
 
 type ReadStream = MessageStream<
   skep.v1.ReadLogsMessage.$Properties,

@@ -3,8 +3,8 @@ import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 import { task } from "../../../test/lib/objects.ts";
 import { ItemQueue } from "../../item-queue.ts";
 import { storeForTest } from "../../store/testing.ts";
+import type { LogLine } from "./log-types.ts";
 import { Reading, tasksToRead } from "./reading.ts";
-import type { LogLine } from "./types.ts";
 
 const n1 = "n1" as NodeId;
 const line = (taskId: string, timestampMs: number): LogLine => ({

@@ -7,7 +7,7 @@ import type { Task } from "../../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import type { LogLine, ReadLogs } from "./types.ts";
+import type { LogLine, ReadLogs } from "./log-types.ts";
 
 /** Sorted by id. */
 export function tasksToRead(tx: ReadTx, request: ReadLogs): readonly Task[] {

@@ -6,13 +6,14 @@ import { silentLogger } from "../../../shared/logger.ts";
 import { seededRng } from "../../../shared/rng.ts";
 import { rotationBasis } from "../../ca/wanted-root.ts";
 import { Control, type LeaderControl } from "../../control/control-server.ts";
+import type { LogLine } from "../../dispatcher/log-broker/log-types.ts";
 import type { LoopbackConsensus } from "../../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../../raft/node/loop-counters.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { createGateway } from "../gateway-server.ts";
-import type { LogLine, SwarmEvent } from "../ports.ts";
+import type { SwarmEvent } from "../ports.ts";
 
 export const NODE_ID: NodeId = "node0000000000000000000m1" as NodeId;
 export const CLUSTER_ID: ClusterId = "cluster000000000000000001" as ClusterId;

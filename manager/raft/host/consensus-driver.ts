@@ -2,8 +2,8 @@
 import type { Worker } from "node:worker_threads";
 import { ClusterError } from "../../../shared/errors.ts";
 import { StateLockedError } from "../log/keyring.ts";
+import type { ToLoop } from "../loop-protocol.ts";
 import type { ConsensusOptions, RunningConsensus } from "../options.ts";
-import type { ToLoop } from "../protocol.ts";
 import { HostConsensus } from "./host-consensus.ts";
 import type { RaftThreadOptions } from "./raft-thread.ts";
 import { type FromThread, ownBuffers } from "./thread-protocol.ts";

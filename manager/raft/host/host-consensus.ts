@@ -4,10 +4,6 @@ import type { LogIndex, NodeId, Term } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { sourceStack } from "../../../shared/node/source-stack.ts";
 import type { Consensus, RaftMember, RaftStatus, StateMachine } from "../consensus.ts";
-import { survivesRemoval } from "../membership.ts";
-import { NO_DETAILS } from "../node/loop-counters.ts";
-import type { KeyChange, LogPolicy, RaftDetails, StopCause, TlsMaterial } from "../options.ts";
-import type { JoinRequest, JoinResponse } from "../peers/transport.ts";
 import {
   type FromLoop,
   type Handlers,
@@ -18,7 +14,11 @@ import {
   unpack,
   type WireError,
   type WireStatus,
-} from "../protocol.ts";
+} from "../loop-protocol.ts";
+import { survivesRemoval } from "../membership.ts";
+import { NO_DETAILS } from "../node/loop-counters.ts";
+import type { KeyChange, LogPolicy, RaftDetails, StopCause, TlsMaterial } from "../options.ts";
+import type { JoinRequest, JoinResponse } from "../peers/transport.ts";
 import { ChunkQueue } from "./chunk-queue.ts";
 import { WatchedConsensus } from "./watched-consensus.ts";
 

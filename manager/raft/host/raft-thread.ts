@@ -7,11 +7,11 @@ import { systemClock, systemRng } from "../../../shared/node/clock.ts";
 import { STORE_FORMAT } from "../../store/format.ts";
 import { NodeDisk } from "../log/adapters/node-disk.ts";
 import { ANY_FORMAT } from "../log/state-format.ts";
+import type { FromLoop, ToLoop } from "../loop-protocol.ts";
 import type { RaftLoop } from "../node/raft-loop.ts";
 import { startLoop } from "../node/start.ts";
 import { type ConsensusOptions, DEFAULT_LOG_POLICY, DEFAULT_TIMING } from "../options.ts";
 import { TlsTransport } from "../peers/adapters/tls-transport.ts";
-import type { FromLoop, ToLoop } from "../protocol.ts";
 
 export type RaftThreadOptions = Omit<ConsensusOptions, "machine" | "logger" | "signal">;
 

@@ -1,5 +1,5 @@
 /** Messages between the threads, besides the loop's own. */
-import type { FromLoop, ToLoop, WireError } from "../protocol.ts";
+import type { FromLoop, ToLoop, WireError } from "../loop-protocol.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 

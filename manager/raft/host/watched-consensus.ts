@@ -2,7 +2,7 @@
 import type { Term } from "../../../shared/ids.ts";
 import type { Leadership, RaftStatus } from "../consensus.ts";
 
-type Listener<T> = (news: T) => void;
+type Listener<T> = (value: T) => void;
 
 export abstract class WatchedConsensus {
   readonly #statusListeners = new Set<Listener<RaftStatus>>();

@@ -8,10 +8,10 @@ import type { SnapshotStore } from "../log/snapshot-store.ts";
 import type { StateFormat } from "../log/state-format.ts";
 import type { Identity, LoadedState } from "../log/stored-state.ts";
 import type { Wal } from "../log/wal.ts";
+import type { FromLoop } from "../loop-protocol.ts";
 import type { LogPolicy, RaftTiming } from "../options.ts";
 import type { PeerAdmission } from "../peers/peer-admission.ts";
 import type { Transport } from "../peers/transport.ts";
-import type { FromLoop } from "../protocol.ts";
 import type { LoopCounters } from "./loop-counters.ts";
 
 /** Everything outside that a loop uses, except the disk. */

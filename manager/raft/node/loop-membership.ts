@@ -6,6 +6,7 @@ import { type ConfState, type Entry, isConfChange, type Snapshot } from "raft-ts
 import { ClusterError } from "../../../shared/errors.ts";
 import { decideChange, decodeChange, toConfChange, VOID_CHANGE } from "../log/member-entry.ts";
 import { newRaftId } from "../log/raft-folders.ts";
+import type { WireStatus } from "../loop-protocol.ts";
 import {
   agrees,
   applyMemberChange,
@@ -19,7 +20,6 @@ import {
   survivesRemoval,
 } from "../membership.ts";
 import type { JoinRequest, JoinResponse } from "../peers/transport.ts";
-import type { WireStatus } from "../protocol.ts";
 import { ConfQueue } from "./conf-queue.ts";
 import { isLeader, type LoopContext } from "./loop-context.ts";
 

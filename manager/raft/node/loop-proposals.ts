@@ -1,6 +1,6 @@
 /** Appends the main thread's proposals to the log and reports their outcome. */
 import { type Entry, isConfChange } from "raft-ts";
-import { type Packed, pack, unpack, type WireError } from "../protocol.ts";
+import { type Packed, pack, unpack, type WireError } from "../loop-protocol.ts";
 import { isLeader, type LoopContext } from "./loop-context.ts";
 
 /** Must fit into one message between managers. */

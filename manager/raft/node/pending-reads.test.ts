@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { FromLoop } from "../protocol.ts";
+import type { FromLoop } from "../loop-protocol.ts";
 import { PendingReads } from "./pending-reads.ts";
 
 let nowMs: number;

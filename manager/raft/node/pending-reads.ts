@@ -3,7 +3,7 @@
  * the next request. Lost requests are repeated.
  */
 import type { RawNode, ReadState } from "raft-ts";
-import type { WireError } from "../protocol.ts";
+import type { WireError } from "../loop-protocol.ts";
 import type { LoopContext } from "./loop-context.ts";
 
 const RETRY_MS = 300;

@@ -28,7 +28,7 @@ export function newNode(options: LoopOptions): RawNode {
     // A forwarded proposal could be lost silently; the control service finds the leader.
     disableProposalForwarding: true,
     stepDownOnRemoval: true,
-    // Overlapping writes cause these traces, which are no news for an operator.
+    // Overlapping writes cause these traces, which an operator need not see.
     trace: (level, text) => logger[text.endsWith("; ignoring") ? "debug" : level]({}, text),
   });
 }

@@ -14,14 +14,14 @@ import {
   type Ready,
 } from "raft-ts";
 import { LogWriter } from "../log/log-writer.ts";
-import { SendQueue } from "../peers/send-queue.ts";
 import {
   type Handlers,
   handleWith,
   type Operation,
   type ToLoop,
   toWireError,
-} from "../protocol.ts";
+} from "../loop-protocol.ts";
+import { SendQueue } from "../peers/send-queue.ts";
 import { FastFailover } from "./fast-failover.ts";
 import { KeyRotation } from "./key-rotation.ts";
 import { transferLead } from "./lead-transfer.ts";
@@ -57,7 +57,7 @@ export class RaftLoop {
   /** Raft gets the responses when the main thread has applied the entries up to `last`. */
   #applying: { readonly last: number; readonly responses: readonly Message[] }[] = [];
   #draining = false;
-  /** The term in which this manager leads, and the one that the main thread knows of. */
+  /** The term in which this manager leads, and the term that the main thread knows of. */
   #leadTerm = 0;
   #toldTerm = 0;
   #lastReportMs = 0;

@@ -1,8 +1,8 @@
 /** Runs Raft in the caller's thread, for tests without a build. */
 import { HostConsensus } from "../host/host-consensus.ts";
 import { startRaft } from "../host/raft-thread.ts";
+import type { FromLoop, ToLoop } from "../loop-protocol.ts";
 import type { ConsensusOptions, RunningConsensus } from "../options.ts";
-import type { FromLoop, ToLoop } from "../protocol.ts";
 
 export async function startConsensusInline(options: ConsensusOptions): Promise<RunningConsensus> {
   const { machine, logger, signal: _, ...threadOptions } = options;

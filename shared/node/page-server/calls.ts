@@ -150,7 +150,7 @@ export function sendRefusal(
   }
   // Skips the rest of a refused body.
   if (!incoming.complete) response.setHeader("Connection", "close");
-  // Somebody who opens the page reads it, such as where the managers are.
+  // A browser shows the message to the user, so it gets plain text.
   if (incoming.headers.accept?.startsWith("text/html") === true) {
     response.writeHead(status, { "Content-Type": "text/plain; charset=utf-8" });
     response.end(`${message}\n`);

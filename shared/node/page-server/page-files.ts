@@ -1,4 +1,4 @@
-/** Serves the web page's files. Each is compressed once, when somebody first asks for it. */
+/** Serves the web page's files. Each is compressed once, at its first request. */
 import { createHash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -41,7 +41,7 @@ interface PageFile {
 export class PageFiles {
   readonly #folder: string;
   #names: ReadonlySet<string> | undefined;
-  /** No promises: one that failed would fail for ever. */
+  /** Holds no promises, because a rejected promise would fail for ever. */
   readonly #files = new Map<string, PageFile>();
 
   constructor(folder: string) {

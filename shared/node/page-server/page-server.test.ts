@@ -259,7 +259,7 @@ describe("a WebSocket", () => {
     await once(sleeper, "close");
   });
 
-  test("is refused to a page of another origin, and to one that was rebound", async () => {
+  test("is refused to a page of another origin, and to a page whose name was rebound", async () => {
     const statusOf = async (headers: Record<string, string>): Promise<string> => {
       const [error] = await once(page.connect("/stream/services", "operator", headers), "error");
       return (error as Error).message;

@@ -32,9 +32,13 @@ it("acknowledges old entries up to the commit index, even if they are compacted"
 describe("a snapshot", () => {
   it.each([
     { name: "of a group that it is in: taken", confState: MEMBERS, index: 9 },
-    { name: "of one in which it is a learner: taken", confState: membersOf([2], [1]), index: 9 },
     {
-      name: "of one that it is leaving: taken",
+      name: "of a group in which it is a learner: taken",
+      confState: membersOf([2], [1]),
+      index: 9,
+    },
+    {
+      name: "of a group that it is leaving: taken",
       confState: { ...membersOf([2]), votersOutgoing: [1, 2] },
       index: 9,
     },

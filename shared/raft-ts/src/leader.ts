@@ -138,10 +138,10 @@ function handleRejection(raft: Raft, progress: Progress, m: Message): void {
 }
 
 function handleAck(raft: Raft, progress: Progress, m: Message): void {
-  // For a probe, an ack of a known match is news.
-  const news =
+  // For a probe, an ack of a known match counts as progress.
+  const advanced =
     progress.maybeUpdate(m.index) || (progress.match === m.index && progress.state === "probe");
-  if (!news) return;
+  if (!advanced) return;
   switch (progress.state) {
     case "probe":
       progress.becomeReplicate();

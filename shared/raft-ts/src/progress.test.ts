@@ -19,14 +19,14 @@ function fieldsOf({ state, match, next, sentCommit, paused }: Progress): object 
 
 describe("an ack", () => {
   it.each([
-    { name: "of what is known is no news", index: 5, news: false, match: 5, next: 8 },
-    { name: "of less is no news", index: 3, news: false, match: 5, next: 8 },
-    { name: "of what is in flight moves match alone", index: 7, news: true, match: 7, next: 8 },
-    { name: "of more than was sent moves both", index: 9, news: true, match: 9, next: 10 },
-  ])("$name", ({ index, news, match, next }) => {
+    { name: "of what is known changes nothing", index: 5, advanced: false, match: 5, next: 8 },
+    { name: "of less changes nothing", index: 3, advanced: false, match: 5, next: 8 },
+    { name: "of what is in flight moves match alone", index: 7, advanced: true, match: 7, next: 8 },
+    { name: "of more than was sent moves both", index: 9, advanced: true, match: 9, next: 10 },
+  ])("$name", ({ index, advanced, match, next }) => {
     const one = progress("replicate", { match: 5, next: 8, paused: true });
-    expect(one.maybeUpdate(index)).toBe(news);
-    expect(one).toMatchObject({ match, next, paused: !news });
+    expect(one.maybeUpdate(index)).toBe(advanced);
+    expect(one).toMatchObject({ match, next, paused: !advanced });
   });
 });
 

@@ -4,7 +4,6 @@
  *
  *     npm run bench:page [-- --nodes 1000 --tasks 20000 --changes 500 --seconds 10]
  */
-
 import type { CDPSession, Page } from "playwright-core";
 import { readOptions, wholeNumber } from "../../lib/options.ts";
 import { openBrowser } from "../../lib/page/browser.ts";
@@ -36,7 +35,7 @@ const FRAMES = `new Promise((resolve) => {
   };
   requestAnimationFrame(frame);
 })`;
-/** Scrolls through the whole map meanwhile. */
+/** Scrolls through the whole map during the measurement. */
 const SCROLL = `{
   const view = document.querySelector("main");
   const start = performance.now();

@@ -141,8 +141,8 @@ export async function startCluster(
   return {
     managers,
     leader: async () => {
-      await until(() => leading() !== undefined, "somebody leads");
-      return leading() ?? fail("nobody leads");
+      await until(() => leading() !== undefined, "a manager leads");
+      return leading() ?? fail("no manager leads");
     },
     settled: () =>
       until(

@@ -9,7 +9,7 @@ import { type Logger, silentLogger } from "../../../shared/logger.ts";
 import { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { raiseThreadPriority } from "../../../shared/node/thread-priority.ts";
 import { TlsIdentity } from "../../../shared/node/tls.ts";
-import { StoreWork } from "../rhythm/store-work.ts";
+import { StoreWork } from "../heartbeat-gap/store-work.ts";
 import type { FromChild, ManagerConfig, ToChild, Work } from "./protocol.ts";
 
 function say(message: FromChild, sent: () => void = () => {}): void {

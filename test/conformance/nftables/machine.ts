@@ -120,8 +120,8 @@ export class Machine {
   async virtual(container: Container, networkId: string): Promise<void> {
     const topology = this.#topology;
     if (topology === undefined) throw new Error("nothing is in force");
-    const wish = { topology, networkIds: new Set([networkId]), salt: container.name };
+    const desired = { topology, networkIds: new Set([networkId]), salt: container.name };
     const signal = AbortSignal.timeout(BOUND_MS);
-    await this.#enter(container).nft(renderTable(planVirtual(wish, NO_VIRTUAL).table), signal);
+    await this.#enter(container).nft(renderTable(planVirtual(desired, NO_VIRTUAL).table), signal);
   }
 }

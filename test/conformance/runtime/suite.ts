@@ -155,7 +155,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
       expect(observed.finishedMs).toBeGreaterThanOrEqual(observed.startedMs ?? Number.NaN);
     });
 
-    test("one that has run does not run again", async () => {
+    test("a task that has run does not run again", async () => {
       const exits = task({ kind: "exits", code: 0 });
       await run(harness.runtime, exits);
       const { startedMs } = await untilExited(harness, exits.task.id);
@@ -163,7 +163,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
       expect(again).toMatchObject({ state: "exited", startedMs });
     });
 
-    test("one that ignores the stop signal is killed after the grace period", async () => {
+    test("a task that ignores the stop signal is killed after the grace period", async () => {
       const { runtime } = harness;
       const stubborn = task({ kind: "ignores-stop" });
       await run(runtime, stubborn);
@@ -178,7 +178,7 @@ export function runtimeConformance(open: () => Promise<RuntimeHarness>): void {
       expect(await runtime.inspect(stubborn.task.id, never)).toMatchObject({ exitCode: 137 });
     });
 
-    test("removing one that runs ends it", async () => {
+    test("removing a running task ends it", async () => {
       const { runtime } = harness;
       const idle = task({ kind: "idle" });
       await run(runtime, idle);

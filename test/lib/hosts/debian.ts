@@ -37,7 +37,7 @@ mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$3" \
   --aptopt='Acquire::Check-Valid-Until "false"' "$2" "$1.partial" "deb $mirror $2 main" >&2
 runs "$1.partial" "$4" >/dev/null
 mv "$1.partial" "$1"
-# Those of earlier lists of packages, when nobody has used them for a week.
+# Removes the root file systems of earlier package lists after a week without use.
 find "\${1%/*}" -mindepth 1 -maxdepth 1 -type d ! -name 'docker-*' -mtime +7 -exec rm -rf {} +
 `;
 

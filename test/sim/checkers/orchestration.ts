@@ -34,9 +34,12 @@ export function checkForward(before: Task, after: Task): Violation | undefined {
   if (TASK_STATES[to] < TASK_STATES[from]) {
     return new Violation("task states only forward", `${after.id} from ${from} to ${to}`);
   }
-  const [wished, wishes] = [before.desiredState, after.desiredState];
-  if (DESIRED_STATES.indexOf(wishes) < DESIRED_STATES.indexOf(wished)) {
-    return new Violation("desired states only forward", `${after.id} from ${wished} to ${wishes}`);
+  const [desiredBefore, desiredAfter] = [before.desiredState, after.desiredState];
+  if (DESIRED_STATES.indexOf(desiredAfter) < DESIRED_STATES.indexOf(desiredBefore)) {
+    return new Violation(
+      "desired states only forward",
+      `${after.id} from ${desiredBefore} to ${desiredAfter}`,
+    );
   }
   if (before.nodeId !== "" && before.nodeId !== after.nodeId) {
     const what = `${after.id} from ${before.nodeId} to ${after.nodeId}`;

@@ -43,7 +43,7 @@ import {
   type ShimMessage,
   type ShimRequest,
   SOCKET_NAME,
-} from "./protocol.ts";
+} from "./shim-protocol.ts";
 
 /** For the output of children that outlive the process. */
 const DRAIN_MS = 1_000;

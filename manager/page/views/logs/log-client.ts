@@ -3,7 +3,7 @@ import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Instant } from "../../../../shared/clock.ts";
 import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { LogLines, newestOf, wholePage } from "./log-lines.ts";
-import { type LogBatch, type LogLine, LogParser } from "./log-stream.ts";
+import { type LogBatch, LogParser, type ShownLine } from "./log-stream.ts";
 
 export type LogReadState =
   | { readonly kind: "loading" }
@@ -18,7 +18,7 @@ const DRAW_MS = 100;
 const LAG_MS = 10_000;
 const QUERY = "stdout=1&stderr=1&timestamps=1&details=1";
 
-export class LogReader {
+export class LogClient {
   readonly lines: LogLines = new LogLines();
   /** Counts the changes of the lines. */
   readonly revision: Signal<number> = signal(0);
@@ -30,7 +30,7 @@ export class LogReader {
   readonly #tail: number;
   readonly #until: Instant | undefined;
   #sources: readonly string[] = [];
-  #pending: LogLine[] = [];
+  #pending: ShownLine[] = [];
   #drawing: ReturnType<typeof setTimeout> | undefined;
 
   /**
@@ -134,7 +134,7 @@ export class LogReader {
     openStream(path, { chunk, lost }, this.#closed.signal);
   }
 
-  #addSoon(lines: readonly LogLine[]): void {
+  #addSoon(lines: readonly ShownLine[]): void {
     for (const line of lines) this.#pending.push(line);
     if (lines.length > 0) this.#drawing ??= setTimeout(() => this.#draw(), DRAW_MS);
   }
@@ -147,7 +147,7 @@ export class LogReader {
     this.#add(lines);
   }
 
-  #add(lines: readonly LogLine[]): void {
+  #add(lines: readonly ShownLine[]): void {
     if (lines.length === 0) return;
     this.lines.add(lines);
     this.revision.value++;

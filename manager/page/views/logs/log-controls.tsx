@@ -6,12 +6,12 @@ import { address, go, link, moment, setParams } from "../../address-client.ts";
 import { taskName } from "../../cluster.ts";
 import { Search } from "../../search.tsx";
 import { saveText } from "./download-client.ts";
-import type { LogReader } from "./log-client.ts";
+import type { LogClient } from "./log-client.ts";
 import type { LogSource } from "./log-source.ts";
 
 interface LogControlsProps {
   readonly name: string;
-  readonly reader: LogReader;
+  readonly reader: LogClient;
   readonly source: LogSource;
   readonly follows: Signal<boolean>;
   /** Chooses the next line that the search finds, or the one before. */

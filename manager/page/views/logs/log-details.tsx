@@ -3,10 +3,10 @@ import type { JSX } from "preact";
 import { formatAddress } from "../../address.ts";
 import { link } from "../../address-client.ts";
 import { nodes, taskName, tasks } from "../../cluster.ts";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
 interface LogDetailsProps {
-  readonly line: LogLine;
+  readonly line: ShownLine;
   readonly close: () => void;
 }
 

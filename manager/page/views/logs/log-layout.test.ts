@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { layOut, lineAt, rowCount } from "./log-layout.ts";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
-const lines = (...texts: string[]): readonly LogLine[] =>
+const lines = (...texts: string[]): readonly ShownLine[] =>
   texts.map((text) => ({ atMs: 0, task: "t", isError: false, text }));
 
 test("gives each line a row, or as many as it needs when it wraps", () => {

@@ -1,11 +1,11 @@
 /** Which rows of the screen a line takes, so that only the visible lines are drawn. */
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
 /** Row where each line begins; one more entry has the number of rows. */
 export type Layout = readonly number[];
 
 /** @param columns where lines wrap; undefined: each takes one row */
-export function layOut(lines: readonly LogLine[], columns: number | undefined): Layout {
+export function layOut(lines: readonly ShownLine[], columns: number | undefined): Layout {
   const rows = [0];
   let row = 0;
   for (const { text } of lines) {

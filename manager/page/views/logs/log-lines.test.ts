@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { LogLines, MOST_LINES, newestOf, wholePage } from "./log-lines.ts";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
-const line = (atMs: number, text = String(atMs), task = "t1"): LogLine => ({
+const line = (atMs: number, text = String(atMs), task = "t1"): ShownLine => ({
   atMs,
   task,
   text,
   isError: false,
 });
-const texts = (lines: readonly LogLine[]): readonly string[] => lines.map(({ text }) => text);
+const texts = (lines: readonly ShownLine[]): readonly string[] => lines.map(({ text }) => text);
 
 test("orders lines of several nodes by time, and older ones before", () => {
   const lines = new LogLines();
@@ -34,7 +34,7 @@ test("filters and searches what is there and what comes", () => {
 
 test("drops the oldest lines when there are too many", () => {
   const lines = new LogLines();
-  const isEven = ({ atMs }: LogLine): boolean => atMs % 2 === 0;
+  const isEven = ({ atMs }: ShownLine): boolean => atMs % 2 === 0;
   lines.filter(isEven, isEven);
   lines.add(Array.from({ length: MOST_LINES }, (_, atMs) => line(atMs)));
   lines.add([line(MOST_LINES), line(MOST_LINES + 1)]);

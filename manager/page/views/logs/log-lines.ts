@@ -1,8 +1,8 @@
 /** The lines that the page holds, by time, and which of them it shows. */
 import type { Instant } from "../../../../shared/clock.ts";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
-export type Filter = (line: LogLine) => boolean;
+export type Filter = (line: ShownLine) => boolean;
 
 /** More would slow the browser down. */
 export const MOST_LINES = 200_000;
@@ -11,31 +11,31 @@ const nothing: Filter = () => false;
 const everything: Filter = () => true;
 
 export class LogLines {
-  #all: readonly LogLine[] = [];
-  #shown: readonly LogLine[] = [];
-  #found: readonly LogLine[] = [];
+  #all: readonly ShownLine[] = [];
+  #shown: readonly ShownLine[] = [];
+  #found: readonly ShownLine[] = [];
   #isShown = everything;
   #isFound = nothing;
 
-  get all(): readonly LogLine[] {
+  get all(): readonly ShownLine[] {
     return this.#all;
   }
 
-  get shown(): readonly LogLine[] {
+  get shown(): readonly ShownLine[] {
     return this.#shown;
   }
 
   /** Those of the shown lines that a search finds. */
-  get found(): readonly LogLine[] {
+  get found(): readonly ShownLine[] {
     return this.#found;
   }
 
   /** Nodes send at their own pace, so that a line may belong before others. */
-  add(lines: readonly LogLine[]): void {
+  add(lines: readonly ShownLine[]): void {
     const sorted = lines.toSorted(byTime);
     const [first] = sorted;
     if (first === undefined) return;
-    const before = (held: readonly LogLine[]) => held.slice(0, firstAt(held, first.atMs));
+    const before = (held: readonly ShownLine[]) => held.slice(0, firstAt(held, first.atMs));
     const kept = before(this.#all);
     const tail = this.#all.slice(kept.length).concat(sorted).sort(byTime);
     const shown = tail.filter(this.#isShown);
@@ -55,7 +55,7 @@ export class LogLines {
   #dropOldest(): void {
     const [first] = this.#all.slice(-MOST_LINES);
     if (this.#all.length <= MOST_LINES || first === undefined) return;
-    const after = (held: readonly LogLine[]) => held.slice(firstAt(held, first.atMs));
+    const after = (held: readonly ShownLine[]) => held.slice(firstAt(held, first.atMs));
     this.#all = after(this.#all);
     this.#shown = after(this.#shown);
     this.#found = after(this.#found);
@@ -63,7 +63,7 @@ export class LogLines {
 }
 
 /** Index of the first line at that time or later. */
-export function firstAt(lines: readonly LogLine[], atMs: Instant): number {
+export function firstAt(lines: readonly ShownLine[], atMs: Instant): number {
   let low = 0;
   let high = lines.length;
   while (low < high) {
@@ -75,7 +75,7 @@ export function firstAt(lines: readonly LogLine[], atMs: Instant): number {
 }
 
 export interface Page {
-  readonly lines: readonly LogLine[];
+  readonly lines: readonly ShownLine[];
   /** There are no older ones. */
   readonly isFirst: boolean;
 }
@@ -85,7 +85,7 @@ export interface Page {
  * last second, those of a quiet one of days.
  * @param most of each task
  */
-export function wholePage(lines: readonly LogLine[], most: number): Page {
+export function wholePage(lines: readonly ShownLine[], most: number): Page {
   const tasks = new Map<string, { count: number; fromMs: Instant }>();
   for (const { task, atMs } of lines) {
     const own = tasks.get(task) ?? { count: 0, fromMs: atMs };
@@ -97,12 +97,12 @@ export function wholePage(lines: readonly LogLine[], most: number): Page {
 }
 
 /** The newest line of each task. */
-export function newestOf(lines: readonly LogLine[]): ReadonlyMap<string, Instant> {
+export function newestOf(lines: readonly ShownLine[]): ReadonlyMap<string, Instant> {
   const newest = new Map<string, Instant>();
   for (const { task, atMs } of lines) newest.set(task, Math.max(atMs, newest.get(task) ?? 0));
   return newest;
 }
 
-function byTime(a: LogLine, b: LogLine): number {
+function byTime(a: ShownLine, b: ShownLine): number {
   return a.atMs - b.atMs;
 }

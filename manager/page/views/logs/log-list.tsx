@@ -5,12 +5,12 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type Layout, layOut, lineAt, rowCount } from "./log-layout.ts";
 import { firstAt } from "./log-lines.ts";
 import { LogRow, type RowLook } from "./log-row.tsx";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
 export interface LogListProps extends RowLook {
-  readonly lines: readonly LogLine[];
+  readonly lines: readonly ShownLine[];
   readonly wraps: boolean;
-  readonly chosen: Signal<LogLine | undefined>;
+  readonly chosen: Signal<ShownLine | undefined>;
   /** The end stays in sight while lines come. */
   readonly follows: Signal<boolean>;
   readonly reachedTop: () => void;
@@ -82,7 +82,7 @@ export function LogList(props: LogListProps): JSX.Element {
 }
 
 const PROBE_COLUMNS = 100;
-const PROBE: LogLine = { atMs: 0, task: "", isError: false, text: "0".repeat(PROBE_COLUMNS) };
+const PROBE: ShownLine = { atMs: 0, task: "", isError: false, text: "0".repeat(PROBE_COLUMNS) };
 
 /** Measures a hidden row. */
 function useSize(box: RefObject<HTMLDivElement | null>, taskColumns: number): Size {
@@ -114,7 +114,7 @@ function useAnchor(
   layout: Layout,
   rowPx: number,
 ): (topPx: number) => void {
-  const held = useRef<{ readonly line: LogLine; readonly offsetPx: number } | null>(null);
+  const held = useRef<{ readonly line: ShownLine; readonly offsetPx: number } | null>(null);
   useLayoutEffect(() => {
     const at = box.current;
     if (at === null) return;
@@ -134,8 +134,8 @@ function useAnchor(
 /** Scrolls to a line when it is chosen out of sight, as by a search. */
 function useSight(
   box: RefObject<HTMLDivElement | null>,
-  lines: readonly LogLine[],
-  chosen: LogLine | undefined,
+  lines: readonly ShownLine[],
+  chosen: ShownLine | undefined,
   layout: Layout,
   rowPx: number,
 ): void {
@@ -149,7 +149,7 @@ function useSight(
 }
 
 /** Of the line, or of the next one if a filter hides it. */
-function indexOf(lines: readonly LogLine[], line: LogLine): number {
+function indexOf(lines: readonly ShownLine[], line: ShownLine): number {
   const first = firstAt(lines, line.atMs);
   let index = first;
   while (lines[index]?.atMs === line.atMs && lines[index] !== line) index++;
@@ -158,8 +158,8 @@ function indexOf(lines: readonly LogLine[], line: LogLine): number {
 
 function moveChoice(
   event: KeyboardEvent,
-  lines: readonly LogLine[],
-  chosen: Signal<LogLine | undefined>,
+  lines: readonly ShownLine[],
+  chosen: Signal<ShownLine | undefined>,
 ): void {
   const by = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   const at = chosen.value === undefined ? -1 : lines.indexOf(chosen.value);

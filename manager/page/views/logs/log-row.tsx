@@ -1,7 +1,7 @@
 /** One line of a log. */
 import type { JSX } from "preact";
 import type { Search } from "./log-search.ts";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 import { formatLogTime } from "./log-time.ts";
 
 export interface TaskLabel {
@@ -23,7 +23,7 @@ export interface RowLook {
 }
 
 interface LogRowProps {
-  readonly line: LogLine;
+  readonly line: ShownLine;
   readonly look: RowLook;
   readonly isChosen: boolean;
   /** Columns. */

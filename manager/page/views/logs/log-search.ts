@@ -1,4 +1,4 @@
-/** Finds what somebody typed, in any case; between slashes, it is a regular expression. */
+/** Finds what the user typed, in any case; between slashes, it is a regular expression. */
 
 export interface Search {
   readonly finds: (text: string) => boolean;
@@ -24,7 +24,7 @@ function patternOf(query: string): string {
   return query.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 }
 
-/** It is not while somebody types it. */
+/** A half-typed expression is often invalid. */
 function isValid(expression: string): boolean {
   try {
     return new RegExp(expression, "i") !== undefined;

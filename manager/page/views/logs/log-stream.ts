@@ -2,7 +2,7 @@
 import type { Instant } from "../../../../shared/clock.ts";
 import { type Level, levelOf } from "./level.ts";
 
-export interface LogLine {
+export interface ShownLine {
   /** With a fraction: the order of lines is finer than a millisecond. */
   readonly atMs: Instant;
   readonly task: string;
@@ -12,7 +12,7 @@ export interface LogLine {
 }
 
 export interface LogBatch {
-  readonly lines: readonly LogLine[];
+  readonly lines: readonly ShownLine[];
   /** What the managers say about lines that they could not get. */
   readonly warnings: readonly string[];
 }
@@ -32,7 +32,7 @@ export class LogParser {
 
   push(chunk: Uint8Array): LogBatch {
     const bytes = joined(this.#rest, chunk);
-    const lines: LogLine[] = [];
+    const lines: ShownLine[] = [];
     const warnings: string[] = [];
     let at = 0;
     for (let end = endOfNext(bytes, at); end !== undefined; end = endOfNext(bytes, at)) {
@@ -78,7 +78,7 @@ const TASK = "com.docker.swarm.task.id=";
 const TERMINAL_CODES = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\))/g;
 
 /** `2026-12-24T03:12:00.123456789Z KEY=VALUE,… text`, as `timestamps` and `details` ask for. */
-function parseLine(line: string, isError: boolean): LogLine | undefined {
+function parseLine(line: string, isError: boolean): ShownLine | undefined {
   const afterTime = line.indexOf(" ");
   const afterDetails = line.indexOf(" ", afterTime + 1);
   const atMs = parseTime(line.slice(0, afterTime));

@@ -7,7 +7,7 @@ import { address, query } from "../../address-client.ts";
 import { services, taskName, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
 import { LEVELS, type Level } from "./level.ts";
-import { LogReader } from "./log-client.ts";
+import { LogClient } from "./log-client.ts";
 import { LogControls } from "./log-controls.tsx";
 import { LogDetails } from "./log-details.tsx";
 import type { Filter } from "./log-lines.ts";
@@ -15,7 +15,7 @@ import { LogList } from "./log-list.tsx";
 import type { TaskLabel } from "./log-row.tsx";
 import { type Search, searchFor } from "./log-search.ts";
 import type { LogSource } from "./log-source.ts";
-import type { LogLine } from "./log-stream.ts";
+import type { ShownLine } from "./log-stream.ts";
 
 interface LogViewProps {
   readonly name: string;
@@ -33,7 +33,7 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
   const reader = useReader(source, until, attempts.value);
   const search = useMemo(() => searchFor(query.value), [query.value]);
   const follows = useSignal(true);
-  const chosen = useSignal<LogLine | undefined>(undefined);
+  const chosen = useSignal<ShownLine | undefined>(undefined);
   const labels = useMemo(() => new Map<string, TaskLabel>(), []);
   useFilter(reader, search);
   reader.revision.value; // drawn again when lines come
@@ -87,11 +87,11 @@ function useReader(
   { paths, tasks: own }: LogSource,
   until: Instant | undefined,
   attempt: number,
-): LogReader {
-  const [reader, setReader] = useState(() => new LogReader(0, until));
+): LogClient {
+  const [reader, setReader] = useState(() => new LogClient(0, until));
   useEffect(() => {
     const tail = Math.round(PAGE_LINES / Math.max(1, own.length));
-    const next = new LogReader(Math.max(FEWEST_OF_A_TASK, tail), until);
+    const next = new LogClient(Math.max(FEWEST_OF_A_TASK, tail), until);
     const timer = setTimeout(
       () => void next.read(paths).then(() => setReader(next)),
       until === undefined ? 0 : SETTLE_MS,
@@ -107,7 +107,7 @@ function useReader(
   return reader;
 }
 
-function useFilter(reader: LogReader, search: Search | undefined): void {
+function useFilter(reader: LogClient, search: Search | undefined): void {
   const least = address.value.params["level"];
   useMemo(() => {
     const from = LEVELS.indexOf(least as Level);
@@ -118,7 +118,7 @@ function useFilter(reader: LogReader, search: Search | undefined): void {
 }
 
 interface StateProps {
-  readonly reader: LogReader;
+  readonly reader: LogClient;
   readonly lines: number;
   readonly isLive: boolean;
   readonly tryAgain: () => void;

@@ -6,7 +6,7 @@ import type { LiveService, LiveTask } from "../../../../shared/live/protocol.ts"
 export interface SlotRow {
   /** `web.1`; for a global service, `web.NODE`. */
   readonly name: string;
-  /** Up to date; the last one that ended if none runs in its place. */
+  /** Up to date; if no task runs in the slot, the last task that ended. */
   readonly current: LiveTask | undefined;
   /** What an update has yet to replace, or what stops. */
   readonly before: LiveTask | undefined;

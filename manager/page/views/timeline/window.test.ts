@@ -39,9 +39,9 @@ const timeline: Timeline = {
   events: [event("a", hour.fromMs + HOUR / 2)],
 };
 
-test("news are added once, and old ones not again", () => {
-  const news = [event("old", hour.fromMs), event("a", hour.fromMs + HOUR / 2), event("b", now)];
-  const next = withNewEvents(timeline, hour, news);
+test("adds new events once, and skips known ones", () => {
+  const added = [event("old", hour.fromMs), event("a", hour.fromMs + HOUR / 2), event("b", now)];
+  const next = withNewEvents(timeline, hour, added);
   expect(next.events.map(({ id }) => id)).toEqual(["a", "b"]);
   expect(next.counts.deploy.reduce((a, b) => a + b)).toBe(2);
   expect(next.counts.deploy[119]).toBe(1);

@@ -55,14 +55,14 @@ export function bucketOf(window: Window, at: Instant): number {
 export function withNewEvents(
   timeline: Timeline,
   window: Window,
-  news: readonly TimelineEvent[],
+  added: readonly TimelineEvent[],
 ): Timeline {
   const oldest = timeline.events[0]?.atMs ?? window.fromMs;
   const events = new Map(timeline.events.map((event) => [event.id, event]));
   const counts = Object.fromEntries(
     Object.entries(timeline.counts).map(([kind, count]) => [kind, [...count]]),
   ) as Record<TimelineKind, number[]>;
-  for (const event of news) {
+  for (const event of added) {
     const { id, kind, atMs, count = 1 } = event;
     // Older ones are counted already, but may not be among the newest that were listed.
     if (atMs < oldest) continue;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ip, raw, subnet } from "../../../test/lib/network-values.ts";
+import { planRoutes, routeWords } from "./plan-container-routes.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
-import { planRoutes, routeWords } from "./plan-routes.ts";
 
 const fourth = (n: number): OverlayPlan["subnets"][number] => ({
   subnet: subnet(`10.${n}.0.0/24`),

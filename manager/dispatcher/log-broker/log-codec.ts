@@ -10,7 +10,7 @@ import {
 } from "../../../shared/domain/message-fields.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 import { plainLine } from "../../../shared/plain-text.ts";
-import type { LogItem, LogLine, ReadLogs } from "./types.ts";
+import type { LogItem, LogLine, ReadLogs } from "./log-types.ts";
 
 const MAX_ATTRIBUTES = 4_096;
 const STDOUT = 1;

@@ -4,13 +4,13 @@ import type { NetworkId } from "../../../shared/ids.ts";
 import { type IpAddress, parseIpAddress } from "../../../shared/ip.ts";
 import { TaskRejected } from "../../runtime/runtime.ts";
 
-export interface WantedPlace {
+export interface TaskAddresses {
   readonly networkId: NetworkId;
   readonly addresses: readonly IpAddress[];
 }
 
 /** A task on its host's network has none. */
-export function wantedPlaces(given: readonly NetworkAttachment[]): readonly WantedPlace[] {
+export function parseTaskAddresses(given: readonly NetworkAttachment[]): readonly TaskAddresses[] {
   return given.flatMap(({ networkId, addresses: cidrs }) => {
     const addresses = cidrs.flatMap((cidr) => parseIpAddress(cidr.split("/")[0] ?? "") ?? []);
     if (addresses.length < cidrs.length) {

@@ -13,8 +13,8 @@ import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { ChangeLog } from "./change-log.ts";
+import { hostnameOf, slotLabel } from "./display-names.ts";
 import { fieldChanges } from "./field-changes.ts";
-import { hostnameOf, slotLabel } from "./names.ts";
 import { actionOf, type Pair } from "./pair.ts";
 import { isWaiting, waitingTasks } from "./waiting.ts";
 

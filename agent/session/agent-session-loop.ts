@@ -22,7 +22,7 @@ import type { TaskWorker } from "../task/worker-loop.ts";
 import { decodeAssignments, decodeLogDriver } from "./decode-assignments.ts";
 import { ManagerChoice } from "./next-manager.ts";
 import { StatusReporter } from "./status-reporter.ts";
-import type { TaskStreams } from "./task-streams.ts";
+import type { TaskStreamClient } from "./task-streams.ts";
 
 type AgentMessage = skep.v1.AgentMessage.$Properties;
 type ManagerMessage = skep.v1.ManagerMessage.$Properties;
@@ -39,7 +39,7 @@ export interface ManagerConnection {
 }
 export type Connect = (addr: string, signal: AbortSignal) => ManagerConnection;
 
-export interface LogSource {
+export interface LogSubscriptions {
   subscribe(subscription: LogSubscription, connection: ManagerConnection): void;
   /** After a reset, readers subscribe again. */
   reset(): void;
@@ -54,8 +54,8 @@ export interface AgentSessionOptions {
     TaskWorker,
     "apply" | "statuses" | "onStatus" | "onHealth" | "setDefaultLogDriver"
   >;
-  readonly logs?: LogSource;
-  readonly taskStreams?: Pick<TaskStreams, "open">;
+  readonly logs?: LogSubscriptions;
+  readonly taskStreams?: Pick<TaskStreamClient, "open">;
   /** Absent: managers send no networks. */
   readonly networks?: Pick<NetworkLoop, "receive" | "reset">;
   /** Called at every connect, and every 20 s. */
@@ -332,12 +332,12 @@ export class AgentSession {
     }
     this.#learnManagers(view.managers ?? []);
     this.#options.worker.setDefaultLogDriver(decodeLogDriver(view));
-    const news: Partial<ClusterUpdate> = {
+    const update: Partial<ClusterUpdate> = {
       ...(view.rootCaPem?.length && { rootCaPem: new TextDecoder().decode(view.rootCaPem) }),
       ...(view.desiredRole && { desiredRole: view.desiredRole as "worker" | "manager" }),
       renewCertificate: view.renewCertificate ?? false,
     };
-    this.#options.membership.learn(news);
+    this.#options.membership.learn(update);
   }
 
   #learnManagers(peers: readonly skep.v1.ManagerPeer.$Properties[]): void {

@@ -17,7 +17,7 @@ import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import { type AttachRequest, attachContainer, detachContainer } from "../attachment-writes.ts";
 import { parseAttach } from "../parse-attach.ts";
-import { nodeOf } from "./control-grpc.ts";
+import { nodeOf } from "./remote-control-server.ts";
 
 export interface AttachmentPorts {
   readonly store: Store;

@@ -1,7 +1,7 @@
 /**
  * Measures heartbeat gaps and elections on three managers under load; there must be no elections.
  *
- *     npm run bench:rhythm [-- --tasks 100000 --snapshot 1000000 --watchers 100 --pages 50 --agents 1000]
+ *     npm run bench:heartbeat-gap [-- --tasks 100000 --snapshot 1000000 --watchers 100 --pages 50 --agents 1000]
  *     npm run soak:raft -- --minutes 60     full load instead: 64 writers, snapshots, bursts
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -113,7 +113,7 @@ async function stores(): Promise<void> {
 }
 
 async function realManagers(count: number): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "skep-bench-rhythm-"));
+  const folder = mkdtempSync(join(tmpdir(), "skep-bench-heartbeat-gap-"));
   const managers = await startManagers({ folder, count: 3, profileFolder: undefined });
   const seen = async (): Promise<Seen> => {
     const all = await Promise.all(
@@ -126,7 +126,7 @@ async function realManagers(count: number): Promise<void> {
   };
   const leader = managers.find((one) => one.leads) ?? managers[0];
   try {
-    if (leader === undefined) throw new Error("nobody leads");
+    if (leader === undefined) throw new Error("no manager leads");
     await sleep(FORGET_MS);
     let told = 0;
     await report(`${count} watchers of the leader that do not read`, seen, async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ServiceSpec } from "../shared/domain/spec.ts";
-import { changedServiceSpec, newServiceSpec, scaledServiceSpec } from "./service-spec.ts";
+import { changedServiceSpec, newServiceSpec, scaledServiceSpec } from "./apply-flags.ts";
 
 const create = (flags: Record<string, string | string[] | boolean>, args: string[] = []) =>
   newServiceSpec({ image: "web:1", args, flags });

@@ -14,7 +14,7 @@ import {
   rotate,
   SESSION_MS,
   type TunnelKey,
-} from "./keyring.ts";
+} from "./wireguard-keys.ts";
 
 const HOUR = 3_600_000;
 const pair = (n: number) => ({
@@ -39,7 +39,7 @@ describe("decides when to rotate a key", () => {
     ["C", { current: CURRENT, previous: PREVIOUS }, { now: SESSION_MS }, "retire"],
     ["C, too soon", { current: CURRENT, previous: PREVIOUS }, { now: SESSION_MS - 1 }, undefined],
     [
-      "C, somebody calls",
+      "C, a peer calls",
       { current: CURRENT, previous: PREVIOUS },
       { now: SESSION_MS, answering: { 0: both, 1: new Set(["b"]) } },
       undefined,
@@ -65,7 +65,7 @@ describe("decides when to rotate a key", () => {
       undefined,
     ],
     [
-      "D, one that did not answer before",
+      "D, a peer that did not answer before",
       { current: CURRENT, next: NEXT },
       { known: NEXT.publicKey, answering: { 0: new Set(["b"]), 1: both } },
       "switch",
