@@ -2,7 +2,7 @@
  * Writes snapshots of this manager's state while it works. The main thread sends one chunk per
  * request, so neither thread blocks for long.
  */
-import type { MemoryStorage } from "raft-ts";
+import type { Entry, MemoryStorage } from "raft-ts";
 import type { LogWriter } from "../log/log-writer.ts";
 import type { SnapshotMeta } from "../log/snapshot-file.ts";
 import type { SnapshotReader, SnapshotStore, SnapshotWriter } from "../log/snapshot-store.ts";
@@ -13,6 +13,11 @@ import type { LoopContext } from "./loop-context.ts";
 import type { MembershipDriver } from "./loop-membership.ts";
 
 const RETRY_MS = 30_000;
+/**
+ * An entry may hold thousands of changes, so their number bounds neither the log's memory nor the
+ * time of a start. A snapshot is also due when the log is larger than this and the last snapshot.
+ */
+export const SNAPSHOT_AFTER_BYTES: number = 16 << 20;
 
 type Progress =
   | { readonly step: "idle"; readonly notBefore: number }
@@ -27,6 +32,8 @@ export class SnapshotTaker {
   #progress: Progress = { step: "idle", notBefore: 0 };
   #startedMs = 0;
   #wanted = false;
+  /** Of the entries since the last snapshot began. */
+  #loggedBytes = 0;
   #policy: LogPolicy;
 
   constructor(
@@ -52,17 +59,30 @@ export class SnapshotTaker {
     this.maybeStart();
   }
 
+  committed(entries: readonly Entry[]): void {
+    for (const { data } of entries) this.#loggedBytes += data.length;
+  }
+
   maybeStart(): void {
-    const { storage, clock, emit, applied } = this.#loop;
+    const { clock, emit } = this.#loop;
     if (this.#progress.step !== "idle") return;
     const now = clock.now();
-    if (now < this.#progress.notBefore) return;
-    const since = applied - snapshotIndex(storage);
-    if (since <= 0 || (since < this.#policy.snapshotInterval && !this.#wanted)) return;
+    if (now < this.#progress.notBefore || !this.#isDue()) return;
     this.#wanted = false;
+    this.#loggedBytes = 0;
     this.#progress = { step: "asked" };
     this.#startedMs = now;
     emit({ kind: "image-wanted" });
+  }
+
+  #isDue(): boolean {
+    const { storage, snapshots, applied } = this.#loop;
+    const { snapshotInterval } = this.#policy;
+    const since = applied - snapshotIndex(storage);
+    const isLarge =
+      Number.isFinite(snapshotInterval) &&
+      this.#loggedBytes >= Math.max(SNAPSHOT_AFTER_BYTES, snapshots.newestBytes);
+    return since > 0 && (this.#wanted || isLarge || since >= snapshotInterval);
   }
 
   async onImage(index: number): Promise<void> {
@@ -133,6 +153,7 @@ export class SnapshotTaker {
   #retryLater(error: unknown): void {
     const { clock, logger } = this.#loop;
     logger.warn({ error }, "no snapshot could be written, trying later");
+    this.#wanted = true;
     this.#giveUp(clock.now() + RETRY_MS);
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SimCluster } from "../testing/sim-cluster.ts";
+import { SNAPSHOT_AFTER_BYTES } from "./loop-snapshots.ts";
 
 async function clusterOf(count: number, seed = 1, policy: Partial<SimCluster["policy"]> = {}) {
   const cluster = new SimCluster(seed);
@@ -33,6 +34,22 @@ describe("one manager", () => {
     await cluster.leader();
     expect(leader.machine.restores).toBe(1);
     expect(leader.machine.lines).toEqual(Array.from({ length: 50 }, (_, i) => `${i}`));
+  });
+
+  test.each([
+    ["takes a snapshot of a few large entries", 10_000, true],
+    ["takes none if snapshots are off", Number.POSITIVE_INFINITY, false],
+  ])("%s", async (_name, snapshotInterval, takes) => {
+    const cluster = await clusterOf(1, 1, { snapshotInterval });
+    const leader = await cluster.leader();
+    const isTakenAfterMore = async (): Promise<boolean> => {
+      const line = "x".repeat(SNAPSHOT_AFTER_BYTES / 4);
+      await cluster.clock.settle(cluster.propose(leader, line), 100, "a commit");
+      await cluster.clock.run(3000);
+      return leader.consensus.details().snapshotIndex > 0;
+    };
+    for (let i = 0; i < 3; i++) expect(await isTakenAfterMore()).toBe(false);
+    expect(await isTakenAfterMore()).toBe(takes);
   });
 });
 

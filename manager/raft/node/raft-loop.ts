@@ -287,6 +287,7 @@ export class RaftLoop {
       if (this.#stopped) break;
     }
     this.#proposals.hand(entries);
+    this.#taker.committed(entries);
     const { hardState } = this.#loop.node.basicStatus();
     if (this.#leadTerm === hardState.term && last.term === this.#leadTerm && this.#toldTerm === 0) {
       this.#toldTerm = this.#leadTerm;
