@@ -123,7 +123,7 @@ async function send(
       return;
     }
     case "list": {
-      const [contentType, chunks] = ["application/json", arrayChunks(answer.parts)];
+      const [contentType, chunks] = ["application/json", inTurns(answer.parts)];
       return send({ kind: "stream", contentType, chunks }, request, response, signal);
     }
     case "stream":
@@ -139,14 +139,9 @@ async function send(
 }
 
 /** Gives other work a turn between two parts, however fast the client reads. */
-async function* arrayChunks(parts: Iterable<readonly object[]>): AsyncIterable<Uint8Array> {
-  let opening = "[";
+async function* inTurns(parts: Iterable<string>): AsyncIterable<Uint8Array> {
   for (const part of parts) {
-    const bytes = Buffer.from(JSON.stringify(part));
-    bytes.write(opening);
-    yield bytes.subarray(0, -1);
-    opening = ",";
+    yield Buffer.from(part);
     await nextTurn();
   }
-  yield Buffer.from("]\n");
 }

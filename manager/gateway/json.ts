@@ -7,6 +7,8 @@ const DAY_MS = 86_400_000;
 
 /** Formatting a date is slow, and most times of a long list fall on few days. */
 let lastDay = { day: Number.NaN, text: "" };
+const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
+const FRACTIONS = Array.from({ length: 1_000 }, (_, ms) => fractionOf(ms * 1e6));
 
 /** As Go's RFC3339Nano. */
 export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
@@ -14,8 +16,11 @@ export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
   const day = Math.floor(ms / DAY_MS);
   if (day !== lastDay.day) lastDay = { day, text: new Date(ms).toISOString().split("T")[0] ?? "" };
   const ofDay = Math.floor(ms - day * DAY_MS);
-  const two = (unitMs: number): string => String(Math.floor(ofDay / unitMs) % 60).padStart(2, "0");
-  const fraction = fractionOf((ofDay % 1_000) * 1e6 + nanosBelowMs);
+  const two = (unitMs: number): string | undefined => TWO_DIGITS[Math.floor(ofDay / unitMs) % 60];
+  const fraction =
+    nanosBelowMs === 0
+      ? FRACTIONS[ofDay % 1_000]
+      : fractionOf((ofDay % 1_000) * 1e6 + nanosBelowMs);
   return `${lastDay.text}T${two(3_600_000)}:${two(60_000)}:${two(1_000)}${fraction}Z`;
 }
 

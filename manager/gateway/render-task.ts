@@ -18,80 +18,73 @@ export function specOf(tx: ReadTx, task: Task): TaskSpec {
 }
 
 export function renderTask(tx: ReadTx, task: Task): object {
-  return taskRenderer(tx, [task])(task);
+  return JSON.parse(taskRenderer(tx, [task])(task));
 }
 
+const text = JSON.stringify;
+
 /**
- * Reads the specs and networks of these tasks now, each once. The function that it returns renders
- * one of the tasks, also after the store has changed.
+ * Renders the specs and networks of these tasks now, each once. The function that it returns writes
+ * one of the tasks as JSON, also after the store has changed.
  */
-export function taskRenderer(tx: ReadTx, tasks: readonly Task[]): (task: Task) => object {
-  const specs = new Map<ServiceId, Map<number, object>>();
-  const networks = new Map<NetworkId, object>();
+export function taskRenderer(tx: ReadTx, tasks: readonly Task[]): (task: Task) => string {
+  const specs = new Map<ServiceId, Map<number, string>>();
+  const networks = new Map<NetworkId, string>();
   for (const task of tasks) {
     const { serviceId, specVersion } = task;
-    const versions = specs.get(serviceId) ?? new Map<number, object>();
+    const versions = specs.get(serviceId) ?? new Map<number, string>();
     if (task.ownSpec === undefined && !versions.has(specVersion)) {
-      specs.set(serviceId, versions.set(specVersion, renderTaskSpec(specOf(tx, task))));
+      specs.set(serviceId, versions.set(specVersion, text(renderTaskSpec(specOf(tx, task)))));
     }
     for (const { networkId } of task.networks) {
-      if (!networks.has(networkId)) networks.set(networkId, renderNetworkOf(tx, networkId));
+      if (!networks.has(networkId)) networks.set(networkId, text(renderNetworkOf(tx, networkId)));
     }
   }
   return (task) => {
     const { ownSpec, serviceId, specVersion } = task;
-    const spec = ownSpec ? renderTaskSpec(ownSpec) : specs.get(serviceId)?.get(specVersion);
-    return render(task, spec, networks);
+    const spec = ownSpec ? text(renderTaskSpec(ownSpec)) : specs.get(serviceId)?.get(specVersion);
+    return taskText(task, spec ?? "{}", networks);
   };
 }
 
-/** JSON leaves out what is undefined. Spreading optional fields would take several times as long. */
-function render(
-  task: Task,
-  Spec: object | undefined,
-  networks: ReadonlyMap<NetworkId, object>,
-): object {
-  const { Version, CreatedAt, UpdatedAt } = renderMeta(task.meta);
-  const attachments = task.networks.map(({ networkId, addresses }) => ({
-    Network: networks.get(networkId),
-    Addresses: addresses,
-  }));
-  return {
-    ID: task.id,
-    Version,
-    CreatedAt,
-    UpdatedAt,
-    Labels: {},
-    Spec,
-    ServiceID: task.serviceId || undefined,
-    Slot: task.slot || undefined,
-    NodeID: task.nodeId || undefined,
-    Status: renderStatus(task.status),
-    DesiredState: task.desiredState,
-    NetworksAttachments: unlessEmpty(attachments),
-    GenericResources: unlessEmpty(renderGeneric(task.assignedGeneric)),
-    JobIteration: task.jobIteration === undefined ? undefined : { Index: task.jobIteration },
-    Volumes: [],
-  };
+/** As text, because most of a task's document is the spec and networks that it shares. */
+function taskText(task: Task, spec: string, networks: ReadonlyMap<NetworkId, string>): string {
+  const { meta, jobIteration, assignedGeneric } = task;
+  const attachments = task.networks.map(
+    ({ networkId, addresses }) =>
+      `{"Network":${networks.get(networkId)},"Addresses":${text(addresses)}}`,
+  );
+  return (
+    `{"ID":${text(task.id)},"Version":{"Index":${meta.versionIndex}}` +
+    `,"CreatedAt":"${timestamp(meta.createdMs)}","UpdatedAt":"${timestamp(meta.updatedMs)}"` +
+    `,"Labels":{},"Spec":${spec}` +
+    field("ServiceID", task.serviceId) +
+    field("Slot", task.slot) +
+    field("NodeID", task.nodeId) +
+    `,"Status":${statusText(task.status)},"DesiredState":"${task.desiredState}"` +
+    (attachments.length > 0 ? `,"NetworksAttachments":[${attachments.join(",")}]` : "") +
+    field("GenericResources", assignedGeneric.length > 0 && renderGeneric(assignedGeneric)) +
+    field("JobIteration", jobIteration !== undefined && { Index: jobIteration }) +
+    ',"Volumes":[]}'
+  );
 }
 
-function renderStatus({ timestampMs, state, message, err, container, ports }: TaskStatus): object {
-  return {
-    Timestamp: timestamp(timestampMs),
-    State: state,
-    Message: message,
-    Err: err || undefined,
-    ContainerStatus: container && {
-      ContainerID: container.containerId,
-      PID: container.pid,
-      ExitCode: container.exitCode,
-    },
-    PortStatus: { Ports: ports && unlessEmpty(ports.map(renderPort)) },
-  };
+function statusText({ timestampMs, state, message, err, container, ports }: TaskStatus): string {
+  const containerStatus =
+    container &&
+    `{"ContainerID":${text(container.containerId)},"PID":${container.pid}` +
+      `,"ExitCode":${container.exitCode}}`;
+  return (
+    `{"Timestamp":"${timestamp(timestampMs)}","State":"${state}","Message":${text(message)}` +
+    field("Err", err) +
+    (containerStatus ? `,"ContainerStatus":${containerStatus}` : "") +
+    `,"PortStatus":${ports?.length ? text({ Ports: ports.map(renderPort) }) : "{}"}}`
+  );
 }
 
-function unlessEmpty<Item>(items: readonly Item[]): readonly Item[] | undefined {
-  return items.length > 0 ? items : undefined;
+/** Leaves out empty values, as Go's `omitempty`. */
+function field(name: string, value: unknown): string {
+  return value ? `,"${name}":${text(value)}` : "";
 }
 
 function renderNetworkOf(tx: ReadTx, id: NetworkId): object {

@@ -22,8 +22,8 @@ export interface ApiRequest {
 
 export type ApiAnswer =
   | { readonly kind: "json"; readonly status: number; readonly value: unknown }
-  /** A long JSON array. Each part is rendered when it is read, and none is empty. */
-  | { readonly kind: "list"; readonly parts: Iterable<readonly object[]> }
+  /** The text of a JSON array that may be long. Each part is rendered when it is read. */
+  | { readonly kind: "list"; readonly parts: Iterable<string> }
   | { readonly kind: "empty"; readonly status: number }
   | { readonly kind: "text"; readonly status: number; readonly text: string }
   | {
@@ -47,13 +47,16 @@ export function json(value: unknown, status = 200): ApiAnswer {
 /** A few milliseconds of rendering. */
 const ITEMS_A_PART = 200;
 
-/** @param render may run later, so it must not read the store */
-export function list<Item>(items: readonly Item[], render: (item: Item) => object): ApiAnswer {
-  if (items.length <= ITEMS_A_PART) return json(items.map(render));
-  function* parts(): Iterable<readonly object[]> {
-    for (let at = 0; at < items.length; at += ITEMS_A_PART) {
-      yield items.slice(at, at + ITEMS_A_PART).map(render);
-    }
+/** @param render returns JSON. It may run later, so it must not read the store. */
+export function list<Item>(items: readonly Item[], render: (item: Item) => string): ApiAnswer {
+  function* parts(): Iterable<string> {
+    let at = 0;
+    do {
+      const opening = at === 0 ? "[" : ",";
+      const part = items.slice(at, at + ITEMS_A_PART).map(render);
+      at += ITEMS_A_PART;
+      yield `${opening}${part.join(",")}${at < items.length ? "" : "]\n"}`;
+    } while (at < items.length);
   }
   return { kind: "list", parts: parts() };
 }

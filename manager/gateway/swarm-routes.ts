@@ -51,7 +51,7 @@ const listNodes: Handler = (request, ports) => {
   return read(ports, request.signal, (tx) => {
     const raft = ports.consensus.status();
     const nodes = [...tx.all("node")].filter((node) => nodeMatches(filters, node));
-    return list(nodes, (node) => renderNode(node, raft));
+    return list(nodes, (node) => JSON.stringify(renderNode(node, raft)));
   });
 };
 

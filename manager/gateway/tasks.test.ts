@@ -45,7 +45,17 @@ test("a list shows the spec of a service that is removed while the list is sent"
     tx.remove("service", WEB.id);
     tx.remove("specRevision", revision(WEB).id);
   });
-  expect(render(one)).toMatchObject({ Spec: WEB.spec.TaskTemplate });
+  expect(JSON.parse(render(one))).toMatchObject({ Spec: WEB.spec.TaskTemplate });
+});
+
+test("a list keeps an agent's text with quotes and line ends as it is", async () => {
+  const words = '"},\\\n\u2028ü';
+  const one = task("t", "web");
+  const container = { containerId: words, pid: 1, exitCode: -1 };
+  await add({ ...one, status: { ...one.status, message: words, err: words, container } });
+  const ContainerStatus = { ContainerID: words, PID: 1, ExitCode: -1 };
+  const { json } = await client.ask("GET", "/tasks");
+  expect(json).toMatchObject([{ Status: { Message: words, Err: words, ContainerStatus } }]);
 });
 
 test.each(["web", "web.1", "new", "web.1.new"])("%s leads to the newest trace", async (name) => {

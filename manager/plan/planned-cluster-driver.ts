@@ -104,7 +104,7 @@ export class PlannedCluster {
       throw new ClusterError("UNIMPLEMENTED", "a plan runs no containers, so it has no logs");
     }
     // Only values can leave this thread.
-    if (answer.kind === "list") return json([...answer.parts].flat());
+    if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
     if (question.method !== "GET") await this.#settle();
     return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
   }
