@@ -6,14 +6,11 @@ import type { Clock, Instant } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { followStore } from "../store/follow-store.ts";
-import type { Store, WriteTx } from "../store/types.ts";
+import { CHANGES_A_WRITE, type Store, type WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import { executeAction } from "./allocator-actions.ts";
 import { AllocatorView } from "./allocator-view.ts";
 import { type AllocatorAction, planAllocations } from "./plan.ts";
-
-/** About 400 bytes each, well within an entry's limit. */
-const ACTIONS_A_WRITE = 2_000;
 
 export interface AllocatorLoopOptions {
   readonly store: Store;
@@ -47,7 +44,7 @@ export class AllocatorLoop {
   async #pass(signal: AbortSignal): Promise<Instant | null> {
     const { clock } = this.#options;
     for (;;) {
-      const plan = planAllocations(this.#view, clock.now(), ACTIONS_A_WRITE);
+      const plan = planAllocations(this.#view, clock.now(), CHANGES_A_WRITE);
       if (plan.actions.length > 0) await this.#write(plan.actions, signal);
       if (!this.#view.hasWork || signal.aborted) return plan.wakeAt;
     }

@@ -6,7 +6,7 @@ import type { Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
-import type { WriteTx } from "../store/types.ts";
+import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 
 export interface ReportedStatus {
   readonly taskId: TaskId;
@@ -22,9 +22,6 @@ export interface StatusBatch {
   readonly updates: readonly ReportedStatus[];
 }
 
-/** About 100 bytes each in the log. Applying more at once would pause every manager. */
-const MAX_UPDATES = 1_000;
-
 export class StatusQueue {
   #batches: StatusBatch[] = [];
 
@@ -36,11 +33,11 @@ export class StatusQueue {
     this.#batches.push(batch);
   }
 
-  /** Takes whole batches, about MAX_UPDATES statuses. */
+  /** Takes whole batches, about CHANGES_A_WRITE statuses. */
   take(): readonly StatusBatch[] {
     let updates = 0;
     let count = 0;
-    while (count < this.#batches.length && updates < MAX_UPDATES) {
+    while (count < this.#batches.length && updates < CHANGES_A_WRITE) {
       updates += this.#batches[count]?.updates.length ?? 0;
       count++;
     }

@@ -9,16 +9,18 @@ import type { Logger } from "../../shared/logger.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { followStore } from "../store/follow-store.ts";
-import type { Store } from "../store/types.ts";
+import { CHANGES_A_WRITE, type Store } from "../store/types.ts";
 import { planEnforcement, specToKeep } from "./enforcer.ts";
 import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
 import { Wakeups } from "./wakeups.ts";
 
-const GROUPS_A_WRITE = 1_000;
-/** Then other work gets a turn. */
+/** A round ends after this many, and other work gets a turn. A new leader checks every task. */
 const SERVICES_A_ROUND = 512;
+const TASKS_A_ROUND = 5_000;
+/** A service with so few slots to check or fill does not wait for large ones. */
+const SMALL_BACKLOG = 32;
 
 export interface OrchestratorLoopOptions {
   readonly store: Store;
@@ -62,15 +64,20 @@ export class OrchestratorLoop {
   async #round(signal: AbortSignal): Promise<void> {
     const planned: ServiceId[] = [];
     const groups = [...this.#planNodes()];
+    let slots = 0;
     for (const id of [...this.#view.dirty].slice(0, SERVICES_A_ROUND)) {
-      planned.push(id);
-      for (const group of this.#planService(id)) groups.push(group);
+      const backlog = this.#view.services.get(id)?.backlog ?? 0;
       // The other services stay marked. Planning them now would only pause the leader.
-      if (groups.length >= GROUPS_A_WRITE) break;
+      const hasRoom = groups.length < CHANGES_A_WRITE && slots < TASKS_A_ROUND;
+      const overtakes = backlog <= SMALL_BACKLOG && groups.length < 2 * CHANGES_A_WRITE;
+      if (!hasRoom && !overtakes && planned.length > 0) continue;
+      planned.push(id);
+      slots += backlog;
+      for (const group of this.#planService(id)) groups.push(group);
     }
     try {
-      for (let at = 0; at < groups.length; at += GROUPS_A_WRITE) {
-        await this.#write(groups.slice(at, at + GROUPS_A_WRITE), signal);
+      for (let at = 0; at < groups.length; at += 2 * CHANGES_A_WRITE) {
+        await this.#write(groups.slice(at, at + 2 * CHANGES_A_WRITE), signal);
       }
     } catch (error) {
       // The write's outcome is unknown.
@@ -82,10 +89,12 @@ export class OrchestratorLoop {
   }
 
   *#planNodes(): Iterable<ActionGroup> {
-    const nodes = [...this.#view.dirtyNodes];
-    this.#view.dirtyNodes.clear();
-    for (const id of nodes) {
+    let checked = 0;
+    for (const id of this.#view.dirtyNodes) {
+      if (checked >= TASKS_A_ROUND) return;
+      this.#view.dirtyNodes.delete(id);
       const tasks = this.#options.store.view((tx) => tx.by("task", "node", id));
+      checked += tasks.length;
       for (const task of tasks) this.#view.touchTask(task);
       const node = this.#view.nodes.get(id);
       if (node === undefined) continue;

@@ -2,18 +2,19 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { CHANGES_A_WRITE } from "../store/types.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
 import type { ServiceView, Slot } from "./service-view.ts";
 
-/** Per plan; the next one does the rest. */
-const MAX_GROUPS = 2_000;
+/** Per plan; the next one does the rest. Many, because each plan sorts all slots. */
+const MAX_REMOVALS = 4_000;
 
 export function planScale(plan: Plan, service: Service): void {
   const replicas = service.spec.Mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas;
   const { occupied } = plan.view;
-  if (occupied < replicas) scaleUp(plan, service, Math.min(replicas - occupied, MAX_GROUPS));
+  if (occupied < replicas) scaleUp(plan, service, Math.min(replicas - occupied, CHANGES_A_WRITE));
   if (occupied > replicas) scaleDown(plan, replicas);
 }
 
@@ -57,7 +58,7 @@ function scaleDown(plan: Plan, replicas: number): void {
     copies.set(candidate.nodeId, candidate.copy + 1);
   }
   candidates.sort((a, b) => a.copy - b.copy);
-  for (const { slot } of candidates.slice(replicas).slice(-2 * MAX_GROUPS)) {
+  for (const { slot } of candidates.slice(replicas).slice(-MAX_REMOVALS)) {
     plan.act(...removals(slot.tasks));
   }
 }

@@ -94,10 +94,18 @@ export class ServiceView {
 
   orderTasks(): void {
     for (const slot of this.slots.values()) {
-      slot.tasks = [...slot.tasks].sort(
+      if (slot.tasks.length < 2) continue;
+      slot.tasks = slot.tasks.toSorted(
         (a, b) => a.meta.createdMs - b.meta.createdMs || (a.id < b.id ? -1 : 1),
       );
     }
+  }
+
+  /** About how many slots the next plans must check or fill. */
+  get backlog(): number {
+    const replicas = this.service?.spec.Mode?.Replicated?.Replicas ?? this.occupied;
+    const marked = this.allTouched ? this.slots.size : this.touched.size;
+    return marked + Math.abs(replicas - this.occupied);
   }
 
   /** Updates the marked slots and clears the marks. */

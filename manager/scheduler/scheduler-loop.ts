@@ -8,15 +8,13 @@ import { isWanted } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { followStore } from "../store/follow-store.ts";
-import type { ReadTx, Store, WriteTx } from "../store/types.ts";
+import { CHANGES_A_WRITE, type ReadTx, type Store, type WriteTx } from "../store/types.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
 import { SchedulerView } from "./scheduler-view.ts";
 
-/** About 100 KB per Raft entry. */
-const BATCH = 1000;
 /** More would only lengthen the log's queue. */
-const MAX_IN_FLIGHT = 4;
+const MAX_IN_FLIGHT = 2;
 const SLICE_MS = 12;
 /** Limits updates of waiting tasks' reasons, to save log entries. */
 const RETELL_MS = 5_000;
@@ -136,7 +134,7 @@ export class SchedulerLoop {
     const { clock } = this.#options;
     let decisions: Decision[] = [];
     const mayGoOn = (): boolean => {
-      if (decisions.length >= BATCH) {
+      if (decisions.length >= CHANGES_A_WRITE) {
         this.#commit(decisions);
         decisions = [];
       }
@@ -154,7 +152,7 @@ export class SchedulerLoop {
     while (view.fresh.hasMore && mayGoOn()) {
       const group = view.fresh.take();
       if (group === undefined) break;
-      for (const decision of this.#tryGroup(group, BATCH - decisions.length)) {
+      for (const decision of this.#tryGroup(group, CHANGES_A_WRITE - decisions.length)) {
         decisions.push(decision);
       }
     }

@@ -124,3 +124,9 @@ export interface Store {
     onBatch: (batch: ChangeBatch) => void,
   ): { readonly initial: R; readonly subscription: Subscription };
 }
+
+/**
+ * How many changes a duty with a backlog puts into one write. Every other write waits for it, and
+ * applying it pauses each manager, for some 10 ms.
+ */
+export const CHANGES_A_WRITE = 250;
