@@ -28,6 +28,7 @@ import { NetworkLoop } from "./network/network-loop.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
 import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
+import { Presence } from "./node/presence-loop.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import { ManagerChannels } from "./session/grpc-driver.ts";
@@ -80,6 +81,7 @@ export async function startParts(
     rng,
     logger,
     db,
+    onEngine: (state) => (state === "ended" ? presence.engineEnded() : presence.engineAnswers()),
   });
   const taskStreams = new TaskStreams({ identity, clock, serve: options.serveTask });
   await options.images.join(
@@ -106,6 +108,7 @@ export async function startParts(
     rng,
     logger: logger.child({ part: "session" }),
   });
+  const presence: Presence = new Presence(session, logger);
   const welcomed = new Promise<void>((resolve) => session.onConnected(() => resolve()));
   await worker.start(end.signal);
   const usage = startUsage(options, { nodeId, worker, session }, end.signal);
@@ -114,14 +117,12 @@ export async function startParts(
   const redescribe = (): void => session.redescribe();
   identity.addIdentityCertificateListener(redescribe);
   identity.addCaCertificateListener(redescribe);
-  const over = session.run(end.signal).catch((error: unknown) => {
-    logger.error({ err: messageOf(error) }, "the session with the managers failed");
-  });
+  presence.start();
   return {
     welcomed,
     async stop(why) {
       if (why === "leave") await removeAll(worker, networks.network, logger);
-      else if (why !== "fallen-out") await session.announceStop(why === "restart");
+      else if (why !== "fallen-out") await presence.announceStop(why === "restart");
       usage.close();
       await options.images.join(undefined);
       taskStreams.close();
@@ -129,7 +130,7 @@ export async function startParts(
       identity.removeCaCertificateListener(redescribe);
       options.showNetworks(undefined);
       end.abort(new Error(`skepd: ${why}`));
-      await over;
+      await presence.close();
       await networks.network.close();
       await Promise.all([db.flush(), networks.db.flush()]);
     },

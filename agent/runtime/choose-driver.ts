@@ -1,9 +1,9 @@
 /** Chooses this machine's runtime: a container engine, or processes. */
 import { join } from "node:path";
 import type { Clock } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
-import { EngineClient } from "./docker/adapters/engine-client.ts";
+import { connectionErrorOf, EngineClient } from "./docker/adapters/engine-client.ts";
 import { DockerRuntime } from "./docker/docker-driver.ts";
 import type { ClusterImageSource } from "./docker/pull-driver.ts";
 import { TaskFiles } from "./files-driver.ts";
@@ -67,7 +67,6 @@ async function answers({ engine, engineRequired, logger }: RuntimeChoice): Promi
  * its containers.
  */
 function isAbsent(error: unknown): boolean {
-  const cause = error instanceof ClusterError ? error.cause : undefined;
-  const { code } = (cause ?? {}) as NodeJS.ErrnoException;
+  const code = connectionErrorOf(error);
   return code === "ENOENT" || code === "EACCES";
 }

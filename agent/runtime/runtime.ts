@@ -90,7 +90,9 @@ export type RuntimeEvent =
       readonly exitCode: number;
     }
   /** Events were lost. */
-  | { readonly kind: "resync" };
+  | { readonly kind: "resync" }
+  /** The engine and all containers have ended. May repeat; a "resync" follows when it is back. */
+  | { readonly kind: "engine-ended" };
 
 export interface UsageSample {
   readonly taskId: TaskId;

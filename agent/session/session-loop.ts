@@ -139,6 +139,8 @@ export class AgentSession {
       health.close();
       this.#options.standBy?.([]);
       this.#flush?.cancel();
+      // The session runs again when the engine is back.
+      [this.#flush, this.#stop, this.#over] = [undefined, undefined, false];
     }
   }
 

@@ -47,6 +47,11 @@ type AttachableTask = Pick<RunnableTask, "task" | "spec">;
 
 /** After this many failures, the engine's error fails the task. */
 const MAX_ATTEMPTS = 3;
+/**
+ * The same for a new task's first inspection: about 12 s. An engine that restarts is back by then.
+ * One that died while its containers run must not hold new tasks for ever.
+ */
+const MAX_FIRST_INSPECTIONS = 7;
 const FIRST_RETRY_MS = 250;
 const MAX_RETRY_MS = 10_000;
 
@@ -320,7 +325,10 @@ export class TaskLoop {
     const connects = step.kind === "connect" && this.#status.state === "starting";
     const decisive = step.kind === "prepare" || step.kind === "start" || connects;
     const err = messageOf(error);
-    if (decisive && (error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS)) {
+    const isFinal = decisive
+      ? error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS
+      : this.#status.state === "assigned" && this.#failures >= MAX_FIRST_INSPECTIONS;
+    if (isFinal) {
       this.#become(verdictOfError(this.#status.state, this.#status.message, err));
       return;
     }

@@ -308,6 +308,20 @@ describe("after a restart", () => {
     expect(await runtime.list(nodeId)).toMatchObject([{ taskId: "t2", state: "running" }]);
   });
 
+  test("rejects a new task, but keeps a running one, when the engine stays away", async () => {
+    const { clock, runtime, last, worker: start } = bench();
+    const { worker } = await start();
+    worker.apply(change([task("t1")], { complete: true, specs: [specOf({})] }));
+    await clock.advance(10_000);
+    runtime.inspect = () => Promise.reject(new Error("connection refused"));
+    worker.apply(change([task("t2")]));
+    await clock.advance(5_000);
+    expect(last.get("t2")).toBeUndefined();
+    await clock.advance(15_000);
+    expect(last.get("t2")).toMatchObject({ state: "rejected", err: "connection refused" });
+    expect(last.get("t1")?.state).toBe("running");
+  });
+
   test("secrets and registry credentials are never written to disk", async () => {
     const { clock, worker: start } = bench();
     const dir = await newDir();

@@ -32,6 +32,8 @@ export interface TaskWorkerOptions {
   readonly db?: TaskDb;
   /** Concurrent engine operations; default 10. */
   readonly parallel?: number;
+  /** May repeat a state. "ended" means that no container runs either. */
+  readonly onEngine?: (state: "answers" | "ended") => void;
 }
 
 export type HealthEvent = Extract<RuntimeEvent, { kind: "health" }>;
@@ -234,8 +236,11 @@ export class TaskWorker {
 
   #hear(event: RuntimeEvent): void {
     if (event.kind === "changed") this.#loops.get(event.taskId)?.look();
-    else if (event.kind === "resync") for (const loop of this.#loops.values()) loop.look();
-    else {
+    else if (event.kind === "engine-ended") this.#options.onEngine?.("ended");
+    else if (event.kind === "resync") {
+      for (const loop of this.#loops.values()) loop.look();
+      this.#options.onEngine?.("answers");
+    } else {
       this.#loops.get(event.taskId)?.healthIs(event.status);
       for (const listener of this.#healthListeners) listener(event);
     }

@@ -180,6 +180,11 @@ const FEATURES: Readonly<Record<string, (world: World) => Promise<unknown>>> = {
     await world.sleeper("small", "--limit-memory", "32m", "--limit-cpu", "0.5");
     const limit = "cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes";
     expect(await world.inside("small", `${limit} 2>/dev/null || true`)).toBe(String(32 * 2 ** 20));
+    const quota = "cat /sys/fs/cgroup/cpu.max /sys/fs/cgroup/cpu/cpu.cfs_quota_us";
+    // Microseconds in each 100 ms.
+    expect(await world.inside("small", `${quota} 2>/dev/null || true`)).toMatch(
+      /^50000( 100000)?$/,
+    );
     await world.remove("small");
   },
   "volumes, bind mounts and tmpfs": async (world) => {
@@ -246,8 +251,21 @@ const FEATURES: Readonly<Record<string, (world: World) => Promise<unknown>>> = {
     await world.docker(...compose, "down");
   },
   "a restart of the engine": async (world) => {
+    const there = ["--constraint", `node.hostname==${world.second.name}`];
+    const restart = ["--restart-condition", "on-failure", "--restart-delay", "0s"];
+    // The slow one keeps the engine up while skepd inspects the other.
+    for (const [name, seconds] of Object.entries({ quick: 0, slow: 1 })) {
+      const willing = `trap 'sleep ${seconds}; exit 0' TERM; while :; do sleep 0.1; done`;
+      const flags = ["--name", name, ...there, ...restart];
+      await world.docker(...CREATE, ...flags, BUSYBOX_IMAGE, "sh", "-c", willing);
+    }
+    for (const name of ["quick", "slow"]) await world.runs(name, 1);
     await world.second.stopEngine();
     await world.second.startEngine();
+    for (const name of ["quick", "slow"]) {
+      await eventually(`${name} runs again`, WAIT_MS, () => world.inside(name, "echo yes"));
+      await world.remove(name);
+    }
     await eventually("its task runs again", WAIT_MS, async () => {
       return (await world.inside("probe", "wget -T 2 -q -O - http://web:8080/")) === "skep";
     });

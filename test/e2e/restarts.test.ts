@@ -8,6 +8,7 @@ import { eventually } from "../lib/wait.ts";
 
 /** Longer than a silent node may be away. */
 const AWAY_MS = 5_000;
+const ENGINE_AWAY_MS = 1_500;
 
 describe.skipIf(unavailable(...HOSTS_NEED))("skepd", { timeout: 300_000 }, () => {
   let hosts: Hosts;
@@ -87,6 +88,28 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skepd", { timeout: 300_000 }, () =>
     },
   );
 
+  test("has its tasks replaced at once when only its engine stops, and returns with it", async () => {
+    const [asked, host] = [hosts.first, hosts.node(1)];
+    const lost = (await containers(host)).split(",").length;
+    const before = ids(await runs(asked, 6));
+    await host.stopEngine();
+    const after = await eventually("six run on the others", 15_000, async () => {
+      const tasks = ids(await runs(asked, 6));
+      return tasks.filter((id) => !before.includes(id)).length === lost && tasks;
+    });
+    expect(await stateOf(asked, host)).toBe("Down");
+    expect(await messageOf(asked, host)).toBe("the machine or its container engine shuts down");
+    await host.startEngine();
+    await eventually("it is ready", 10_000, async () => (await stateOf(asked, host)) === "Ready");
+    expect(ids(await runs(asked, 6))).toEqual(after);
+    // The next tests need tasks on every node.
+    await asked.dockerOk("service", "scale", "--detach", "web=4");
+    await runs(asked, 4);
+    await asked.dockerOk("service", "scale", "--detach", "web=6");
+    await runs(asked, 6);
+    expect(await containers(host)).not.toBe("");
+  });
+
   test("keeps its tasks while an engine with live-restore restarts", async () => {
     const host = hosts.first;
     mkdirSync(host.file("/etc/docker"), { recursive: true });
@@ -98,6 +121,13 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skepd", { timeout: 300_000 }, () =>
     const before = ids(await runs(host, 6));
     const running = await containers(host);
     await host.stopEngine();
+    const stopped = performance.now();
+    const states = new Set<string>();
+    await eventually("skepd has missed the engine several times", AWAY_MS, async () => {
+      states.add(await stateOf(host, host));
+      return performance.now() - stopped > ENGINE_AWAY_MS;
+    });
+    expect([...states]).toEqual(["Ready"]);
     await host.startEngine();
     expect(await containers(host)).toBe(running);
     // When skepd has noticed this container's end, it has seen the others too.

@@ -65,7 +65,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
     await host.startEngine();
     await eventually("another runs", 30_000, async () => {
       const [now, before] = await tasks();
-      return now?.startsWith("Running") && before?.startsWith("Failed");
+      // Shutdown, if the managers replaced it while the engine was away.
+      return now?.startsWith("Running") && /^(Failed|Shutdown)/.test(before ?? "");
     });
     await host.dockerOk("service", "rm", "worker");
   });

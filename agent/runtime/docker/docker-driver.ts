@@ -37,11 +37,12 @@ import type {
   EngineNetwork,
   EngineStats,
 } from "./engine-types.ts";
-import { watchEvents } from "./events-driver.ts";
+import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { HealthChecks } from "./health-checks-driver.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
 import { descriptionFrom, observedFrom, subnetsFrom, taskOfLabels, usageFrom } from "./observed.ts";
+import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
 
 export interface DockerRuntimeOptions {
@@ -74,7 +75,7 @@ export class DockerRuntime implements Runtime {
   readonly #networks: NodeLocalNetworks;
   /** A cache. */
   readonly #containerIds = new Map<TaskId, string>();
-  readonly #pids = new Map<TaskId, number>();
+  readonly #processes = new ContainerProcesses();
   readonly #preparing = new Set<TaskId>();
 
   constructor(options: DockerRuntimeOptions) {
@@ -82,7 +83,7 @@ export class DockerRuntime implements Runtime {
     this.#client = new EngineClient(options.engine);
     this.#checks = new HealthChecks({ client: this.#client, ...options });
     this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
-    this.#life = new EngineLife(this.#client);
+    this.#life = new EngineLife(this.#client, options.clock);
     this.#networks = new NodeLocalNetworks(this.#client);
   }
 
@@ -203,7 +204,7 @@ export class DockerRuntime implements Runtime {
     }
     const observed = observedFrom(taskId, container);
     this.#checks.see(observed);
-    this.#pids.set(taskId, observed.pid);
+    await this.#processes.see(observed);
     const { exitCode, finishedMs } = observed;
     if (exitCode !== 0 || finishedMs === null) return observed;
     const engineEndedSince = await this.#life.hasEndedSince(finishedMs, signal);
@@ -268,9 +269,16 @@ export class DockerRuntime implements Runtime {
 
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void } {
     const { clock, logger } = this.#options;
-    const healthOf = (event: EngineEvent): Promise<ProbeOutcome> => this.#lastProbe(event);
-    return watchEvents({ client: this.#client, clock, logger, healthOf }, (event) => {
-      if (event.kind === "resync") this.#life.forget();
+    const options: EventsOptions = {
+      client: this.#client,
+      clock,
+      logger,
+      healthOf: (event) => this.#lastProbe(event),
+      onBreak: () => this.#life.disconnected(),
+      haveContainersEnded: () => this.#processes.haveAllEnded(),
+    };
+    return watchEvents(options, (event) => {
+      if (event.kind === "resync") this.#life.connected();
       onEvent(event);
     });
   }
@@ -282,7 +290,7 @@ export class DockerRuntime implements Runtime {
   async #sample(taskId: TaskId, signal: AbortSignal): Promise<UsageSample | undefined> {
     const containerId = await this.#find(taskId, signal);
     if (containerId === undefined) return undefined;
-    const pid = this.#pids.get(taskId) || (await this.inspect(taskId, signal))?.pid || 0;
+    const pid = this.#processes.pidOf(taskId) || (await this.inspect(taskId, signal))?.pid || 0;
     const sample = await readUsage(taskId, pid, containerId);
     if (sample !== null) return sample;
     const now = await this.inspect(taskId, signal);
@@ -359,7 +367,7 @@ export class DockerRuntime implements Runtime {
 
   #forget(taskId: TaskId): void {
     this.#containerIds.delete(taskId);
-    this.#pids.delete(taskId);
+    this.#processes.drop(taskId);
     this.#checks.drop(taskId);
   }
 

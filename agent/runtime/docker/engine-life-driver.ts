@@ -2,36 +2,41 @@
  * Finds out when the engine started, since containers that it stopped may exit with 0 and look
  * finished. dockerd creates its default bridge at each start, unless containers still run.
  */
-import type { Instant } from "../../../shared/clock.ts";
+import type { Clock, Instant } from "../../../shared/clock.ts";
 import type { EngineClient } from "./adapters/engine-client.ts";
 import type { EngineNetwork } from "./engine-types.ts";
 
 export class EngineLife {
   readonly #client: Pick<EngineClient, "call">;
-  #startedMs: Promise<Instant> | undefined;
+  readonly #clock: Pick<Clock, "now">;
+  /** Stands in for the start of an engine without a bridge (`--bridge=none`). */
+  #reconnectedMs: Instant = 0;
+  #isConnected = true;
 
-  constructor(client: Pick<EngineClient, "call">) {
+  constructor(client: Pick<EngineClient, "call">, clock: Pick<Clock, "now">) {
     this.#client = client;
+    this.#clock = clock;
   }
 
-  /** The engine may have restarted. */
-  forget(): void {
-    this.#startedMs = undefined;
+  /** The stream of events broke. */
+  disconnected(): void {
+    this.#isConnected = false;
   }
 
-  /** False for an engine without a bridge. */
+  connected(): void {
+    if (!this.#isConnected) this.#reconnectedMs = this.#clock.now();
+    this.#isConnected = true;
+  }
+
+  /**
+   * Asks each time, on a new connection. While Docker 20.10 stops its containers, it refuses new
+   * connections but still answers on open ones. The call then fails, and the next engine answers.
+   */
   async hasEndedSince(instant: Instant, signal: AbortSignal): Promise<boolean> {
-    this.#startedMs ??= this.#ask(signal).catch((error: unknown) => {
-      this.#startedMs = undefined;
-      throw error;
-    });
-    return instant < (await this.#startedMs);
-  }
-
-  async #ask(signal: AbortSignal): Promise<Instant> {
-    const request = { expected: [404] };
+    const request = { expected: [404], newConnection: true };
     const path = "/networks/bridge";
     const bridge = await this.#client.call<EngineNetwork | undefined>("GET", path, request, signal);
-    return Date.parse(bridge?.Created ?? "") || 0;
+    if (bridge !== undefined) return instant < Date.parse(bridge.Created ?? "");
+    return !this.#isConnected || instant < this.#reconnectedMs;
   }
 }

@@ -23,7 +23,14 @@ async function eventsOf(
     await new Promise(() => {});
   }
   const stream = async (): Promise<never> => lines() as never;
-  const options = { client: { stream }, clock: new HandClock(), logger: silentLogger, healthOf };
+  const options = {
+    client: { stream },
+    clock: new HandClock(),
+    logger: silentLogger,
+    healthOf,
+    onBreak: () => {},
+    haveContainersEnded: async () => true,
+  };
   const seen: RuntimeEvent[] = [];
   const watch = watchEvents(options, (event) => void seen.push(event));
   await eventually("all events arrive", 10_000, () => seen.length >= count);

@@ -1,6 +1,6 @@
 /**
  * Streams the engine's events about our containers. After a break it sends a "resync", because events
- * are lost.
+ * are lost. It sends "engine-ended" while no engine listens and no container runs.
  */
 import type { Clock } from "../../../shared/clock.ts";
 import { messageOf } from "../../../shared/errors.ts";
@@ -8,14 +8,17 @@ import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import type { RuntimeEvent } from "../runtime.ts";
-import { type EngineClient, jsonLines } from "./adapters/engine-client.ts";
+import { connectionErrorOf, type EngineClient, jsonLines } from "./adapters/engine-client.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import type { EngineEvent } from "./engine-types.ts";
 import { healthFrom, taskOfLabels } from "./observed.ts";
 
 const ACTIONS = ["start", "die", "oom", "health_status", "destroy", "pause", "unpause"];
 const FIRST_BACKOFF_MS = 100;
-const LONGEST_BACKOFF_MS = 5_000;
+/** Short, because the node is down until the stream is back. */
+const LONGEST_BACKOFF_MS = 1_000;
+/** An engine that is only slow or starting accepts connections. */
+const NO_LISTENER: readonly unknown[] = ["ENOENT", "ECONNREFUSED"];
 /** An engine whose machine died never closes the stream. */
 const SILENCE_MS = 10 * 60_000;
 
@@ -27,6 +30,9 @@ export interface EventsOptions {
   readonly logger: Logger;
   /** Adds the probe's output to a failed health event. */
   readonly healthOf: (event: EngineEvent) => Promise<ProbeOutcome>;
+  readonly onBreak: () => void;
+  /** Must not need the engine. */
+  readonly haveContainersEnded: () => Promise<boolean>;
 }
 
 export function watchEvents(
@@ -46,10 +52,12 @@ async function follow(
   const filters = { type: ["container"], event: ACTIONS, label: [TASK_LABEL] };
   const request = { query: { filters: JSON.stringify(filters) }, timeoutMs: SILENCE_MS };
   let backoffMs = FIRST_BACKOFF_MS;
+  let logged = "";
   while (!signal.aborted) {
     try {
       const response = await options.client.stream("GET", "/events", request, signal);
       backoffMs = FIRST_BACKOFF_MS;
+      logged = "";
       onEvent({ kind: "resync" });
       for await (const event of jsonLines<EngineEvent>(response)) {
         const translated = await translate(event, options.healthOf);
@@ -58,11 +66,15 @@ async function follow(
       }
     } catch (error) {
       if (signal.aborted) return;
-      options.logger.warn(
-        { reason: messageOf(error) },
-        "lost the stream of the container engine's events",
-      );
+      const reason = messageOf(error);
+      if (reason !== logged) {
+        options.logger.warn({ reason }, "lost the stream of the container engine's events");
+      }
+      logged = reason;
+      const isAway = NO_LISTENER.includes(connectionErrorOf(error));
+      if (isAway && (await options.haveContainersEnded())) onEvent({ kind: "engine-ended" });
     }
+    options.onBreak();
     await sleep(options.clock, backoffMs, signal);
     backoffMs = Math.min(backoffMs * 2, LONGEST_BACKOFF_MS);
   }

@@ -26,6 +26,12 @@ export function asRejection(error: unknown): unknown {
   return isFinal ? new TaskRejected(error.message, { cause: error }) : error;
 }
 
+/** The system's code for a failed connection, such as ENOENT. */
+export function connectionErrorOf(error: unknown): string | undefined {
+  const cause = error instanceof ClusterError ? error.cause : undefined;
+  return (cause as NodeJS.ErrnoException | undefined)?.code;
+}
+
 export interface EngineRequest {
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly body?: unknown;
@@ -34,6 +40,8 @@ export interface EngineRequest {
   readonly timeoutMs?: number;
   /** Statuses for which `call` returns undefined instead of throwing. */
   readonly expected?: readonly number[];
+  /** `call` does not use a kept connection. */
+  readonly newConnection?: boolean;
 }
 
 /** `libpod` is Podman's own API; empty: another engine. */
@@ -92,7 +100,8 @@ export class EngineClient {
     signal: AbortSignal,
   ): Promise<T> {
     const target = await this.#versioned(path, signal);
-    const response = await this.#send(method, target, request, signal, this.#agent);
+    const agent = request.newConnection === true ? false : this.#agent;
+    const response = await this.#send(method, target, request, signal, agent);
     const answer = await this.#read(response, signal);
     const status = response.statusCode ?? 0;
     if (request.expected?.includes(status)) return undefined as T;

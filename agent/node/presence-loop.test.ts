@@ -1,0 +1,45 @@
+import { once } from "node:events";
+import { expect, test } from "vitest";
+import { silentLogger } from "../../shared/logger.ts";
+import { Presence } from "./presence-loop.ts";
+
+test.each<[string, (presence: Presence) => unknown, readonly string[]]>([
+  [
+    "keeps one session while the engine runs",
+    (presence) => presence.engineAnswers(),
+    ["run", "end"],
+  ],
+  [
+    "reports the engine's end once, and returns with the engine",
+    (presence) => {
+      presence.engineEnded();
+      presence.engineEnded();
+      presence.engineAnswers();
+      return presence.announceStop(true).then(() => presence.engineAnswers());
+    },
+    ["run", "down", "end", "run", "restarts", "end"],
+  ],
+  [
+    "does not promise running tasks when skepd stops after the engine",
+    (presence) => {
+      presence.engineEnded();
+      return presence.announceStop(true);
+    },
+    ["run", "down", "end"],
+  ],
+])("%s", async (_name, act, expected) => {
+  const calls: string[] = [];
+  const run = async (signal: AbortSignal): Promise<void> => {
+    calls.push("run");
+    await once(signal, "abort");
+    calls.push("end");
+  };
+  const announceStop = async (tasksRunOn: boolean): Promise<void> => {
+    calls.push(tasksRunOn ? "restarts" : "down");
+  };
+  const presence = new Presence({ run, announceStop }, silentLogger);
+  presence.start();
+  await act(presence);
+  await presence.close();
+  expect(calls).toEqual(expected);
+});

@@ -1,0 +1,41 @@
+/** Remembers the containers' processes, to tell without the engine whether any still runs. */
+import { readFile } from "node:fs/promises";
+import type { TaskId } from "../../../shared/ids.ts";
+import type { Observed } from "../runtime.ts";
+
+type ContainerProcess = Pick<Observed, "pid" | "containerId">;
+
+export class ContainerProcesses {
+  readonly #running = new Map<TaskId, ContainerProcess>();
+  /** Stays false where the engine is on another machine, or skepd in a container of its own. */
+  #areVisible = false;
+
+  async see({ taskId, pid, containerId }: ContainerProcess & { taskId: TaskId }): Promise<void> {
+    if (pid <= 0) return this.drop(taskId);
+    this.#running.set(taskId, { pid, containerId });
+    if (!this.#areVisible && (await runs({ pid, containerId }))) this.#areVisible = true;
+  }
+
+  drop(taskId: TaskId): void {
+    this.#running.delete(taskId);
+  }
+
+  /** 0: unknown, or not running. */
+  pidOf(taskId: TaskId): number {
+    return this.#running.get(taskId)?.pid ?? 0;
+  }
+
+  /** False in doubt, because the replacement of a task that runs would be its duplicate. */
+  async haveAllEnded(): Promise<boolean> {
+    for (const one of this.#running.values()) {
+      if (!this.#areVisible || (await runs(one))) return false;
+    }
+    return true;
+  }
+}
+
+/** The cgroup tells the container's process from another one with its id. */
+async function runs({ pid, containerId }: ContainerProcess): Promise<boolean> {
+  const cgroups = await readFile(`/proc/${pid}/cgroup`, "utf8").catch(() => "");
+  return cgroups.includes(containerId);
+}
