@@ -86,9 +86,9 @@ describe("containerPlan", () => {
       { Healthcheck: { Test: ["NONE"] } },
     ],
     [
-      "a start interval is left out for an engine that has none",
-      { Healthcheck: { Test: ["CMD", "x"], StartInterval: 5 } },
-      { Healthcheck: { Test: ["CMD", "x"] } },
+      "a start interval of 0 needs no newer engine",
+      { Healthcheck: { Test: ["CMD", "x"], StartInterval: 0 } },
+      { Healthcheck: { Test: ["CMD", "x"], StartInterval: 0 } },
     ],
   ];
   test.each(bodies)("%s", (_name, spec, expected) => {
@@ -307,6 +307,21 @@ describe("containerPlan", () => {
       "a subpath on an old engine",
       { Mounts: [{ Type: "volume", Target: "/x", VolumeOptions: { Subpath: "y" } }] },
       /Subpath: "y" needs an engine with API 1.45; this one speaks 1.41/,
+    ],
+    [
+      "a start interval on an old engine",
+      { Healthcheck: { Test: ["CMD", "x"], StartInterval: 5 } },
+      /Healthcheck.StartInterval: needs an engine with API 1.44; this one speaks 1.41/,
+    ],
+    [
+      "a mount with writable submounts on an old engine",
+      { Mounts: [{ Target: "/x", BindOptions: { ReadOnlyNonRecursive: true } }] },
+      /Mounts\[0\].BindOptions.ReadOnlyNonRecursive: needs an engine with API 1.44/,
+    ],
+    [
+      "a mount with read-only submounts on an old engine",
+      { Mounts: [{ Target: "/x", BindOptions: { ReadOnlyForceRecursive: true } }] },
+      /Mounts\[0\].BindOptions.ReadOnlyForceRecursive: needs an engine with API 1.44/,
     ],
     [
       "a seccomp profile that is no JSON",

@@ -56,6 +56,7 @@ const PREDEFINED: readonly string[] = [HOST_NETWORK, "none", "bridge"];
  */
 const ENDPOINTS_SINCE = "1.44";
 const START_INTERVAL_SINCE = "1.44";
+const RECURSIVE_READ_ONLY_SINCE = "1.44";
 const SUBPATH_SINCE = "1.45";
 const TMPFS_OPTIONS_SINCE = "1.46";
 
@@ -229,9 +230,18 @@ export function genericResourceEnv(task: Task): readonly string[] {
 }
 
 function healthcheck(config: HealthConfig, apiVersion: string): object {
-  return speaks(apiVersion, START_INTERVAL_SINCE)
-    ? config
-    : { ...config, StartInterval: undefined };
+  if (config.StartInterval) {
+    requireApi("ContainerSpec.Healthcheck.StartInterval:", START_INTERVAL_SINCE, apiVersion);
+  }
+  return config;
+}
+
+/** An older engine would ignore the option without a word. */
+function requireApi(option: string, since: string, apiVersion: string): void {
+  if (speaks(apiVersion, since)) return;
+  throw new TaskRejected(
+    `${option} needs an engine with API ${since}; this one speaks ${apiVersion}`,
+  );
 }
 
 function hostConfig(
@@ -295,17 +305,16 @@ function engineMount(mount: Mount, index: number, apiVersion: string): object {
   if (type === "cluster") {
     throw new TaskRejected(`${field}.Type: "cluster" is not published on this node`);
   }
-  if (mount.VolumeOptions?.Subpath !== undefined && !speaks(apiVersion, SUBPATH_SINCE)) {
-    throw new TaskRejected(
-      `${field}.VolumeOptions.Subpath: "${mount.VolumeOptions.Subpath}" needs an engine with API ` +
-        `${SUBPATH_SINCE}; this one speaks ${apiVersion}`,
-    );
+  const subpath = mount.VolumeOptions?.Subpath;
+  if (subpath !== undefined) {
+    requireApi(`${field}.VolumeOptions.Subpath: "${subpath}"`, SUBPATH_SINCE, apiVersion);
   }
-  if ((mount.TmpfsOptions?.Options ?? []).length > 0 && !speaks(apiVersion, TMPFS_OPTIONS_SINCE)) {
-    throw new TaskRejected(
-      `${field}.TmpfsOptions.Options: needs an engine with API ${TMPFS_OPTIONS_SINCE}; ` +
-        `this one speaks ${apiVersion}`,
-    );
+  if ((mount.TmpfsOptions?.Options ?? []).length > 0) {
+    requireApi(`${field}.TmpfsOptions.Options:`, TMPFS_OPTIONS_SINCE, apiVersion);
+  }
+  for (const option of ["ReadOnlyNonRecursive", "ReadOnlyForceRecursive"] as const) {
+    if (mount.BindOptions?.[option] !== true) continue;
+    requireApi(`${field}.BindOptions.${option}:`, RECURSIVE_READ_ONLY_SINCE, apiVersion);
   }
   return { ...mount, Type: type };
 }
