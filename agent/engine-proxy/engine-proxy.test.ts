@@ -426,6 +426,23 @@ describe("network names", () => {
     expect(answer.body).toContain("legacy plugin weave of type NetworkDriver is not supported in");
   });
 
+  const AMBIGUOUS = "network cafe is ambiguous (2 matches found on name)";
+  it.each([
+    ["networks/create", { Name: "cafe" }, 409, "network with name cafe already exists"],
+    ["networks/create", { Name: "other" }, 200, "POST"],
+    ["containers/create", { HostConfig: { NetworkMode: "cafe" } }, 400, AMBIGUOUS],
+    ["containers/create", { HostConfig: { NetworkMode: "other" } }, 200, "POST"],
+    ["networks/cafe/connect", { Container: "c" }, 400, AMBIGUOUS],
+    ["networks/cafe/disconnect", { Container: "c" }, 400, AMBIGUOUS],
+    ["networks/fe00000000/connect", { Container: "c" }, 200, "POST"],
+  ])("on a worker with the overlay cafe, %s %j returns %i", async (path, body, status, words) => {
+    const attach = (): Promise<never> => Promise.reject(new Error("not asked for"));
+    const overlay = (name: string): never => (name === "cafe" ? { name } : undefined) as never;
+    await start({ engine: engineWith, attach, overlay }, WORKER);
+    const answer = await ask(proxy.socket, "POST", `/v1.50/${path}`, body);
+    expect([answer.status, answer.body]).toEqual([status, expect.stringContaining(words)]);
+  });
+
   it("a container's network is the engine's first, then the cluster's", async () => {
     const asked: string[] = [];
     const attach = async ({ network }: { readonly network: string }): Promise<never> => {

@@ -14,6 +14,7 @@ import {
   endpointAsked,
   networksAsked,
   type Placement,
+  PREDEFINED,
   placedCreate,
   placedEndpoint,
   resolversAsked,
@@ -92,7 +93,10 @@ async function create(
   try {
     for (const network of networksAsked(document)) {
       // A full name wins over the start of an id.
-      if ((await localFound(exchange, engine, ping, network)) === "named") continue;
+      if ((await localFound(exchange, engine, ping, network)) === "named") {
+        refuseAmbiguous(attachments, network);
+        continue;
+      }
       const endpoint = endpointAsked(document, network);
       const wish = {
         network,
@@ -145,6 +149,16 @@ async function localFound(
   return isNamed(value, network) ? "named" : "begun";
 }
 
+/**
+ * For a name of an engine's network. As in Docker, an overlay competes for the name only while it
+ * is on this node.
+ */
+function refuseAmbiguous(attachments: ContainerAttachments, name: string): void {
+  if (PREDEFINED.has(name) || attachments.overlay(name)?.name !== name) return;
+  const words = `network ${name} is ambiguous (2 matches found on name)`;
+  throw new ClusterError("INVALID_ARGUMENT", words);
+}
+
 async function change(
   exchange: Exchange,
   { engine, ping }: Engine,
@@ -157,7 +171,10 @@ async function change(
   const toEngine = (): Promise<void> =>
     forward(incoming, response, engine, engineTarget(exchange, ping), { body: bytes, signal });
   const local = await localFound(exchange, engine, ping, network);
-  if (local === "named") return toEngine();
+  if (local === "named") {
+    refuseAmbiguous(attachments, network);
+    return toEngine();
+  }
   const to = (engineNetwork: string, action: "connect" | "disconnect"): string =>
     loweredTarget(target.version, `/networks/${engineNetwork}/${action}`, "", ping.version);
   const body = { ...(document as object | undefined) } as Record<string, unknown>;

@@ -46,9 +46,15 @@ export async function refuseTakenName(
   creator: Owner,
 ): Promise<void> {
   const { Name: name, CheckDuplicate: check } = Object(document) as Record<string, unknown>;
-  if (typeof name !== "string" || !parts.life.status().controlAvailable) return;
+  if (typeof name !== "string") return;
   // Before API 1.44 the client decides.
   const mayRepeat = target.version !== undefined && isBefore(target.version, "1.44") && !check;
+  if (!parts.life.status().controlAvailable) {
+    // A worker knows only the overlays that are on it, as in Docker.
+    const isHere = parts.networks?.()?.attachments?.overlay(name)?.name === name;
+    if (creator === "engine" && isHere && !mayRepeat) throw nameTaken(name);
+    return;
+  }
   if (creator === "swarm" && mayRepeat) return;
   const filters = encodeURIComponent(JSON.stringify({ name: [name] }));
   const path = `/networks?filters=${filters}`;
@@ -58,8 +64,11 @@ export async function refuseTakenName(
       : async (): Promise<Upstream> => parts.manager();
   const networks = await askOther(parts, other, path, signal);
   const same = (one: unknown): boolean => isNamed(one, name) && !isOurs(one);
-  if (!Array.isArray(networks) || !networks.some(same)) return;
-  throw new ClusterError("ALREADY_EXISTS", `network with name ${name} already exists`);
+  if (Array.isArray(networks) && networks.some(same)) throw nameTaken(name);
+}
+
+function nameTaken(name: string): ClusterError {
+  return new ClusterError("ALREADY_EXISTS", `network with name ${name} already exists`);
 }
 
 /** Returns undefined when the other side is away, so that neither depends on the other. */
