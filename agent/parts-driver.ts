@@ -112,9 +112,9 @@ export async function startParts(
   const welcomed = new Promise<void>((resolve) => session.onConnected(() => resolve()));
   await worker.start(end.signal);
   const usage = startUsage(options, { nodeId, worker, session }, end.signal);
-  showNetworks(options, membership, networks, end.signal);
-  // A root rotation waits for the new description.
   const redescribe = (): void => session.redescribe();
+  showNetworks(options, membership, networks, redescribe, end.signal);
+  // A root rotation waits for the new description.
   identity.addIdentityCertificateListener(redescribe);
   identity.addCaCertificateListener(redescribe);
   presence.start();
@@ -165,6 +165,7 @@ function showNetworks(
   options: PartsOptions,
   membership: JoinedNode,
   networks: NodeNetworks,
+  redescribe: () => void,
   signal: AbortSignal,
 ): void {
   const { config, runtime } = options;
@@ -172,6 +173,7 @@ function showNetworks(
   const attachments = startAttachments(options, membership, networks, signal);
   options.showNetworks({
     ...(attachments !== undefined && { attachments }),
+    redescribe,
     doctor: async () =>
       findingsOf(
         await doctorFacts({

@@ -277,6 +277,8 @@ async function createLocalNetwork(
     const words = `legacy plugin ${driver} of type NetworkDriver is not supported in swarm mode`;
     throw new ClusterError("INVALID_ARGUMENT", words);
   }
+  // Otherwise the next overlay could get the same subnet.
+  if (status === 201) parts.networks?.()?.redescribe();
   sendJson(response, value, status);
 }
 

@@ -29,6 +29,11 @@ test.each<[string, Partial<NetworkPlanContext>, string]>([
     { nodeNetworks: ["0.0.0.0/0"], hostNetworks: ["10.0.0.50/24"] },
     "10.0.1.0/24",
   ],
+  [
+    "skips an engine's networks even if its pool covers the cluster's",
+    { nodeNetworks: ["10.0.0.0/8", "10.0.0.0/24", "10.0.1.0/24"] },
+    "10.0.2.0/24",
+  ],
   ["skips addresses that tasks hold", { lingering: ["10.0.0.7/24"] }, "10.0.1.0/24"],
 ])("chooses a subnet from the pool: %s", (_name, around, expected) => {
   expect(subnetsOf({ Name: "n" }, around)).toEqual([expected]);

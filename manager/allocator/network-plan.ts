@@ -152,7 +152,7 @@ function freeIpv4(
   });
   const hosts = hostNetworks.flatMap((text) => parseCidr(text) ?? []);
   const nodes = nodeNetworks.flatMap((text) => parseCidr(text) ?? []);
-  for (const avoided of [[...hosts, ...nodes], hosts, []]) {
+  for (const avoided of fewerAndFewer(hosts, nodes)) {
     for (const text of cluster.defaultAddressPool) {
       const pool = parseCidr(text);
       if (pool === undefined || pool.width !== 32 || pool.prefix > prefix) continue;
@@ -161,6 +161,22 @@ function freeIpv4(
     }
   }
   return undefined;
+}
+
+/**
+ * What to avoid, in the order of attempts. The nodes' widest networks are given up first: an
+ * engine's address pool may cover the cluster's, while the engine uses little of it.
+ */
+function* fewerAndFewer(
+  hosts: readonly IpNetwork[],
+  nodes: readonly IpNetwork[],
+): Iterable<readonly IpNetwork[]> {
+  const prefixes = [...new Set(nodes.map(({ prefix }) => prefix))].sort((a, b) => a - b);
+  for (const widest of prefixes) {
+    yield [...hosts, ...nodes.filter(({ prefix }) => prefix >= widest)];
+  }
+  yield hosts;
+  yield [];
 }
 
 /** Cuts /64s from the cluster's unique local prefix (RFC 4193). */

@@ -1,4 +1,5 @@
 /** Services, engines and swarms that end early leave nothing behind. */
+import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
@@ -62,6 +63,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
       (await host.dockerOk("service", "ps", "worker", "--format", "{{.CurrentState}}")).split("\n");
     await eventually("it runs", 15_000, async () => (await tasks())[0]?.startsWith("Running"));
     await host.stopEngine();
+    // For the next test, which so needs no restart of its own.
+    const pools = { "default-address-pools": [{ base: "10.0.0.0/16", size: 24 }] };
+    mkdirSync(host.file("/etc/docker"), { recursive: true });
+    writeFileSync(host.file("/etc/docker/daemon.json"), JSON.stringify(pools));
     await host.startEngine();
     await eventually("another runs", 30_000, async () => {
       const [now, before] = await tasks();
@@ -69,6 +74,23 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
       return now?.startsWith("Running") && /^(Failed|Shutdown)/.test(before ?? "");
     });
     await host.dockerOk("service", "rm", "worker");
+  });
+
+  test("overlays avoid the engine's address pool and its newest network", async () => {
+    const nextSubnet = async (): Promise<string> => {
+      await host.dockerOk("network", "create", "-d", "overlay", "next");
+      const format = "{{(index .IPAM.Config 0).Subnet}}";
+      const subnet = await host.dockerOk("network", "inspect", "--format", format, "next");
+      await host.dockerOk("network", "rm", "next");
+      return subnet;
+    };
+    expect(await nextSubnet()).toBe("10.1.0.0/24");
+    await host.dockerOk("network", "create", "--subnet", "10.1.0.0/24", "local");
+    // Well before the node's next periodic description.
+    await eventually("the managers know it", 2_000, async () => {
+      return (await nextSubnet()) === "10.1.1.0/24";
+    });
+    await host.dockerOk("network", "rm", "local");
   });
 
   test("a node leaves a swarm quickly and cleanly while a service crashes", async () => {

@@ -152,6 +152,7 @@ function accessOf({
   if (attach === undefined) return undefined;
   return {
     attachments: { attach, overlay, look, settled: async () => {} },
+    redescribe: () => {},
     doctor: async () => [],
   };
 }

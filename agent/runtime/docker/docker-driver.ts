@@ -41,7 +41,14 @@ import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { HealthChecks } from "./health-checks-driver.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
-import { descriptionFrom, observedFrom, subnetsFrom, taskOfLabels, usageFrom } from "./observed.ts";
+import {
+  descriptionFrom,
+  observedFrom,
+  poolsFrom,
+  subnetsFrom,
+  taskOfLabels,
+  usageFrom,
+} from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
 
@@ -97,7 +104,8 @@ export class DockerRuntime implements Runtime {
       this.#client.call<EngineInfo>("GET", "/info", {}, signal),
       this.#client.call<readonly EngineNetwork[]>("GET", "/networks", {}, signal),
     ]);
-    return { ...descriptionFrom(info), hostNetworks: subnetsFrom(networks) };
+    const hostNetworks = [...subnetsFrom(networks), ...poolsFrom(info)];
+    return { ...descriptionFrom(info), hostNetworks };
   }
 
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {

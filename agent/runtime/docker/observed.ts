@@ -102,6 +102,11 @@ export function subnetsFrom(networks: readonly EngineNetwork[]): readonly string
     .flatMap(({ Subnet = "" }) => parseSubnet(Subnet) ?? []);
 }
 
+/** The engine's next networks come from these. */
+export function poolsFrom(info: EngineInfo): readonly string[] {
+  return (info.DefaultAddressPools ?? []).flatMap(({ Base = "" }) => parseSubnet(Base) ?? []);
+}
+
 function genericFrom(
   entry: NonNullable<EngineInfo["GenericResources"]>[number],
 ): readonly GenericResource[] {
