@@ -69,7 +69,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("rolling upgrade", { timeout: 400_00
       }
     };
     await Promise.all(hosts.nodes.filter(({ plan }) => plan.role === "manager").map(write));
-    return longest;
+    // The last gap has no write that ends it.
+    return Math.max(longest, performance.now() - last);
   }
 
   test.each([
