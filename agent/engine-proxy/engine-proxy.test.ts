@@ -76,6 +76,24 @@ describe("requests to the engine", () => {
     await Promise.all(ended);
   });
 
+  it("keep their trailers, and so do the answers", async () => {
+    await start({
+      engine: (request, response) => {
+        if (request.url === "/_ping") return engine(request, response);
+        response.write("built");
+        request.resume().once("end", () => {
+          response.addTrailers({ "X-Seen": request.trailersDistinct["x-sum"] ?? [] });
+          response.end();
+        });
+      },
+    });
+    const head = "POST /v1.50/build HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n";
+    const body = "3\r\ntar\r\n0\r\nX-Sum: a\r\nX-Sum: b\r\n\r\n";
+    const sent = `${head}Transfer-Encoding: chunked\r\n\r\n${body}`;
+    const got = await exchange(proxy.socket, sent, "input stays open");
+    expect(got).toMatch(/built\r\n0\r\nx-seen: a\r\nx-seen: b\r\n\r\n$/);
+  });
+
   it("get a clear 503 without an engine", async () => {
     proxy = await proxyForTest({});
     const { status, body } = await ask(proxy.socket, "GET", "/v1.50/containers/json");

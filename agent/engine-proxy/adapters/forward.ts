@@ -2,6 +2,7 @@
 import {
   type IncomingMessage,
   type OutgoingHttpHeaders,
+  type OutgoingMessage,
   request,
   type ServerResponse,
 } from "node:http";
@@ -86,7 +87,10 @@ export async function forward(
     // `on`, not `once`: a connection can fail again after its answer began.
     outgoing.on("error", (error) => reject(upstream.failure(error)));
     if (body !== undefined) outgoing.end(body);
-    else incoming.pipe(outgoing);
+    else {
+      passTrailers(incoming, outgoing);
+      incoming.pipe(outgoing);
+    }
   });
   await relay(answer, response);
 }
@@ -95,5 +99,11 @@ export async function relay(answer: IncomingMessage, response: ServerResponse): 
   response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer));
   // `logs -f` and `events` may stay silent, but the client waits for the head.
   response.flushHeaders();
+  passTrailers(answer, response);
   await pipeline(answer, response);
+}
+
+/** Must be called before the pipe is made, whose own listener ends the message. */
+function passTrailers(from: IncomingMessage, to: OutgoingMessage): void {
+  from.once("end", () => to.addTrailers(from.trailersDistinct));
 }
