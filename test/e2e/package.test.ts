@@ -1,7 +1,7 @@
 /** Installs and runs the npm package, the Debian package and the image. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -123,8 +123,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     copyFileSync(join(folder, file), join(machine.folder, file));
     return join(machine.folder, file);
   };
-  const install = (file: string): Promise<string> =>
-    machine.runOk("apt-get", "install", "--yes", file);
+  const install = (...files: readonly string[]): Promise<string> =>
+    machine.runOk("apt-get", "install", "--yes", ...files);
   const answers = (): Promise<true> =>
     eventually("the service answers", 60_000, async () => {
       expect(await machine.station.curl(`http://${machine.station.address}:8080/`)).toBe("skep");
@@ -134,8 +134,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     (await machine.run("test", "-e", path)).code === 0;
   const containers = (): Promise<string> => machine.runOk("docker", "ps", "--quiet", "--no-trunc");
 
-  test("the deb package starts skepd after installation and at every boot", async () => {
-    await install(deb);
+  test("the deb package starts skepd after the engine, and at every boot", async () => {
+    await machine.runOk("systemctl", "stop", "docker.socket", "docker.service");
+    await machine.runOk("rm", "-f", "/run/docker.sock");
+    await install(deb, await lateEngine());
     expect(await machine.runOk("skep", "--version")).toBe(SKEP_VERSION);
     const { address } = machine.station;
     // The API must answer as soon as the installation ends.
@@ -192,6 +194,18 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await engine("run", "--detach", "--name=skepd", ...host, `skep:${SKEP_VERSION}`);
     await eventually("skepd answers", 60_000, () => machine.runOk("docker", "version"));
   });
+
+  /** Starts Docker after Skep is configured, as the recommended docker.io may. */
+  async function lateEngine(): Promise<string> {
+    const tree = join(machine.folder, "late-engine");
+    const control = "Package: late-engine\nVersion: 1\nArchitecture: all\nDepends: skep\n";
+    mkdirSync(join(tree, "DEBIAN"), { recursive: true });
+    writeFileSync(join(tree, "DEBIAN/control"), `${control}Maintainer: test\nDescription: test\n`);
+    const postinst = "#!/bin/sh\nsystemctl start docker.service\n";
+    writeFileSync(join(tree, "DEBIAN/postinst"), postinst, { mode: 0o755 });
+    await here("dpkg-deb", "-Znone", "--build", tree, `${tree}.deb`);
+    return `${tree}.deb`;
+  }
 
   /** The same files with a higher version. */
   async function newer(): Promise<string> {
