@@ -1,5 +1,5 @@
 /** Services bring a private registry's credentials to every node. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -99,6 +99,36 @@ describe.skipIf(reason)("images from a registry with a password", () => {
       );
       return env.every((list) => list.includes("A=1"));
     });
+  });
+
+  test("bake builds with a secret, an ssh key and a cache mount, and pushes", async () => {
+    const context = join(folder, "context");
+    const [key, secret, baked] = [join(folder, "key"), join(folder, "secret"), `${image}-baked`];
+    mkdirSync(context);
+    writeFileSync(secret, "hidden");
+    await runCommand("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+    const steps = [
+      `FROM ${BUSYBOX_IMAGE}`,
+      "RUN --mount=type=secret,id=word --mount=type=cache,target=/c cp /run/secrets/word /c",
+      "RUN --mount=type=cache,target=/c cp /c/word /built",
+      "RUN --mount=type=ssh,required test -S $SSH_AUTH_SOCK",
+    ];
+    writeFileSync(join(context, "Dockerfile"), steps.join("\n"));
+    const mounts = { secret: [`id=word,src=${secret}`], ssh: [`default=${key}`] };
+    const target = { context, network: "none", tags: [baked], ...mounts };
+    const file = join(folder, "docker-bake.json");
+    writeFileSync(file, JSON.stringify({ target: { default: target } }));
+    await asUser(
+      "buildx",
+      "bake",
+      "--allow=ssh",
+      `--allow=fs.read=${folder}`,
+      "--push",
+      "-f",
+      file,
+    );
+    await asUser("rmi", baked);
+    expect(await asUser("run", "--rm", baked, "cat", "/built")).toBe("hidden");
   });
 
   test("runs a local image while the registry is away", async () => {
