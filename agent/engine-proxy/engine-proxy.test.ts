@@ -76,6 +76,24 @@ describe("requests to the engine", () => {
     await Promise.all(ended);
   });
 
+  it("keep their trailers, and so do the answers", async () => {
+    await start({
+      engine: (request, response) => {
+        if (request.url === "/_ping") return engine(request, response);
+        response.write("built");
+        request.resume().once("end", () => {
+          response.addTrailers({ "X-Seen": request.trailersDistinct["x-sum"] ?? [] });
+          response.end();
+        });
+      },
+    });
+    const head = "POST /v1.50/build HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n";
+    const body = "3\r\ntar\r\n0\r\nX-Sum: a\r\nX-Sum: b\r\n\r\n";
+    const sent = `${head}Transfer-Encoding: chunked\r\n\r\n${body}`;
+    const got = await exchange(proxy.socket, sent, "input stays open");
+    expect(got).toMatch(/built\r\n0\r\nx-seen: a\r\nx-seen: b\r\n\r\n$/);
+  });
+
   it("get a clear 503 without an engine", async () => {
     proxy = await proxyForTest({});
     const { status, body } = await ask(proxy.socket, "GET", "/v1.50/containers/json");
@@ -429,6 +447,23 @@ describe("network names", () => {
     const answer = await ask(proxy.socket, "POST", "/v1.50/networks/create", document);
     expect(answer.status).toBe(400);
     expect(answer.body).toContain("legacy plugin weave of type NetworkDriver is not supported in");
+  });
+
+  const AMBIGUOUS = "network cafe is ambiguous (2 matches found on name)";
+  it.each([
+    ["networks/create", { Name: "cafe" }, 409, "network with name cafe already exists"],
+    ["networks/create", { Name: "other" }, 200, "POST"],
+    ["containers/create", { HostConfig: { NetworkMode: "cafe" } }, 400, AMBIGUOUS],
+    ["containers/create", { HostConfig: { NetworkMode: "other" } }, 200, "POST"],
+    ["networks/cafe/connect", { Container: "c" }, 400, AMBIGUOUS],
+    ["networks/cafe/disconnect", { Container: "c" }, 400, AMBIGUOUS],
+    ["networks/fe00000000/connect", { Container: "c" }, 200, "POST"],
+  ])("on a worker with the overlay cafe, %s %j returns %i", async (path, body, status, words) => {
+    const attach = (): Promise<never> => Promise.reject(new Error("not asked for"));
+    const overlay = (name: string): never => (name === "cafe" ? { name } : undefined) as never;
+    await start({ engine: engineWith, attach, overlay }, WORKER);
+    const answer = await ask(proxy.socket, "POST", `/v1.50/${path}`, body);
+    expect([answer.status, answer.body]).toEqual([status, expect.stringContaining(words)]);
   });
 
   it("a container's network is the engine's first, then the cluster's", async () => {
