@@ -6,7 +6,8 @@
 import { setMaxListeners } from "node:events";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
-import type { AgentSession } from "../session/session-loop.ts";
+import { SerialQueue } from "../../shared/node/slots.ts";
+import type { AgentSession } from "../session/agent-session-loop.ts";
 
 type Session = Pick<AgentSession, "run" | "announceStop">;
 
@@ -15,7 +16,7 @@ export class Presence {
   readonly #logger: Logger;
   #running: { readonly end: AbortController; readonly over: Promise<void> } | undefined;
   /** Changes wait for each other, because an engine may be back before the managers answer. */
-  #changes: Promise<void> = Promise.resolve();
+  readonly #changes = new SerialQueue();
   /** From the start until skepd stops. */
   #isWanted = false;
 
@@ -31,7 +32,7 @@ export class Presence {
 
   engineAnswers(): void {
     if (!this.#isWanted) return;
-    void this.#change(async () => {
+    void this.#changes.run(async () => {
       if (this.#running !== undefined) return;
       const end = new AbortController();
       setMaxListeners(0, end.signal);
@@ -43,7 +44,7 @@ export class Presence {
   }
 
   engineEnded(): void {
-    void this.#change(async () => {
+    void this.#changes.run(async () => {
       if (this.#running === undefined) return;
       this.#logger.warn({}, "the container engine has ended: this node is down until it is back");
       await this.#session.announceStop(false);
@@ -54,24 +55,19 @@ export class Presence {
   /** Tells the managers that skepd stops, unless the node is down already. */
   announceStop(tasksRunOn: boolean): Promise<void> {
     this.#isWanted = false;
-    return this.#change(async () => {
+    return this.#changes.run(async () => {
       if (this.#running !== undefined) await this.#session.announceStop(tasksRunOn);
     });
   }
 
   close(): Promise<void> {
     this.#isWanted = false;
-    return this.#change(() => this.#end());
+    return this.#changes.run(() => this.#end());
   }
 
   async #end(): Promise<void> {
     this.#running?.end.abort(new Error("the agent ends its session"));
     await this.#running?.over;
     this.#running = undefined;
-  }
-
-  #change(step: () => Promise<void>): Promise<void> {
-    this.#changes = this.#changes.then(step);
-    return this.#changes;
   }
 }
