@@ -4,6 +4,7 @@ import type { TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { node, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
+import { CHANGES_A_WRITE } from "../store/types.ts";
 import { type NodeUpdate, NodeWrites, withUpdate } from "./node-writes.ts";
 import { applyStatuses, StatusQueue } from "./statuses.ts";
 
@@ -57,7 +58,7 @@ test("the queue hands out whole batches in order, even after putBack", () => {
       status: { state: "running" as const, timestampMs: 0, message: "" },
     })),
   });
-  for (const seq of [1, 2, 3]) queue.add(batchOf(seq, 625));
+  for (const seq of [1, 2, 3]) queue.add(batchOf(seq, 0.6 * CHANGES_A_WRITE));
   const first = queue.take();
   expect(first.map(({ seq }) => seq)).toEqual([1, 2]);
   queue.putBack(first);

@@ -21,6 +21,8 @@ const SERVICES_A_ROUND = 512;
 const TASKS_A_ROUND = 5_000;
 /** A service with so few slots to check or fill does not wait for large ones. */
 const SMALL_BACKLOG = 32;
+/** The second half is for small services. */
+const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 
 export interface OrchestratorLoopOptions {
   readonly store: Store;
@@ -69,15 +71,15 @@ export class OrchestratorLoop {
       const backlog = this.#view.services.get(id)?.backlog ?? 0;
       // The other services stay marked. Planning them now would only pause the leader.
       const hasRoom = groups.length < CHANGES_A_WRITE && slots < TASKS_A_ROUND;
-      const overtakes = backlog <= SMALL_BACKLOG && groups.length < 2 * CHANGES_A_WRITE;
+      const overtakes = backlog <= SMALL_BACKLOG && groups.length < GROUPS_A_WRITE;
       if (!hasRoom && !overtakes && planned.length > 0) continue;
       planned.push(id);
       slots += backlog;
       for (const group of this.#planService(id)) groups.push(group);
     }
     try {
-      for (let at = 0; at < groups.length; at += 2 * CHANGES_A_WRITE) {
-        await this.#write(groups.slice(at, at + 2 * CHANGES_A_WRITE), signal);
+      for (let at = 0; at < groups.length; at += GROUPS_A_WRITE) {
+        await this.#write(groups.slice(at, at + GROUPS_A_WRITE), signal);
       }
     } catch (error) {
       // The write's outcome is unknown.
