@@ -13,7 +13,7 @@ const files = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], {
   .split("\n")
   .filter((file) => file !== "" && existsSync(join(root, file)));
 
-const sources = files.filter((file) => /\.tsx?$/.test(file) && !file.startsWith("proto/gen/"));
+const sources = files.filter((file) => /\.tsx?$/.test(file) && !file.includes("/gen/"));
 const product = sources.filter(
   (file) => !file.startsWith("test/") && !/\/testing(\/|\.ts$)/.test(file) && !isTest(file),
 );

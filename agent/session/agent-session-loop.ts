@@ -4,8 +4,7 @@
  */
 import type { skep } from "../../proto/messages.ts";
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
-import { encodeTaskStatus } from "../../shared/domain/codec.ts";
-import { NODE_DESCRIPTION } from "../../shared/domain/codec-objects.ts";
+import { encodeNodeDescription, encodeTaskStatus } from "../../shared/domain/gen/objects.ts";
 import type { NodeDescription, TaskStatus } from "../../shared/domain/objects.ts";
 import { taskStateNumber } from "../../shared/domain/task-state.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
@@ -227,7 +226,7 @@ export class AgentSession {
     return {
       protocolVersion: PROTOCOL_VERSION,
       skepVersion: SKEP_VERSION,
-      description: NODE_DESCRIPTION.encode(description),
+      description: encodeNodeDescription(description),
       previousSession: this.#lastSession,
       advertiseAddr: this.#options.membership.nodeAddr,
       metricsAddr: this.#options.metricsAddr,
@@ -452,7 +451,7 @@ export class AgentSession {
       const description = await this.#describe(live.connection.session.signal);
       const told = JSON.stringify(description);
       if (description === undefined || this.#live !== live || told === live.described) return;
-      if (this.#offer({ description: NODE_DESCRIPTION.encode(description) })) live.described = told;
+      if (this.#offer({ description: encodeNodeDescription(description) })) live.described = told;
     } catch (error) {
       this.#giveUp(live, messageOf(error));
     }

@@ -1,7 +1,6 @@
 /** Decodes the assignments that a manager sends. */
 import type { skep } from "../../proto/messages.ts";
-import { decodeTask } from "../../shared/domain/codec.ts";
-import { CONFIG, SECRET } from "../../shared/domain/codec-objects.ts";
+import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/objects.ts";
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, SecretId, TaskId } from "../../shared/ids.ts";
@@ -16,8 +15,8 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
       specRevision: specRevision ?? "",
     })),
     removedTasks: (wire.removedTasks ?? []) as TaskId[],
-    secrets: (wire.secrets ?? []).map(SECRET.decode),
-    configs: (wire.configs ?? []).map(CONFIG.decode),
+    secrets: (wire.secrets ?? []).map(decodeSecret),
+    configs: (wire.configs ?? []).map(decodeConfig),
     removedSpecs: wire.removedSpecs ?? [],
     removedSecrets: (wire.removedSecrets ?? []) as SecretId[],
     removedConfigs: (wire.removedConfigs ?? []) as ConfigId[],

@@ -7,7 +7,7 @@ import type { skep } from "../../proto/messages.ts";
 import { Allowances } from "../../shared/allowance.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { refuse } from "../../shared/document.ts";
-import { NODE_DESCRIPTION } from "../../shared/domain/codec-objects.ts";
+import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -153,7 +153,7 @@ function write(
   if (issuance.kind === "new") {
     const node = { ...issuance.node, certificatePem, specSince: tx.index };
     // `docker node ls` shows the name until the agent describes itself.
-    const description = hostname === "" ? undefined : NODE_DESCRIPTION.decode({ hostname });
+    const description = hostname === "" ? undefined : decodeNodeDescription({ hostname });
     tx.create("node", description === undefined ? node : { ...node, description });
     return;
   }

@@ -6,9 +6,7 @@
  * INVARIANT: each set applies to the result of the one before it.
  */
 import type { skep } from "../../proto/messages.ts";
-import { encodeTask } from "../../shared/domain/codec.ts";
-import { CONFIG, SECRET } from "../../shared/domain/codec-objects.ts";
-import type { Codec } from "../../shared/domain/message-fields.ts";
+import { encodeConfig, encodeSecret, encodeTask } from "../../shared/domain/gen/objects.ts";
 import type { Config, Secret, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
@@ -59,11 +57,11 @@ export class AssignmentSet {
     ({ specJson }) => specJson?.length,
   );
   readonly #secrets = new SharedObjects<SecretId, skep.v1.Secret.$Properties>(
-    (source, id) => encoded(SECRET, source.secret(id)),
+    (source, id) => encoded(encodeSecret, source.secret(id)),
     ({ data }) => data?.length,
   );
   readonly #configs = new SharedObjects<ConfigId, skep.v1.Config.$Properties>(
-    (source, id) => encoded(CONFIG, source.config(id)),
+    (source, id) => encoded(encodeConfig, source.config(id)),
     ({ data }) => data?.length,
   );
   /** Changed since they were sent; undefined for a removed task. */
@@ -242,10 +240,10 @@ class SharedObjects<Id extends string, Wire> {
 }
 
 function encoded<Value, Wire>(
-  codec: Codec<Value, Wire>,
+  encode: (value: Value) => Wire,
   value: Value | undefined,
 ): Wire | undefined {
-  return value && codec.encode(value);
+  return value && encode(value);
 }
 
 function isCurrent({ task: sent, secrets, configs }: SentTask, task: Task): boolean {

@@ -3,8 +3,8 @@
  * receiver and are added per network host.
  */
 import type { skep } from "../../proto/messages.ts";
-import { encodeAttachment, encodePort } from "../../shared/domain/codec.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
+import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
 import type {
   Network,
   NetworkAttachment,
@@ -157,6 +157,6 @@ export function peerRow(
     ...(wireguardNextPublicKey !== undefined && { wireguardNextPublicKey }),
     ...(wireguardPort !== undefined && { wireguardPort }),
     ...(wireguardNextPort !== undefined && { wireguardNextPort }),
-    gateways: shared.map(encodeAttachment),
+    gateways: shared.map(encodeNetworkAttachment),
   };
 }

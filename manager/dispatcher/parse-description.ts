@@ -4,7 +4,7 @@
  */
 import { skep } from "../../proto/messages.ts";
 import { refuse, show } from "../../shared/document.ts";
-import { NODE_DESCRIPTION } from "../../shared/domain/codec-objects.ts";
+import { decodeNodeDescription, encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import {
   type GenericResource,
   type NodeDescription,
@@ -32,7 +32,7 @@ export interface ParsedDescription {
 }
 
 export function parseDescription(wire: Wire): ParsedDescription {
-  const told = NODE_DESCRIPTION.decode(wire);
+  const told = decodeNodeDescription(wire);
   const { plugins, engineLabels, resources, runtime } = told;
   checkCount("engine_labels", Object.keys(engineLabels).length);
   checkCount("plugins", plugins.length);
@@ -62,8 +62,7 @@ export function parseDescription(wire: Wire): ParsedDescription {
     ...(hostNetworks.length > 0 && { hostNetworks }),
   };
   checkWireguard(description);
-  const bytes = skep.v1.NodeDescription.encode(NODE_DESCRIPTION.encode(description)).finish()
-    .length;
+  const bytes = skep.v1.NodeDescription.encode(encodeNodeDescription(description)).finish().length;
   if (bytes > MAX_BYTES) refuse("description", `${bytes} bytes: expected at most ${MAX_BYTES}`);
   return { description, bytes };
 }

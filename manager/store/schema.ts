@@ -3,18 +3,26 @@
  * affect an index.
  */
 import type { skep } from "../../proto/messages.ts";
-import { decodeTask, encodeTask } from "../../shared/domain/codec.ts";
 import {
-  CLUSTER,
-  CONFIG,
-  NETWORK,
-  NODE,
-  SECRET,
-  SERVICE,
-  SPEC_REVISION,
-  VOLUME,
-} from "../../shared/domain/codec-objects.ts";
-import type { Codec } from "../../shared/domain/message-fields.ts";
+  decodeCluster,
+  decodeConfig,
+  decodeNetwork,
+  decodeNode,
+  decodeSecret,
+  decodeService,
+  decodeSpecRevision,
+  decodeTask,
+  decodeVolume,
+  encodeCluster,
+  encodeConfig,
+  encodeNetwork,
+  encodeNode,
+  encodeSecret,
+  encodeService,
+  encodeSpecRevision,
+  encodeTask,
+  encodeVolume,
+} from "../../shared/domain/gen/objects.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -135,17 +143,22 @@ export function tableNamed(name: string): TableName {
 
 type Messages = skep.v1.StoreObject.$Properties;
 
+interface Codec<Value, Message> {
+  readonly encode: (value: Value) => Message;
+  readonly decode: (wire: Message) => Value;
+}
+
 /** Largest tables first. */
 const CODECS: { readonly [T in TableName]: Codec<Tables[T], NonNullable<Messages[T]>> } = {
   task: { encode: encodeTask, decode: decodeTask },
-  service: SERVICE,
-  specRevision: SPEC_REVISION,
-  node: NODE,
-  network: NETWORK,
-  cluster: CLUSTER,
-  secret: SECRET,
-  config: CONFIG,
-  volume: VOLUME,
+  service: { encode: encodeService, decode: decodeService },
+  specRevision: { encode: encodeSpecRevision, decode: decodeSpecRevision },
+  node: { encode: encodeNode, decode: decodeNode },
+  network: { encode: encodeNetwork, decode: decodeNetwork },
+  cluster: { encode: encodeCluster, decode: decodeCluster },
+  secret: { encode: encodeSecret, decode: decodeSecret },
+  config: { encode: encodeConfig, decode: decodeConfig },
+  volume: { encode: encodeVolume, decode: decodeVolume },
 };
 const CODED = Object.keys(CODECS) as readonly TableName[];
 

@@ -1,15 +1,13 @@
 /** Encodes the most frequent change, a task's state or node, without the rest of the task. */
 import type { skep } from "../../proto/messages.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
+import { decodeDesiredState, decodeList, intern } from "../../shared/domain/codec.ts";
 import {
-  decodeDesiredState,
-  decodeGeneric,
-  decodeList,
+  decodeGenericResource,
   decodeTaskStatus,
-  encodeGeneric,
+  encodeGenericResource,
   encodeTaskStatus,
-  intern,
-} from "../../shared/domain/codec.ts";
+} from "../../shared/domain/gen/objects.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
@@ -29,7 +27,7 @@ export function taskDelta(before: Task, after: Task): skep.v1.TaskDelta.$Propert
     delta.desiredState = taskStateNumber(after.desiredState);
   }
   if (!sameGeneric(before, after)) {
-    delta.assignedGeneric = after.assignedGeneric.map(encodeGeneric);
+    delta.assignedGeneric = after.assignedGeneric.map(encodeGenericResource);
     delta.setsAssignedGeneric = true;
   }
   if (before.milestonesMs !== after.milestonesMs) {
@@ -100,7 +98,7 @@ export function applyDelta(
   if (delta.nodeId) after.nodeId = intern(delta.nodeId) as NodeId;
   if (delta.desiredState) after.desiredState = decodeDesiredState(delta.desiredState);
   if (delta.setsAssignedGeneric) {
-    after.assignedGeneric = decodeList(delta.assignedGeneric, decodeGeneric);
+    after.assignedGeneric = decodeList(delta.assignedGeneric, decodeGenericResource);
   }
   if (delta.milestonesMs?.length) after.milestonesMs = delta.milestonesMs.slice();
   state.put("task", Object.freeze(after));

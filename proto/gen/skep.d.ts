@@ -1211,8 +1211,6 @@ export namespace skep {
 
             ports: skep.v1.PortConfig.$Properties[];
 
-            appliedBy: string;
-
             withdrawn: boolean;
 
             static create(properties: skep.v1.TaskStatus.$Shape): skep.v1.TaskStatus & skep.v1.TaskStatus.$Shape;
@@ -1242,8 +1240,6 @@ export namespace skep {
                 container?: (skep.v1.ContainerStatus.$Properties|null);
 
                 ports?: (skep.v1.PortConfig.$Properties[]|null);
-
-                appliedBy?: (string|null);
 
                 withdrawn?: (boolean|null);
 
@@ -1325,13 +1321,13 @@ export namespace skep {
 
             networks: skep.v1.NetworkAttachment.$Properties[];
 
+            endpointPorts: skep.v1.PortConfig.$Properties[];
+
             assignedGeneric: skep.v1.GenericResource.$Properties[];
 
             jobIteration: number;
 
             hasJobIteration: boolean;
-
-            endpointPorts: skep.v1.PortConfig.$Properties[];
 
             specJson: Uint8Array;
 
@@ -1377,13 +1373,13 @@ export namespace skep {
 
                 networks?: (skep.v1.NetworkAttachment.$Properties[]|null);
 
+                endpointPorts?: (skep.v1.PortConfig.$Properties[]|null);
+
                 assignedGeneric?: (skep.v1.GenericResource.$Properties[]|null);
 
                 jobIteration?: (number|null);
 
                 hasJobIteration?: (boolean|null);
-
-                endpointPorts?: (skep.v1.PortConfig.$Properties[]|null);
 
                 specJson?: (Uint8Array|null);
 

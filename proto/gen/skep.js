@@ -4084,8 +4084,6 @@ export const skep = $root.skep = (() => {
 
             TaskStatus.prototype.ports = $util.emptyArray;
 
-            TaskStatus.prototype.appliedBy = "";
-
             TaskStatus.prototype.withdrawn = false;
 
             TaskStatus.create = function(properties) {
@@ -4112,8 +4110,6 @@ export const skep = $root.skep = (() => {
                 if (message.ports != null && message.ports.length)
                     for (let i = 0; i < message.ports.length; ++i)
                         $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.appliedBy != null && $Object.hasOwnProperty.call(message, "appliedBy") && message.appliedBy !== "")
-                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.appliedBy);
                 if (message.withdrawn != null && $Object.hasOwnProperty.call(message, "withdrawn") && message.withdrawn !== false)
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.withdrawn);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -4199,15 +4195,6 @@ export const skep = $root.skep = (() => {
                             message.ports.push($root.skep.v1.PortConfig.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
-                    case 7: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.appliedBy = value;
-                            else
-                                delete message.appliedBy;
-                            continue;
-                        }
                     case 8: {
                             if (wireType !== 0)
                                 break;
@@ -4267,9 +4254,6 @@ export const skep = $root.skep = (() => {
                             return "ports." + error;
                     }
                 }
-                if (message.appliedBy != null && $Object.hasOwnProperty.call(message, "appliedBy"))
-                    if (!$util.isString(message.appliedBy))
-                        return "appliedBy: string expected";
                 if (message.withdrawn != null && $Object.hasOwnProperty.call(message, "withdrawn"))
                     if (typeof message.withdrawn !== "boolean")
                         return "withdrawn: boolean expected";
@@ -4436,8 +4420,8 @@ export const skep = $root.skep = (() => {
 
             const Task = function (properties) {
                 this.networks = [];
-                this.assignedGeneric = [];
                 this.endpointPorts = [];
+                this.assignedGeneric = [];
                 this.milestonesMs = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -4465,13 +4449,13 @@ export const skep = $root.skep = (() => {
 
             Task.prototype.networks = $util.emptyArray;
 
+            Task.prototype.endpointPorts = $util.emptyArray;
+
             Task.prototype.assignedGeneric = $util.emptyArray;
 
             Task.prototype.jobIteration = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             Task.prototype.hasJobIteration = false;
-
-            Task.prototype.endpointPorts = $util.emptyArray;
 
             Task.prototype.specJson = $util.newBuffer([]);
 
@@ -4647,6 +4631,14 @@ export const skep = $root.skep = (() => {
                             message.networks.push($root.skep.v1.NetworkAttachment.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.endpointPorts && message.endpointPorts.length))
+                                message.endpointPorts = [];
+                            message.endpointPorts.push($root.skep.v1.PortConfig.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     case 11: {
                             if (wireType !== 2)
                                 break;
@@ -4671,14 +4663,6 @@ export const skep = $root.skep = (() => {
                                 message.hasJobIteration = value;
                             else
                                 delete message.hasJobIteration;
-                            continue;
-                        }
-                    case 14: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.endpointPorts && message.endpointPorts.length))
-                                message.endpointPorts = [];
-                            message.endpointPorts.push($root.skep.v1.PortConfig.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 15: {
@@ -4786,6 +4770,15 @@ export const skep = $root.skep = (() => {
                             return "networks." + error;
                     }
                 }
+                if (message.endpointPorts != null && $Object.hasOwnProperty.call(message, "endpointPorts")) {
+                    if (!$Array.isArray(message.endpointPorts))
+                        return "endpointPorts: array expected";
+                    for (let i = 0; i < message.endpointPorts.length; ++i) {
+                        let error = $root.skep.v1.PortConfig.verify(message.endpointPorts[i], _depth + 1);
+                        if (error)
+                            return "endpointPorts." + error;
+                    }
+                }
                 if (message.assignedGeneric != null && $Object.hasOwnProperty.call(message, "assignedGeneric")) {
                     if (!$Array.isArray(message.assignedGeneric))
                         return "assignedGeneric: array expected";
@@ -4801,15 +4794,6 @@ export const skep = $root.skep = (() => {
                 if (message.hasJobIteration != null && $Object.hasOwnProperty.call(message, "hasJobIteration"))
                     if (typeof message.hasJobIteration !== "boolean")
                         return "hasJobIteration: boolean expected";
-                if (message.endpointPorts != null && $Object.hasOwnProperty.call(message, "endpointPorts")) {
-                    if (!$Array.isArray(message.endpointPorts))
-                        return "endpointPorts: array expected";
-                    for (let i = 0; i < message.endpointPorts.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.endpointPorts[i], _depth + 1);
-                        if (error)
-                            return "endpointPorts." + error;
-                    }
-                }
                 if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
                     if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
                         return "specJson: buffer expected";

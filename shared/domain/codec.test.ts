@@ -1,7 +1,17 @@
 import { expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
-import { decodeTask, encodeTask } from "./codec.ts";
-import { CLUSTER, NODE, SECRET, SERVICE } from "./codec-objects.ts";
+import {
+  decodeCluster,
+  decodeNode,
+  decodeSecret,
+  decodeService,
+  decodeTask,
+  encodeCluster,
+  encodeNode,
+  encodeSecret,
+  encodeService,
+  encodeTask,
+} from "./gen/objects.ts";
 import type { Cluster, Node, Secret, Service, Task } from "./objects.ts";
 
 const meta = { versionIndex: 2 ** 40, createdMs: 1_763_900_000_000, updatedMs: 1_763_900_000_001 };
@@ -85,8 +95,8 @@ test("a service keeps unknown spec fields and job iteration 0", () => {
     rebalance: { state: "failed", startedMs: 6, moved: 2, message: "m" },
     waitsFor: "waits for db: healthy",
   } as unknown as Service;
-  const bytes = skep.v1.Service.encode(SERVICE.encode(service)).finish();
-  expect(SERVICE.decode(skep.v1.Service.decode(bytes))).toEqual(service);
+  const bytes = skep.v1.Service.encode(encodeService(service)).finish();
+  expect(decodeService(skep.v1.Service.decode(bytes))).toEqual(service);
 });
 
 test("a node, a secret and a cluster survive a round trip", () => {
@@ -124,12 +134,12 @@ test("a node, a secret and a cluster survive a round trip", () => {
     certificatePem: "CERT",
     downSinceMs: 8,
   } as unknown as Node;
-  expect(NODE.decode(skep.v1.Node.decode(skep.v1.Node.encode(NODE.encode(node)).finish()))).toEqual(
+  expect(decodeNode(skep.v1.Node.decode(skep.v1.Node.encode(encodeNode(node)).finish()))).toEqual(
     node,
   );
   const secret = { id: "x", meta, spec: { Name: "p" }, data: Uint8Array.of(0, 255) } as Secret;
   expect(
-    SECRET.decode(skep.v1.Secret.decode(skep.v1.Secret.encode(SECRET.encode(secret)).finish())),
+    decodeSecret(skep.v1.Secret.decode(skep.v1.Secret.encode(encodeSecret(secret)).finish())),
   ).toEqual(secret);
   const cluster = {
     id: "c",
@@ -156,6 +166,6 @@ test("a node, a secret and a cluster survive a round trip", () => {
       { id: "t", name: "ops", role: "operator", digest: "ab", createdMs: 1, expiresMs: 2 },
     ],
   } as unknown as Cluster;
-  const bytes = skep.v1.Cluster.encode(CLUSTER.encode(cluster)).finish();
-  expect(CLUSTER.decode(skep.v1.Cluster.decode(bytes))).toEqual(cluster);
+  const bytes = skep.v1.Cluster.encode(encodeCluster(cluster)).finish();
+  expect(decodeCluster(skep.v1.Cluster.decode(bytes))).toEqual(cluster);
 });

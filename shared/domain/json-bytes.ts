@@ -16,8 +16,8 @@ export function utf8Bytes(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-export function utf8Text(bytes: Uint8Array): string {
-  return decoder.decode(bytes);
+export function utf8Text(bytes: Uint8Array | null | undefined): string {
+  return bytes?.length ? decoder.decode(bytes) : "";
 }
 
 interface Written {

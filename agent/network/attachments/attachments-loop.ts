@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { resourceAllocatorService } from "../../../proto/gen/services.ts";
 import type { Clock, Timer } from "../../../shared/clock.ts";
-import { decodeAttachment } from "../../../shared/domain/codec.ts";
+import { decodeNetworkAttachment } from "../../../shared/domain/gen/objects.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../../shared/ids.ts";
@@ -139,7 +139,7 @@ export class Attachments {
     try {
       const task = {
         ...taskOf(taskId, nodeId),
-        networks: [decodeAttachment(answer.attachment ?? {})],
+        networks: [decodeNetworkAttachment(answer.attachment ?? {})],
       };
       const ContainerSpec = { DNSConfig: { Nameservers: desired.resolvers } };
       const spec = { TaskTemplate: { ContainerSpec } };

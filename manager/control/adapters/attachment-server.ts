@@ -4,7 +4,7 @@
 import { resourceAllocatorService } from "../../../proto/gen/services.ts";
 import { Allowances } from "../../../shared/allowance.ts";
 import type { Clock } from "../../../shared/clock.ts";
-import { encodeAttachment } from "../../../shared/domain/codec.ts";
+import { encodeNetworkAttachment } from "../../../shared/domain/gen/objects.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { type NodeId, newId, type TaskId } from "../../../shared/ids.ts";
@@ -68,7 +68,7 @@ export function serveAttachments(
     });
     const [attachment] = task.networks;
     if (attachment === undefined) throw new ClusterError("INTERNAL", `task ${id}: no address`);
-    return { taskId: id, attachment: encodeAttachment(attachment) };
+    return { taskId: id, attachment: encodeNetworkAttachment(attachment) };
   });
   server.unary(resourceAllocatorService.detachNetwork, async (message, context) => {
     requireLead();

@@ -4,6 +4,10 @@
 import { logsService } from "../../../proto/gen/services.ts";
 import type { skep } from "../../../proto/messages.ts";
 import type { Clock, Instant, Timer } from "../../../shared/clock.ts";
+import {
+  decodeReadLogsRequest,
+  encodeReadLogsRequest,
+} from "../../../shared/domain/gen/objects.ts";
 import { asClusterError, ClusterError } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import { newId } from "../../../shared/ids.ts";
@@ -16,7 +20,7 @@ import { ItemQueue } from "../../item-queue.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { LeaderLoop } from "../dispatcher-loop.ts";
-import { decodeItem, decodeLine, encodeItem, READ } from "./log-codec.ts";
+import { decodeItem, decodeLine, encodeItem } from "./log-codec.ts";
 import type { LogItem, LogOptions, LogSelector, ReadLogs } from "./log-types.ts";
 import { asksFor, Reading, tasksToRead } from "./reading.ts";
 
@@ -67,7 +71,7 @@ export class LogBroker {
   register(server: Pick<GrpcServer, "clientStream" | "serverStream">): void {
     server.clientStream(logsService.publish, (stream, context) => this.#publish(stream, context));
     server.serverStream(logsService.read, (request, stream, context) => {
-      this.#serve(READ.decode(request), stream, context.signal).then(
+      this.#serve(decodeReadLogsRequest(request), stream, context.signal).then(
         () => stream.end(),
         (error: unknown) => stream.fail(asClusterError(error)),
       );
@@ -264,7 +268,7 @@ async function* readFrom(stream: ReadStream, request: ReadLogs): AsyncGenerator<
     if (!queue.push(decodeItem(message))) stream.pause();
   });
   stream.onClose((error) => queue.finish(error?.code === "CANCELLED" ? undefined : error));
-  stream.send(READ.encode(request));
+  stream.send(encodeReadLogsRequest(request));
   stream.end();
   try {
     yield* queue.read();

@@ -1,35 +1,12 @@
-/** Encodes and decodes log requests and lines. */
+/** Encodes and decodes log lines. */
 import type { skep } from "../../../proto/messages.ts";
-import {
-  type Codec,
-  flag,
-  message,
-  number,
-  one,
-  texts,
-} from "../../../shared/domain/message-fields.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 import { plainLine } from "../../../shared/plain-text.ts";
-import type { LogItem, LogLine, ReadLogs } from "./log-types.ts";
+import type { LogItem, LogLine } from "./log-types.ts";
 
 const MAX_ATTRIBUTES = 4_096;
 const STDOUT = 1;
 const STDERR = 2;
-
-export const READ: Codec<ReadLogs, skep.v1.ReadLogsRequest.$Properties> = message({
-  serviceIds: texts,
-  taskIds: texts,
-  options: one(
-    message({
-      stdout: flag,
-      stderr: flag,
-      follow: flag,
-      tail: number,
-      sinceMs: number,
-      untilMs: number,
-    }),
-  ),
-});
 
 function encodeLine(line: LogLine): skep.v1.LogLine.$Properties {
   return { ...line, stream: line.stream === "stderr" ? STDERR : STDOUT };

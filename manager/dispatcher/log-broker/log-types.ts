@@ -1,27 +1,11 @@
 /** Requests for logs, and their lines. */
 import type { Instant } from "../../../shared/clock.ts";
+import type { ReadLogsRequest } from "../../../shared/domain/gen/objects.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 
-export interface LogSelector {
-  /** Includes old tasks; with `follow` also future ones. */
-  readonly serviceIds: readonly string[];
-  readonly taskIds: readonly string[];
-}
-
-export interface ReadLogs extends LogSelector {
-  readonly options: LogOptions;
-}
-
-export interface LogOptions {
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly follow: boolean;
-  /** Last lines of each task; -1 for all. */
-  readonly tail: number;
-  readonly sinceMs: Instant;
-  /** 0: no end. `tail` counts the lines before it. */
-  readonly untilMs: Instant;
-}
+export type ReadLogs = ReadLogsRequest;
+export type LogSelector = Omit<ReadLogs, "options">;
+export type LogOptions = ReadLogs["options"];
 
 export interface LogLine {
   readonly taskId: TaskId;

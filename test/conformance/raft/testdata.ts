@@ -11,7 +11,7 @@ export function testdataDirectory(env: NodeJS.ProcessEnv): string | undefined {
 }
 
 export const ABSENT =
-  "the reference's scripts are absent (../shared/raft-testdata, or set RAFT_TESTDATA)";
+  "etcd's scripts are absent (../shared/raft-testdata, or set RAFT_TESTDATA)";
 
 /** A file, or all .txt files in a folder, sorted. */
 export function scriptFiles(path: string): string[] {
