@@ -1,6 +1,3 @@
-/** The leader's duties that decide which tasks exist and where they run. Plans have them too. */
-import type { Clock } from "../shared/clock.ts";
-import type { Logger } from "../shared/logger.ts";
 import type { Rng } from "../shared/rng.ts";
 import { AllocatorLoop } from "./allocator/allocator-loop.ts";
 import { startFileRollout } from "./control/file-rollout.ts";
@@ -8,13 +5,10 @@ import { OrchestratorLoop } from "./orchestrator/orchestrator-loop.ts";
 import { RebalanceLoop } from "./orchestrator/rebalance-loop.ts";
 import { startStartOrder } from "./orchestrator/start-order-loop.ts";
 import { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
-import type { Store } from "./store/types.ts";
+import type { DutyOptions } from "./store/duty.ts";
 
-export interface DecidingOptions {
-  readonly store: Store;
-  readonly clock: Clock;
+export interface DecidingOptions extends DutyOptions {
   readonly rng: Rng;
-  readonly logger: Logger;
 }
 
 export function startDeciding(options: DecidingOptions, signal: AbortSignal): SchedulerLoop {

@@ -1,53 +1,37 @@
-/**
- * Runs the allocator on the leader. Only one write is under way at a time, and the view includes it
- * before the next plan, so that no address is given twice.
- */
-import type { Clock, Instant } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { followStore } from "../store/follow-store.ts";
-import { CHANGES_A_WRITE, type Store, type WriteTx } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import { executeAction } from "./allocator-actions.ts";
 import { AllocatorView } from "./allocator-view.ts";
 import { type AllocatorAction, planAllocations } from "./plan.ts";
 
-export interface AllocatorLoopOptions {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
 export class AllocatorLoop {
-  readonly #options: AllocatorLoopOptions;
+  readonly #options: DutyOptions;
   #view: AllocatorView = new AllocatorView();
 
-  constructor(options: AllocatorLoopOptions) {
+  constructor(options: DutyOptions) {
     this.#options = options;
   }
 
   start(signal: AbortSignal): void {
-    followStore({
-      ...this.#options,
-      signal,
+    const { clock } = this.#options;
+    runDuty(this.#options, signal, {
       load: (tx) => {
         this.#view = new AllocatorView();
         this.#view.load(tx);
       },
-      apply: (change) => this.#view.apply(change),
-      hasWork: () => this.#view.hasWork,
-      pass: () => this.#pass(signal),
+      apply: (change) => {
+        this.#view.apply(change);
+        return this.#view.hasWork;
+      },
+      plan: () => planAllocations(this.#view, clock.now(), CHANGES_A_WRITE),
+      execute: async ({ actions, wakeAt }) => {
+        if (actions.length > 0) await this.#write(actions, signal);
+        return this.#view.hasWork ? clock.now() : wakeAt;
+      },
       failure: "could not commit addresses; allocating again",
     });
-  }
-
-  async #pass(signal: AbortSignal): Promise<Instant | null> {
-    const { clock } = this.#options;
-    for (;;) {
-      const plan = planAllocations(this.#view, clock.now(), CHANGES_A_WRITE);
-      if (plan.actions.length > 0) await this.#write(plan.actions, signal);
-      if (!this.#view.hasWork || signal.aborted) return plan.wakeAt;
-    }
   }
 
   async #write(actions: readonly AllocatorAction[], signal: AbortSignal): Promise<void> {

@@ -1,49 +1,34 @@
-/**
- * On the leader: aligns nodes' roles and Raft's members with the specs, and drops removed nodes
- * whose certificates have expired.
- */
-import type { Clock } from "../../shared/clock.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { Reconciler } from "../../shared/node/reconciler.ts";
 import type { Consensus } from "../raft/consensus.ts";
-import { onChange } from "../store/on-change.ts";
-import type { Change, Store, WriteTx } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { dropExpired, theCluster } from "./issuance.ts";
 import { planRoles, RECONCILE_MS, type RoleAction, type RolePlan } from "./role-manager.ts";
 
-export interface RoleLoopOptions {
-  readonly store: Store;
+export interface RoleLoopOptions extends DutyOptions {
   readonly consensus: Consensus;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 export function startRoleLoop(options: RoleLoopOptions, signal: AbortSignal): void {
-  const { store, consensus, clock, logger } = options;
-  const reconciler = new Reconciler({
-    ...{ clock, signal, retryMs: RECONCILE_MS },
-    pass: async () => {
+  const wake = runDuty(options, signal, {
+    apply: concernsRoles,
+    plan: (tx) => planIn(tx, options),
+    execute: async ({ actions, wakeAt }) => {
+      for (const action of actions) await execute(action, options, signal);
       await forgetExpired(options, signal);
-      const plan = planNow(options);
-      for (const action of plan.actions) await execute(action, options, signal);
-      return plan.wakeAt;
+      return wakeAt;
     },
-    onFailure: (error) => {
-      logger.warn({ error: messageOf(error) }, "cannot align roles with the specs, trying again");
-    },
+    failure: "cannot align roles with the specs, trying again",
+    retryMs: RECONCILE_MS,
   });
-  onChange(store, concernsRoles, () => reconciler.wake(), signal);
-  const status = consensus.onStatus(() => reconciler.wake());
+  const status = options.consensus.onStatus(wake);
   signal.addEventListener("abort", () => status.close(), { once: true });
-  reconciler.wake();
 }
 
-function planNow({ store, consensus, clock }: RoleLoopOptions): RolePlan {
+function planIn(tx: ReadTx, { consensus, clock }: RoleLoopOptions): RolePlan {
   const { members, raftId } = consensus.status();
   const nodes: Node[] = [];
-  store.view((tx) => tx.each("node", (node) => void nodes.push(node)));
+  tx.each("node", (node) => void nodes.push(node));
   const canRemove = (id: number): boolean => consensus.canRemoveMember(id);
   return planRoles({ nodes, members, selfRaftId: raftId, canRemove }, clock.now());
 }

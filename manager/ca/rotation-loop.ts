@@ -1,11 +1,8 @@
 /** On the leader: carries a rotation of the root CA through, batch by batch. */
-import type { Clock, Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/clock.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { Reconciler } from "../../shared/node/reconciler.ts";
-import { onChange } from "../store/on-change.ts";
-import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { newRootFacts } from "./bootstrap.ts";
 import { theCluster } from "./issuance.ts";
 import {
@@ -16,53 +13,41 @@ import {
   type RotationPlan,
 } from "./root-rotation.ts";
 
-export interface RotationLoopOptions {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
 const RETRY_MS = 1_000;
 const LOG_EVERY_MS = 3_000;
 const NODES_IN_A_LINE = 5;
 
-export function startRotationLoop(options: RotationLoopOptions, signal: AbortSignal): void {
-  const { store, clock, logger } = options;
+export function startRotationLoop(options: DutyOptions, signal: AbortSignal): void {
   const loop = new RotationLoop(options, signal);
-  const reconciler = new Reconciler({
-    ...{ clock, signal, retryMs: RETRY_MS },
-    pass: () => loop.pass(),
-    onFailure: (error) => {
-      logger.warn({ error: messageOf(error) }, "the root rotation failed, trying again");
-    },
+  runDuty(options, signal, {
+    apply: concernsRotation,
+    plan: (tx) => ({ cluster: theCluster(tx), plan: planIn(tx, options.clock.now()) }),
+    execute: ({ cluster, plan }) => loop.execute(cluster, plan),
+    failure: "the root rotation failed, trying again",
+    retryMs: RETRY_MS,
   });
-  onChange(store, concernsRotation, () => reconciler.wake(), signal);
-  reconciler.wake();
 }
 
 class RotationLoop {
-  readonly #options: RotationLoopOptions;
+  readonly #options: DutyOptions;
   readonly #signal: AbortSignal;
   #told: { root: string; atMs: number; missing: number } | undefined;
 
-  constructor(options: RotationLoopOptions, signal: AbortSignal) {
+  constructor(options: DutyOptions, signal: AbortSignal) {
     this.#options = options;
     this.#signal = signal;
   }
 
-  async pass(): Promise<Instant | null> {
-    const { clock, store } = this.#options;
-    const now = clock.now();
-    const cluster = store.view(theCluster);
-    const plan = store.view((tx) => planIn(tx, now));
+  async execute(cluster: Cluster | undefined, plan: RotationPlan): Promise<Instant | null> {
+    const now = this.#options.clock.now();
     this.#tell(cluster, plan, now);
     if (plan.action !== undefined && cluster !== undefined) {
-      await this.#execute(plan.action, cluster, now);
+      await this.#write(plan.action, cluster, now);
     }
     return plan.wakeAt;
   }
 
-  async #execute(action: RotationAction, decidedOn: Cluster, now: number): Promise<void> {
+  async #write(action: RotationAction, decidedOn: Cluster, now: number): Promise<void> {
     const { store, logger } = this.#options;
     const root = decidedOn.rootCa.rotation?.certPem;
     if (root === undefined) return;

@@ -2,25 +2,16 @@
  * On the leader: changes services to the newest version of their secrets and configs, by their own
  * update rules.
  */
-import type { Clock, Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/clock.ts";
 import type { Config, Secret, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { messageOf } from "../../shared/errors.ts";
 import type { ServiceId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { Reconciler } from "../../shared/node/reconciler.ts";
 import { changedService } from "../orchestrator/next-spec.ts";
 import { isJob, isScheduled, modeOf } from "../orchestrator/policy.ts";
-import { onChange } from "../store/on-change.ts";
-import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { FILE_KINDS, ROLLOUT_DELAY_MS, replacedVersions, withFiles } from "./file-writes.ts";
 import { keepRevision } from "./service-writes.ts";
-
-export interface FileRolloutOptions {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
 
 const RETRY_MS = 1_000;
 /** Per write, because the store refuses a larger entry. The next write does the rest. */
@@ -28,26 +19,21 @@ const MAX_BYTES = 2 << 20;
 /** The service's spec and its previous one, and the revision. */
 const COPIES_OF_A_SPEC = 3;
 
-export function startFileRollout(
-  { store, clock, logger }: FileRolloutOptions,
-  signal: AbortSignal,
-): void {
-  const reconciler = new Reconciler({
-    ...{ clock, signal, retryMs: RETRY_MS },
-    pass: async () => {
+export function startFileRollout(options: DutyOptions, signal: AbortSignal): void {
+  const { store, clock, logger } = options;
+  runDuty(options, signal, {
+    apply: hasRollout,
+    plan: (tx) => nextRollout(tx, clock.now()),
+    execute: async (due) => {
       const now = clock.now();
-      const due = store.view((tx) => nextRollout(tx, now));
       if (due === null || due > now) return due;
       const changed = await store.update((tx) => rollOut(tx, now), signal);
       if (changed.length > 0) logger.info({ services: changed }, "new secrets or configs roll out");
       return store.view((tx) => nextRollout(tx, now));
     },
-    onFailure: (error) => {
-      logger.warn({ error: messageOf(error) }, "cannot roll out new secrets or configs yet");
-    },
+    failure: "cannot roll out new secrets or configs yet",
+    retryMs: RETRY_MS,
   });
-  onChange(store, hasRollout, () => reconciler.wake(), signal);
-  reconciler.wake();
 }
 
 function hasRollout({ table, after }: Change): boolean {

@@ -2,14 +2,12 @@
  * Runs the orchestrators on the leader: reconciles changed services and writes the plans in
  * batches.
  */
-import type { Clock, Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/clock.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { sleep } from "../../shared/node/sleep.ts";
 import type { Rng } from "../../shared/rng.ts";
-import { followStore } from "../store/follow-store.ts";
-import { CHANGES_A_WRITE, type Store } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { CHANGES_A_WRITE, type ReadTx } from "../store/types.ts";
 import { planEnforcement, specToKeep } from "./enforcer.ts";
 import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
@@ -24,11 +22,13 @@ const SMALL_BACKLOG = 32;
 /** The second half is for small services. */
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 
-export interface OrchestratorLoopOptions {
-  readonly store: Store;
-  readonly clock: Clock;
+export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
-  readonly logger: Logger;
+}
+
+interface Round {
+  readonly planned: readonly ServiceId[];
+  readonly groups: readonly ActionGroup[];
 }
 
 export class OrchestratorLoop {
@@ -41,31 +41,27 @@ export class OrchestratorLoop {
   }
 
   start(signal: AbortSignal): void {
-    followStore({
-      ...this.#options,
-      signal,
+    runDuty(this.#options, signal, {
       load: (tx) => {
         this.#view = new OrchestratorView();
         this.#view.load(tx);
       },
-      apply: (change) => this.#view.apply(change),
-      hasWork: () => this.#view.hasWork,
-      pass: (clockWentBack) => this.#pass(signal, clockWentBack),
+      apply: (change) => {
+        this.#view.apply(change);
+        return this.#view.hasWork;
+      },
+      plan: (tx, clockWentBack) => this.#plan(tx, clockWentBack),
+      execute: (round) => this.#execute(round, signal),
       failure: "orchestrator write failed",
     });
   }
 
-  async #pass(signal: AbortSignal, clockWentBack: boolean): Promise<Instant | null> {
+  #plan(tx: ReadTx, clockWentBack: boolean): Round {
     // If the clock was set back, timers would fire late, so all fire now.
     const due = clockWentBack ? this.#wakeups.all() : this.#wakeups.due(this.#options.clock.now());
     for (const wake of due) this.#view.touch(wake.id, wake.key);
-    while (!signal.aborted && this.#view.hasWork) await this.#round(signal);
-    return this.#wakeups.next;
-  }
-
-  async #round(signal: AbortSignal): Promise<void> {
     const planned: ServiceId[] = [];
-    const groups = [...this.#planNodes()];
+    const groups = [...this.#planNodes(tx)];
     let slots = 0;
     for (const id of [...this.#view.dirty].slice(0, SERVICES_A_ROUND)) {
       const backlog = this.#view.services.get(id)?.backlog ?? 0;
@@ -77,6 +73,10 @@ export class OrchestratorLoop {
       slots += backlog;
       for (const group of this.#planService(id)) groups.push(group);
     }
+    return { planned, groups };
+  }
+
+  async #execute({ planned, groups }: Round, signal: AbortSignal): Promise<Instant | null> {
     try {
       for (let at = 0; at < groups.length; at += GROUPS_A_WRITE) {
         await this.#write(groups.slice(at, at + GROUPS_A_WRITE), signal);
@@ -87,15 +87,15 @@ export class OrchestratorLoop {
       for (const id of this.#view.nodes.keys()) this.#view.dirtyNodes.add(id);
       throw error;
     }
-    if (groups.length === 0 && this.#view.hasWork) await sleep(this.#options.clock, 0, signal);
+    return this.#view.hasWork ? this.#options.clock.now() : this.#wakeups.next;
   }
 
-  *#planNodes(): Iterable<ActionGroup> {
+  *#planNodes(tx: ReadTx): Iterable<ActionGroup> {
     let checked = 0;
     for (const id of this.#view.dirtyNodes) {
       if (checked >= TASKS_A_ROUND) return;
       this.#view.dirtyNodes.delete(id);
-      const tasks = this.#options.store.view((tx) => tx.by("task", "node", id));
+      const tasks = tx.by("task", "node", id);
       checked += tasks.length;
       for (const task of tasks) this.#view.touchTask(task);
       const node = this.#view.nodes.get(id);

@@ -2,13 +2,12 @@
  * On the leader: moves the replicas of services that are being rebalanced, a few at a time, and
  * starts the rebalance of `skep.rebalance=auto` services after a node joined or came back.
  */
-import type { Clock, Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/clock.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
 import type { NodeId, ServiceId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import type { Rng } from "../../shared/rng.ts";
-import { followStore } from "../store/follow-store.ts";
-import type { Change, ReadTx, Store } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import type { Change, ReadTx } from "../store/types.ts";
 import {
   beginMoves,
   endRebalance,
@@ -30,11 +29,17 @@ export const SETTLE_MS = 300_000;
 /** Times as long as planning took. */
 const REST_PER_PLAN = 20;
 
-export interface RebalanceLoopOptions {
-  readonly store: Store;
-  readonly clock: Clock;
+export interface RebalanceLoopOptions extends DutyOptions {
   readonly rng: Rng;
-  readonly logger: Logger;
+}
+
+interface RebalancePlan {
+  readonly now: Instant;
+  readonly settled: readonly NodeId[];
+  /** Services whose rebalance begins, and those whose rebalance ends. */
+  readonly starting: readonly Service[];
+  readonly ending: readonly Service[];
+  readonly moves: ReturnType<typeof planRebalance>;
 }
 
 export class RebalanceLoop {
@@ -42,7 +47,6 @@ export class RebalanceLoop {
   readonly #moving: Set<ServiceId> = new Set();
   /** When a node that joined or came back has settled. A new leader waits for all of them. */
   readonly #settlesAt: Map<NodeId, Instant> = new Map();
-  #hasWork = true;
   /** A plan reads all tasks, which must not keep the leader from its other work. */
   #restsUntil: Instant = 0;
 
@@ -51,13 +55,11 @@ export class RebalanceLoop {
   }
 
   start(signal: AbortSignal): void {
-    followStore({
-      ...this.#options,
-      signal,
+    runDuty(this.#options, signal, {
       load: (tx) => this.#load(tx),
       apply: (change) => this.#apply(change),
-      hasWork: () => this.#hasWork,
-      pass: (clockWentBack) => this.#pass(signal, clockWentBack),
+      plan: (tx, clockWentBack) => this.#plan(tx, clockWentBack),
+      execute: async (plan) => (plan ? this.#execute(plan, signal) : this.#restsUntil),
       failure: "cannot move tasks yet",
     });
   }
@@ -67,94 +69,88 @@ export class RebalanceLoop {
     this.#settlesAt.clear();
     for (const node of tx.all("node")) this.#putNode(undefined, node);
     for (const service of tx.all("service")) this.#putService(service);
-    this.#hasWork = true;
   }
 
-  #apply({ table, before, after }: Change): void {
-    if (table === "node") this.#putNode(before, after);
-    else if (table === "service") {
-      if (after === undefined) this.#moving.delete(before.id);
-      else this.#putService(after);
-    } else if (table === "task" && this.#moving.has((after ?? before).serviceId)) {
-      this.#hasWork = true;
-    }
+  #apply({ table, before, after }: Change): boolean {
+    if (table === "node") return this.#putNode(before, after);
+    if (table === "task") return this.#moving.has((after ?? before).serviceId);
+    if (table !== "service") return false;
+    if (after !== undefined) return this.#putService(after);
+    this.#moving.delete(before.id);
+    return false;
   }
 
-  #putService({ id, rebalance }: Service): void {
-    if (rebalance?.state !== "moving") this.#moving.delete(id);
-    else {
-      this.#moving.add(id);
-      this.#hasWork = true;
-    }
+  /** Returns whether it moves. */
+  #putService({ id, rebalance }: Service): boolean {
+    if (rebalance?.state === "moving") this.#moving.add(id);
+    else this.#moving.delete(id);
+    return this.#moving.has(id);
   }
 
-  #putNode(before: Node | undefined, after: Node | undefined): void {
+  /** Returns whether it begins to settle. */
+  #putNode(before: Node | undefined, after: Node | undefined): boolean {
     const id = (after ?? before)?.id;
-    if (id === undefined) return;
-    if (!takesTasks(after)) this.#settlesAt.delete(id);
-    else if (!takesTasks(before)) {
-      this.#settlesAt.set(id, this.#options.clock.now() + SETTLE_MS);
-      this.#hasWork = true;
-    }
+    if (id === undefined) return false;
+    const arrives = takesTasks(after) && !takesTasks(before);
+    if (arrives) this.#settlesAt.set(id, this.#options.clock.now() + SETTLE_MS);
+    else if (!takesTasks(after)) this.#settlesAt.delete(id);
+    return arrives;
   }
 
-  async #pass(signal: AbortSignal, clockWentBack: boolean): Promise<Instant | null> {
-    if (this.#options.clock.now() < this.#restsUntil && !clockWentBack) return this.#restsUntil;
-    this.#hasWork = false;
-    await this.#startAutomatic(signal);
-    if (this.#moving.size > 0) await this.#move(signal);
-    return this.#settlesAt.size === 0 ? null : Math.min(...this.#settlesAt.values());
+  /** Undefined during a rest. */
+  #plan(tx: ReadTx, clockWentBack: boolean): RebalancePlan | undefined {
+    const now = this.#options.clock.now();
+    if (now < this.#restsUntil && !clockWentBack) return undefined;
+    const settled = [...this.#settlesAt].filter(([, at]) => at <= now).map(([id]) => id);
+    const starting = settled.length === 0 ? [] : automaticStarts(tx, now);
+    return { now, settled, starting, ...this.#planMoves(tx) };
   }
 
-  async #startAutomatic(signal: AbortSignal): Promise<void> {
-    const { store, clock, logger } = this.#options;
+  #planMoves(tx: ReadTx): Pick<RebalancePlan, "moves" | "ending"> {
+    if (this.#moving.size === 0) return { moves: [], ending: [] };
+    const { clock } = this.#options;
     const now = clock.now();
-    const settled = [...this.#settlesAt].filter(([, at]) => at <= now);
-    if (settled.length === 0) return;
-    const started = store.view((tx) => {
-      const services = [...tx.all("service")].filter(
-        (service) => isAutomatic(service) && obstacleOf(service) === undefined,
-      );
-      if (services.length === 0) return new Set<Service>();
-      const moves = planRebalance(tx, services, Number.POSITIVE_INFINITY, now);
-      return new Set(moves.map(({ service }) => service));
-    });
-    if (started.size > 0) {
+    const open = openMoves(tx).length;
+    const services = [...this.#moving].flatMap((id) => tx.get("service", id) ?? []);
+    const free = services.filter((service) => obstacleOf(service) === undefined);
+    const moves = open < MOVES_AT_ONCE ? planRebalance(tx, free, MOVES_AT_ONCE - open, now) : [];
+    const plannedAt = clock.now();
+    this.#restsUntil = plannedAt + REST_PER_PLAN * (plannedAt - now);
+    const isOver = open === 0 && moves.length === 0;
+    return { moves, ending: services.filter((one) => isOver || obstacleOf(one) !== undefined) };
+  }
+
+  async #execute(plan: RebalancePlan, signal: AbortSignal): Promise<Instant | null> {
+    const { store, rng, logger } = this.#options;
+    const { now, settled, starting, moves, ending } = plan;
+    if (starting.length + moves.length + ending.length > 0) {
       await store.update((tx) => {
-        for (const { id } of started) {
+        beginMoves(tx, moves, { now, rng });
+        for (const one of ending) endRebalance(tx, one.id, obstacleOf(one) ?? "");
+        for (const { id } of starting) {
           const service = tx.get("service", id);
           if (service === undefined || service.rebalance?.state === "moving") continue;
           tx.update("service", { ...service, rebalance: newRebalance(now) });
         }
       }, signal);
-      const services = [...started].map(({ spec }) => spec.Name);
+    }
+    if (starting.length > 0) {
+      const services = starting.map(({ spec }) => spec.Name);
       logger.info({ services }, "tasks move, because nodes joined or came back");
     }
-    for (const [id] of settled) this.#settlesAt.delete(id);
+    for (const id of settled) this.#settlesAt.delete(id);
+    return this.#settlesAt.size === 0 ? null : Math.min(...this.#settlesAt.values());
   }
+}
 
-  async #move(signal: AbortSignal): Promise<void> {
-    const { store, clock, rng } = this.#options;
-    const now = clock.now();
-    const plan = store.view((tx) => {
-      const open = openMoves(tx).length;
-      const services = [...this.#moving].flatMap((id) => tx.get("service", id) ?? []);
-      const free = services.filter((service) => obstacleOf(service) === undefined);
-      const room = MOVES_AT_ONCE - open;
-      const moves = room > 0 ? planRebalance(tx, free, room, now) : [];
-      return { open, services, moves };
-    });
-    const plannedAt = clock.now();
-    this.#restsUntil = plannedAt + REST_PER_PLAN * (plannedAt - now);
-    await store.update((tx) => {
-      beginMoves(tx, plan.moves, { now, rng });
-      const isOver = plan.open === 0 && plan.moves.length === 0;
-      for (const service of plan.services) {
-        const obstacle = obstacleOf(service);
-        if (isOver || obstacle !== undefined) endRebalance(tx, service.id, obstacle ?? "");
-      }
-    }, signal);
-  }
+/** The services with `skep.rebalance=auto` that have tasks to move. */
+function automaticStarts(tx: ReadTx, now: Instant): readonly Service[] {
+  const services = [...tx.all("service")].filter(
+    (service) => isAutomatic(service) && obstacleOf(service) === undefined,
+  );
+  if (services.length === 0) return [];
+  const moves = planRebalance(tx, services, Number.POSITIVE_INFINITY, now);
+  return [...new Set(moves.map(({ service }) => service))];
 }
 
 function takesTasks(node: Node | undefined): boolean {

@@ -1,53 +1,36 @@
-/** On the leader: releases services whose `skep.after` is met, and says what the others wait for. */
-import type { Clock } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { followStore } from "../store/follow-store.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { nameKey } from "../store/schema.ts";
-import type { Change, ReadTx, Store } from "../store/types.ts";
+import type { ReadTx } from "../store/types.ts";
 import { dependenciesOf, reasonToWait } from "./start-order.ts";
 
-export interface StartOrderOptions {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
-export function startStartOrder(options: StartOrderOptions, signal: AbortSignal): void {
+export function startStartOrder(options: DutyOptions, signal: AbortSignal): void {
   const { store } = options;
   const waiting = new Map<ServiceId, Service>();
   /** The names of the services that they wait for. */
   let awaited: ReadonlySet<string> = new Set();
-  let hasWork = true;
   const put = (service: Service): void => {
     if (service.waitsFor === undefined) waiting.delete(service.id);
     else waiting.set(service.id, service);
   };
-  followStore({
-    ...options,
-    signal,
+  runDuty(options, signal, {
     load: (tx) => {
       waiting.clear();
       for (const service of tx.all("service")) put(service);
-      hasWork = true;
     },
-    apply: ({ table, before, after }: Change) => {
-      if (table === "service") {
-        if (after === undefined) waiting.delete(before.id);
-        else put(after);
-        hasWork = true;
-      } else if (table === "task") {
-        hasWork ||= awaited.has(nameKey((after ?? before).serviceName));
-      }
+    apply: ({ table, before, after }) => {
+      if (table === "task") return awaited.has(nameKey((after ?? before).serviceName));
+      if (table !== "service") return false;
+      if (after === undefined) waiting.delete(before.id);
+      else put(after);
+      return true;
     },
-    hasWork: () => hasWork,
-    pass: async () => {
-      hasWork = false;
+    plan: (tx) => {
       awaited = new Set([...waiting.values()].flatMap(namesOf));
-      const outdated = store.view((tx) =>
-        [...waiting.keys()].filter((id) => changeOf(tx, id) !== undefined),
-      );
+      return [...waiting.keys()].filter((id) => changeOf(tx, id) !== undefined);
+    },
+    execute: async (outdated) => {
       if (outdated.length === 0) return null;
       await store.update((tx) => {
         for (const id of outdated) {

@@ -2,13 +2,12 @@
  * Runs the scheduler on the leader, in time slices. It commits decisions in batches while it makes
  * the next ones.
  */
-import type { Clock, Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/clock.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { followStore } from "../store/follow-store.ts";
-import { CHANGES_A_WRITE, type ReadTx, type Store, type WriteTx } from "../store/types.ts";
+import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { CHANGES_A_WRITE, type ReadTx, type WriteTx } from "../store/types.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
 import { SchedulerView } from "./scheduler-view.ts";
@@ -20,18 +19,15 @@ const SLICE_MS = 12;
 const RETELL_MS = 5_000;
 const RETRY_MS = 200;
 
-export interface SchedulerLoopOptions {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
 export interface SchedulerCounters {
   readonly placed: number;
   readonly conflicts: number;
   readonly passes: number;
   readonly pendingGroups: number;
 }
+
+/** Each is one write. */
+type Batches = readonly (readonly Decision[])[];
 
 function stillWaits(task: Task | undefined, decided: Task): task is Task {
   return (
@@ -58,7 +54,7 @@ function commitOne(tx: WriteTx, decision: Decision): boolean {
 }
 
 export class SchedulerLoop {
-  readonly #options: SchedulerLoopOptions;
+  readonly #options: DutyOptions;
   #view = new SchedulerView();
   #placer = new Placer(this.#view);
   #signal: AbortSignal | undefined;
@@ -74,21 +70,22 @@ export class SchedulerLoop {
   #conflicts = 0;
   #passes = 0;
 
-  constructor(options: SchedulerLoopOptions) {
+  constructor(options: DutyOptions) {
     this.#options = options;
   }
 
   start(signal: AbortSignal): void {
     const { clock } = this.#options;
     this.#signal = signal;
-    this.#wake = followStore({
-      ...this.#options,
-      signal,
+    this.#wake = runDuty(this.#options, signal, {
       load: (tx) => this.#load(tx),
-      apply: (change) => this.#view.apply(change, clock.now()),
-      // Each pass also trims the journal.
-      hasWork: () => true,
-      pass: async (clockWentBack) => this.#pass(clockWentBack),
+      apply: (change) => {
+        this.#view.apply(change, clock.now());
+        // Each plan also trims the journal.
+        return true;
+      },
+      plan: (_tx, clockWentBack) => this.#plan(clockWentBack),
+      execute: async (batches) => this.#execute(batches),
       failure: "scheduler pass failed",
     });
   }
@@ -108,11 +105,10 @@ export class SchedulerLoop {
     this.#triedAt = -1;
   }
 
-  /** Returns when the next pass is due: at once if there is more to decide. */
-  #pass(clockWentBack: boolean): Instant | null {
+  #plan(clockWentBack: boolean): Batches {
     const view = this.#view;
     const now = this.#options.clock.now();
-    if (now < this.#pausedUntil && !clockWentBack) return this.#pausedUntil;
+    if (now < this.#pausedUntil && !clockWentBack) return [];
     // Otherwise, a clock that is set back would bring the pause back.
     this.#pausedUntil = 0;
     this.#passes++;
@@ -124,21 +120,28 @@ export class SchedulerLoop {
       view.retryAll();
     }
     // Queueing many groups takes long, and each pass must decide something.
-    this.#decideUntil(this.#options.clock.now() + SLICE_MS);
-    const more = view.fresh.hasMore || view.freshPreassigned.size > 0;
-    return more && this.#inFlight < MAX_IN_FLIGHT ? now : this.#retellAt;
+    return this.#decideUntil(this.#options.clock.now() + SLICE_MS);
   }
 
-  #decideUntil(deadline: number): void {
+  /** Does not wait for the commits. The next plan is due at once if there is more to decide. */
+  #execute(batches: Batches): Instant | null {
+    if (this.#pausedUntil !== 0) return this.#pausedUntil;
+    for (const decisions of batches) this.#commit(decisions);
+    const more = this.#view.fresh.hasMore || this.#view.freshPreassigned.size > 0;
+    return more && this.#inFlight < MAX_IN_FLIGHT ? this.#options.clock.now() : this.#retellAt;
+  }
+
+  #decideUntil(deadline: number): Batches {
     const view = this.#view;
     const { clock } = this.#options;
+    const batches: Decision[][] = [];
     let decisions: Decision[] = [];
     const mayGoOn = (): boolean => {
       if (decisions.length >= CHANGES_A_WRITE) {
-        this.#commit(decisions);
+        batches.push(decisions);
         decisions = [];
       }
-      return this.#inFlight < MAX_IN_FLIGHT && clock.now() <= deadline;
+      return this.#inFlight + batches.length < MAX_IN_FLIGHT && clock.now() <= deadline;
     };
     // First, because other tasks must not take their nodes' room. An iterator, because a set's
     // first item is slow to find after many deletions.
@@ -156,7 +159,7 @@ export class SchedulerLoop {
         decisions.push(decision);
       }
     }
-    if (decisions.length > 0) this.#commit(decisions);
+    return decisions.length > 0 ? [...batches, decisions] : batches;
   }
 
   #tryGroup(group: PendingGroup, limit: number): readonly Decision[] {

@@ -1,0 +1,50 @@
+/** Runs a duty of the leader: loads its view of the store, then reconciles after each change. */
+import type { Clock, Instant } from "../../shared/clock.ts";
+import { messageOf } from "../../shared/errors.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { Reconciler } from "../../shared/node/reconciler.ts";
+import type { Change, ReadTx, Store } from "./types.ts";
+
+const RETRY_MS = 200;
+
+export interface DutyOptions {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface Duty<Plan> {
+  /** Replaces the view. Absent if `plan` reads only the store. */
+  readonly load?: (tx: ReadTx) => void;
+  /** Adds a change to the view. Returns whether the duty must plan again. */
+  readonly apply: (change: Change) => boolean;
+  /** @param clockWentBack earlier due times may be too far ahead */
+  readonly plan: (tx: ReadTx, clockWentBack: boolean) => Plan;
+  /** Resolves with the time of the next plan if nothing changes; null for never. */
+  readonly execute: (plan: Plan) => Promise<Instant | null>;
+  /** The warning after an error. */
+  readonly failure: string;
+  readonly retryMs?: number;
+}
+
+/** Runs until the signal aborts. Returns a function that requests a plan. */
+export function runDuty<Plan>(
+  { store, clock, logger }: DutyOptions,
+  signal: AbortSignal,
+  { load = () => {}, apply, plan, execute, failure, retryMs = RETRY_MS }: Duty<Plan>,
+): () => void {
+  const reconciler = new Reconciler({
+    ...{ clock, signal, retryMs },
+    pass: (clockWentBack) => execute(store.view((tx) => plan(tx, clockWentBack))),
+    onFailure: (error) => logger.warn({ error: messageOf(error) }, failure),
+  });
+  const { subscription } = store.watch(load, ({ reset, changes }) => {
+    if (reset) store.view(load);
+    let hasWork = reset;
+    for (const change of changes) hasWork = apply(change) || hasWork;
+    if (hasWork) reconciler.wake();
+  });
+  signal.addEventListener("abort", () => subscription.close(), { once: true });
+  reconciler.wake();
+  return () => reconciler.wake();
+}
