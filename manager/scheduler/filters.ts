@@ -72,7 +72,8 @@ const FILTERS: readonly AnyFilter[] = [
   }),
   filter<Room>({
     name: "resources",
-    demand: (_spec, { room }) => room,
+    demand: (_spec, { room }) =>
+      room.nanoCpus > 0 || room.memoryBytes > 0 || room.generic.length > 0 ? room : undefined,
     refuses: lacksResources,
     phrase: (nodes) => `insufficient resources on ${nodes}`,
     detail: missingResources,

@@ -4,7 +4,14 @@
  */
 import type { Port } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
-import { type Check, type Context, checksOf, demandsOf, type Room } from "./filters.ts";
+import {
+  type Check,
+  type Context,
+  checksOf,
+  type Demands,
+  demandsOf,
+  type Room,
+} from "./filters.ts";
 import type { GenericNeed } from "./generic-resources.ts";
 
 export interface RequirementClass {
@@ -37,7 +44,7 @@ const MOST_KNOWN = 10_000;
 export function parseRequirements(
   spec: TaskSpec,
   hostPorts: readonly string[],
-  networks: Omit<Context, "room">,
+  { networkDrivers, encrypted }: Omit<Context, "room">,
 ): Requirements {
   const { Resources, Placement } = spec;
   const room = {
@@ -46,8 +53,8 @@ export function parseRequirements(
     generic: genericOf(spec),
     hostPorts,
   };
-  const demands = demandsOf(spec, { room, ...networks });
-  const key = JSON.stringify(demands);
+  const demands = demandsOf(spec, { room, networkDrivers, encrypted });
+  const key = keyOf(demands);
   const maxReplicas = Placement?.MaxReplicas ?? 0;
   const spreads = (Placement?.Preferences ?? []).flatMap(({ Spread }) => {
     const label = Spread?.SpreadDescriptor ?? "";
@@ -61,6 +68,16 @@ export function parseRequirements(
   const requirements = { class: { key, checks: checksOf(demands), room }, maxReplicas, spreads };
   known.set(name, requirements);
   return requirements;
+}
+
+/** As unambiguous as JSON of the list, but most specs demand nothing of most filters. */
+function keyOf(demands: Demands): string {
+  let key = "";
+  for (let at = 0; at < demands.length; at++) {
+    const demand = demands[at];
+    if (demand !== undefined) key += `${at}=${demand === true ? "" : JSON.stringify(demand)} `;
+  }
+  return key;
 }
 
 function genericOf({ Resources }: TaskSpec): readonly GenericNeed[] {

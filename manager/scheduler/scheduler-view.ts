@@ -304,13 +304,18 @@ export class SchedulerView {
   #parse(spec: TaskSpec, service: ServiceSpec | undefined, task: Task): Requirements {
     const allocated = task.endpointPorts.length > 0;
     const ports = allocated ? task.endpointPorts : portsOf(service?.EndpointSpec);
-    const specOf = (target = ""): NetworkSpec => this.#networks.get(target) ?? {};
-    const networks = (spec.Networks ?? service?.Networks ?? []).map(({ Target }) => specOf(Target));
-    const ingress = service !== undefined && publishesIngress(service) ? [specOf(INGRESS)] : [];
+    const attachments = spec.Networks ?? service?.Networks ?? [];
+    const networks = attachments.map(({ Target = "" }) => this.#networkSpec(Target));
+    const usesIngress = service !== undefined && publishesIngress(service);
     return parseRequirements(spec, hostPortsOf(ports), {
       networkDrivers: networks.map(({ Driver = "" }) => Driver),
-      encrypted: [...networks, ...ingress].some(isEncrypted),
+      encrypted:
+        networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
     });
+  }
+
+  #networkSpec(idOrName: string): NetworkSpec {
+    return this.#networks.get(idOrName) ?? {};
   }
 
   #await(task: Task, record: TaskRecord | undefined): void {
