@@ -20,7 +20,6 @@ import {
   type Issuer,
   KEY_USAGE,
   keyIdOf,
-  kindOfKey,
   readFields,
   readSigningRequest,
   spkiOf,
@@ -33,7 +32,6 @@ const DAY_MS = 24 * HOUR_MS;
 const ROOT_LIFE_MS = 20 * 365 * DAY_MS;
 /** Browsers accept no longer life. */
 const SERVER_CERT_LIFE_MS = 825 * DAY_MS;
-const NODE_CURVES = ["prime256v1", "secp384r1"];
 
 export const DEFAULT_CERT_LIFE_MS: number = 90 * DAY_MS;
 export const MIN_CERT_LIFE_MS: number = HOUR_MS;
@@ -102,7 +100,7 @@ export interface IssueRequest {
 /** Only the public key comes from the request; the caller must verify the rest. */
 export async function issueCertificate(request: IssueRequest): Promise<string> {
   const { root, nodeId, role, clusterId, now, lifeMs } = request;
-  const spki = spkiOf(requestedKey(request.csrPem));
+  const spki = requestedKey(request.csrPem);
   const content: CertificateContent = {
     subject: distinguishedName({ O: clusterId, OU: ROLE_UNITS[role], CN: nodeId }),
     spki,
@@ -128,15 +126,12 @@ export function issuerOf({ certPem, keyPem }: KeyPair): Issuer {
   return lastIssuer;
 }
 
-function requestedKey(csrPem: string): KeyObject {
-  let key: KeyObject;
+function requestedKey(csrPem: string): Buffer {
   try {
-    key = readSigningRequest(csrPem);
+    return readSigningRequest(csrPem);
   } catch (error) {
     return refuse("csr_pem", messageOf(error));
   }
-  if (NODE_CURVES.includes(kindOfKey(key))) return key;
-  return refuse("csr_pem", `a key of ${kindOfKey(key)}, expected ECDSA P-256 or P-384`);
 }
 
 export interface CertificateFacts {

@@ -1,8 +1,17 @@
 import { execFileSync } from "node:child_process";
-import { generateKeyPairSync, X509Certificate } from "node:crypto";
+import { createECDH, createHash, generateKeyPairSync, X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { element, readElements, TAG } from "./der.ts";
+import {
+  bitString,
+  element,
+  explicit,
+  oid,
+  readElements,
+  sequence,
+  smallInteger,
+  TAG,
+} from "./der.ts";
 import {
   distinguishedName,
   KEY_USAGE,
@@ -51,13 +60,35 @@ test("OpenSSL verifies a signing request", async () => {
   expect(text).toMatch(/CN ?= ?shop/);
 });
 
+test("reads a signing request with a P-384 key", async () => {
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-384" });
+  const pem = await writeSigningRequest(subject, privateKey);
+  expect(readSigningRequest(pem)).toEqual(spkiOf(privateKey));
+});
+
+test("refuses the point at infinity, although its signature is valid", () => {
+  const algorithm = sequence(oid("1.2.840.10045.2.1"), oid("1.2.840.10045.3.1.7"));
+  const infinity = sequence(algorithm, bitString(Buffer.of(0)));
+  const body = sequence(smallInteger(0), subject, infinity, element(explicit(0)));
+  // With s = 1, r is the x coordinate of the digest times the generator.
+  const curve = createECDH("prime256v1");
+  curve.setPrivateKey(createHash("sha256").update(body).digest());
+  const x = curve.getPublicKey().subarray(1, 33);
+  const r = element(TAG.integer, Buffer.alloc(x.readUInt8(0) >> 7), x);
+  const signature = bitString(sequence(r, smallInteger(1)));
+  const der = sequence(body, sequence(oid("1.2.840.10045.4.3.2")), signature);
+  const label = "CERTIFICATE REQUEST-----";
+  const pem = `-----BEGIN ${label}\n${der.toString("base64")}\n-----END ${label}\n`;
+  expect(() => readSigningRequest(pem)).toThrow("expected ECDSA P-256 or P-384");
+});
+
 test("a damaged signing request is refused, or still yields its owner's key", async () => {
   const [begin, ...lines] = (await writeSigningRequest(subject, key)).trimEnd().split("\n");
   const end = lines.pop();
   const der = Buffer.from(lines.join(""), "base64");
   const keyIn = (bytes: Buffer): Buffer | "refused" => {
     try {
-      return spkiOf(readSigningRequest(`${begin}\n${bytes.toString("base64")}\n${end}\n`));
+      return readSigningRequest(`${begin}\n${bytes.toString("base64")}\n${end}\n`);
     } catch {
       return "refused";
     }

@@ -63,8 +63,16 @@ const SIGNATURES: ReadonlyMap<string, { readonly hash: string; readonly id: Buff
   ["rsa", { hash: "sha256", id: sequence(oid("1.2.840.113549.1.1.11"), NULL) }],
 ]);
 
+const EC_KEY = oid("1.2.840.10045.2.1");
+const UNCOMPRESSED = Buffer.of(0x04);
+/** P-256 and P-384. */
+const NODE_KEYS = [
+  { algorithm: sequence(EC_KEY, oid("1.2.840.10045.3.1.7")), coordinateBytes: 32 },
+  { algorithm: sequence(EC_KEY, oid("1.3.132.0.34")), coordinateBytes: 48 },
+];
+
 /** The curve of an elliptic key, else the key's type. */
-export function kindOfKey(key: KeyObject): string {
+function kindOfKey(key: KeyObject): string {
   return key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType ?? "unknown";
 }
 
@@ -171,19 +179,35 @@ export async function writeSigningRequest(subject: Buffer, key: KeyObject): Prom
   return toPem(REQUEST_LABEL, await signed(body, key));
 }
 
-/** Returns the request's public key. Throws unless its owner has signed the request. */
-export function readSigningRequest(pem: string): KeyObject {
+/**
+ * Returns the request's SubjectPublicKeyInfo. Throws unless the key is one of ECDSA P-256 or P-384,
+ * and its owner has signed the request.
+ */
+export function readSigningRequest(pem: string): Buffer {
   const [, base64] = pem.split(new RegExp(`-----(?:BEGIN|END) ${REQUEST_LABEL}-----`));
   if (base64 === undefined) throw new RangeError(`expected a ${REQUEST_LABEL} in PEM`);
   const [body, algorithm, signature] = readSequence(Buffer.from(base64, "base64"));
-  const [, , spki] = readSequence(present(body).bytes);
-  const key = createPublicKey({ key: present(spki).bytes, format: "der", type: "spki" });
+  const spki = present(readSequence(present(body).bytes)[2]).bytes;
+  if (!isNodeKey(spki))
+    throw new RangeError("a key of another kind, expected ECDSA P-256 or P-384");
+  const key = createPublicKey({ key: spki, format: "der", type: "spki" });
   const { hash } = [...SIGNATURES.values()].find(({ id }) => algorithm?.bytes.equals(id)) ?? {};
   if (hash === undefined) throw new RangeError("its signature is of an unknown kind");
   if (!verify(hash, present(body).bytes, key, present(signature).content.subarray(1))) {
     throw new RangeError("its signature does not match");
   }
-  return key;
+  return spki;
+}
+
+/**
+ * Accepts one encoding, before OpenSSL sees the key. It would also take the point at infinity, for
+ * which anyone can sign, and with which Node.js aborts the process.
+ */
+function isNodeKey(spki: Buffer): boolean {
+  return NODE_KEYS.some(({ algorithm, coordinateBytes }) => {
+    const point = Buffer.concat([UNCOMPRESSED, spki.subarray(-2 * coordinateBytes)]);
+    return spki.equals(sequence(algorithm, bitString(point)));
+  });
 }
 
 /** On a thread of the pool, because a large RSA key takes 10 ms. */
