@@ -10,8 +10,7 @@ export function testdataDirectory(env: NodeJS.ProcessEnv): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
-export const ABSENT =
-  "etcd's scripts are absent (../shared/raft-testdata, or set RAFT_TESTDATA)";
+export const ABSENT = "etcd's scripts are absent (../shared/raft-testdata, or set RAFT_TESTDATA)";
 
 /** A file, or all .txt files in a folder, sorted. */
 export function scriptFiles(path: string): string[] {
