@@ -330,9 +330,12 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     const rule = ["INPUT", "-p", "udp", "--dport", `${PORTS[0]}:${PORTS[1]}`, "-j", "DROP"];
     await host.runOk("iptables", "-I", ...rule);
     try {
-      // Forces a new handshake.
-      const { space, device } = await tunnelOf(host);
-      await host.runOk("nsenter", `--net=${space}`, "ip", "link", "del", device);
+      // Forces new handshakes, also of the next key: the host may switch to it at any moment. A
+      // rotation may also remove a device first.
+      const inside = ["nsenter", `--net=${(await tunnelOf(host)).space}`] as const;
+      const devices = await host.runOk(...inside, "wg", "show", "interfaces");
+      for (const device of devices.split(" "))
+        await host.run(...inside, "ip", "link", "del", device);
       await eventually("it tells", BOUND_MS, async () => {
         const { code, stdout } = await host.skep("network", "doctor", "--json");
         if (code !== 1 || !stdout.includes("no encrypted session")) throw new Error(stdout);
