@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CONTROL_PORT, type LocalNode, METRICS_PORT } from "../../../cli/local/plan.ts";
+import { type LocalNode, METRICS_PORT } from "../../../cli/local/plan.ts";
 import { type CommandResult, runCommand, TestNode } from "../cluster.ts";
 import { commandPid } from "../command-pid.ts";
 import { launchDaemon, terminate } from "../engine.ts";
@@ -210,7 +210,7 @@ function planHost(folder: string, station: Station, options: HostOptions): Local
     ["--metrics-addr", metricsAddr],
     ["--engine", hasEngine ? `unix://${engineSocket(folder)}` : "none"],
     ["--runtime", hasEngine ? "docker" : "process"],
-    ["--swarm-default-advertise-addr", `${address}:${CONTROL_PORT}`],
+    ["--swarm-default-advertise-addr", address],
     ["--usage-interval", "2s"],
     ["--log-format", "text"],
     // Ignores the real machine's configuration.
