@@ -49,7 +49,7 @@ type AttachableTask = Pick<RunnableTask, "task" | "spec">;
 const MAX_ATTEMPTS = 3;
 /**
  * The same for a new task's first inspection: about 12 s. An engine that restarts is back by then.
- * One that died while its containers run must not hold new tasks for ever.
+ * If it died while its containers run, new tasks must not wait for ever.
  */
 const MAX_FIRST_INSPECTIONS = 7;
 const FIRST_RETRY_MS = 250;

@@ -55,7 +55,7 @@ export interface EngineInfo {
   readonly ServerVersion?: string;
   readonly Labels?: readonly string[] | null;
   readonly Plugins?: Readonly<Record<string, readonly string[] | null>>;
-  /** Only those that the operator configured. */
+  /** The engine lists only pools that the operator configured. */
   readonly DefaultAddressPools?: readonly { readonly Base?: string }[] | null;
   readonly GenericResources?:
     | readonly {
