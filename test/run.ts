@@ -10,6 +10,7 @@ import {
   afterSecondRun,
   durationOf,
   type FileResult,
+  failures,
   MOST_SECOND_PASSES,
   secondPasses,
   slowest,
@@ -68,15 +69,19 @@ async function main(paths: readonly string[]): Promise<number> {
   const together = await Promise.all(
     SHARDS.map((shard) => vitest(where, [`--shard=${shard}`, ...integration])),
   );
-  const { ok: aloneOk, files: aloneFiles } = await alone;
-  let ok = together.every((half) => half.ok);
-  let files = [...aloneFiles, ...together.flatMap((half) => half.files)];
+  const first = [await alone, ...together];
+  // An error outside of tests fails a run, although no file failed.
+  let ok = first.every((one) => one.ok || tallyOf(one.files).failed > 0);
+  let files: readonly FileResult[] = first.flatMap((one) => one.files);
   const again = toRunAgain(files);
   if (again.length > 0) {
     say(`failed, and run once more by themselves: ${again.join(", ")}`);
-    const second = await vitest(where, ["--project", "integration", ...again]);
-    ok = second.ok;
-    files = [...afterSecondRun(files, second.files)];
+    const second = [
+      await vitest(run, ["--project", "unit", ...again]),
+      await vitest(where, ["--project", "integration", ...again]),
+    ];
+    ok &&= second.every((one) => one.ok);
+    for (const one of second) files = afterSecondRun(files, one.files);
   }
   say(`took ${durationOf((performance.now() - started) / 1000)}; the slowest files:`);
   for (const line of slowest(files, SLOWEST)) console.log(line);
@@ -85,9 +90,10 @@ async function main(paths: readonly string[]): Promise<number> {
   const steady = second.length <= MOST_SECOND_PASSES;
   if (!steady) say(`that is more than ${MOST_SECOND_PASSES} files: the tests fail`);
   const tally = tallyOf(files);
+  if (tally.failed > 0) say(`failed:\n${failures(files).join("\n")}`);
   if (tally.skipped > 0) say(`${tally.skipped} skipped`);
   console.log(`${tally.passed} passed, ${tally.failed} failed`);
-  return aloneOk && ok && steady && tally.passed > 0 && tally.failed === 0 ? 0 : 1;
+  return ok && steady && tally.passed > 0 && tally.failed === 0 ? 0 : 1;
 }
 
 function say(line: string): void {

@@ -5,9 +5,9 @@ import { Presence } from "./presence-loop.ts";
 
 test.each<[string, (presence: Presence) => unknown, readonly string[]]>([
   [
-    "keeps one session while the engine runs",
+    "keeps its session, and describes the node again, when the engine only restarts",
     (presence) => presence.engineAnswers(),
-    ["run", "end"],
+    ["run", "describe", "end"],
   ],
   [
     "reports the engine's end once, and returns with the engine",
@@ -37,7 +37,8 @@ test.each<[string, (presence: Presence) => unknown, readonly string[]]>([
   const announceStop = async (tasksRunOn: boolean): Promise<void> => {
     calls.push(tasksRunOn ? "restarts" : "down");
   };
-  const presence = new Presence({ run, announceStop }, silentLogger);
+  const redescribe = (): void => void calls.push("describe");
+  const presence = new Presence({ run, announceStop, redescribe }, silentLogger);
   presence.start();
   await act(presence);
   await presence.close();

@@ -9,7 +9,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import type { AgentSession } from "../session/agent-session-loop.ts";
 
-type Session = Pick<AgentSession, "run" | "announceStop">;
+type Session = Pick<AgentSession, "run" | "announceStop" | "redescribe">;
 
 export class Presence {
   readonly #session: Session;
@@ -33,7 +33,8 @@ export class Presence {
   engineAnswers(): void {
     if (!this.#isWanted) return;
     void this.#changes.run(async () => {
-      if (this.#running !== undefined) return;
+      // A restarted engine may have another version, other labels or other address pools.
+      if (this.#running !== undefined) return this.#session.redescribe();
       const end = new AbortController();
       setMaxListeners(0, end.signal);
       const over = this.#session.run(end.signal).catch((error: unknown) => {

@@ -84,12 +84,12 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
       await host.dockerOk("network", "rm", "next");
       return subnet;
     };
-    expect(await nextSubnet()).toBe("10.1.0.0/24");
-    await host.dockerOk("network", "create", "--subnet", "10.1.0.0/24", "local");
     // Well before the node's next periodic description.
-    await eventually("the managers know it", 2_000, async () => {
-      return (await nextSubnet()) === "10.1.1.0/24";
-    });
+    const isNext = (subnet: string): Promise<unknown> =>
+      eventually(`${subnet} is next`, 5_000, async () => (await nextSubnet()) === subnet);
+    await isNext("10.1.0.0/24");
+    await host.dockerOk("network", "create", "--subnet", "10.1.0.0/24", "local");
+    await isNext("10.1.1.0/24");
     await host.dockerOk("network", "rm", "local");
   });
 

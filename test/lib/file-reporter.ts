@@ -58,9 +58,11 @@ function resultOf(file: TestModule): FileResult {
   // A file that fails to load may have no failed test.
   const broken = file.state() === "failed" && failed === 0;
   const errors = [
-    ...file.errors(),
-    ...[...file.children.allSuites()].flatMap((suite) => suite.errors()),
-    ...tests.flatMap((test) => (test.result().state === "failed" ? test.result().errors : [])),
+    ...file.errors().map(firstLine),
+    ...[...file.children.allSuites()].flatMap((suite) => suite.errors().map(firstLine)),
+    ...tests
+      .filter((test) => test.result().state === "failed")
+      .map((test) => `${test.name}: ${firstLine(test.result().errors?.[0])}`),
   ];
   return {
     path: relative(process.cwd(), file.moduleId),
@@ -68,10 +70,10 @@ function resultOf(file: TestModule): FileResult {
     failed: broken ? 1 : failed,
     skipped: count("skipped"),
     seconds: file.diagnostic().duration / 1000,
-    error: firstLine(errors),
+    error: errors[0] ?? "",
   };
 }
 
-function firstLine(errors: readonly (SerializedError | undefined)[] = []): string {
-  return errors?.[0]?.message.split("\n")[0] ?? "";
+function firstLine(error: { readonly message: string } | undefined): string {
+  return error?.message.split("\n")[0] ?? "";
 }

@@ -3,6 +3,7 @@ import {
   afterSecondRun,
   durationOf,
   type FileResult,
+  failures,
   secondPasses,
   slowest,
   tallyOf,
@@ -24,18 +25,20 @@ test("the tally counts the tests of all files", () => {
 describe("a second run", () => {
   const failed = file(E2E, { failed: 2, passed: 0, error: "no leader" });
 
-  test("includes only files with real processes, and only if nothing else failed", () => {
+  test("includes the failed files, unless a simulation failed", () => {
     expect(toRunAgain([failed, file(UNIT)])).toEqual([E2E]);
-    expect(toRunAgain([failed, file(UNIT, { failed: 1 })])).toEqual([]);
+    expect(toRunAgain([failed, file(UNIT, { failed: 1 })])).toEqual([E2E, UNIT]);
+    expect(toRunAgain([failed, file("test/sim/sim.test.ts", { failed: 1 })])).toEqual([]);
   });
 
   test("decides the result, and the report names the first error", () => {
     const passed = afterSecondRun([failed, file(UNIT)], [file(E2E, { passed: 2 })]);
     expect(tallyOf(passed)).toEqual({ passed: 3, failed: 0, skipped: 0 });
     expect(secondPasses(passed)).toEqual([`  ${E2E}: no leader`]);
-    const again = afterSecondRun([failed], [file(E2E, { failed: 1 })]);
+    const again = afterSecondRun([failed], [file(E2E, { failed: 1, error: "no quorum" })]);
     expect(tallyOf(again)).toMatchObject({ passed: 1, failed: 1 });
     expect(secondPasses(again)).toEqual([]);
+    expect(failures(again)).toEqual([`  ${E2E}: no quorum`]);
   });
 });
 

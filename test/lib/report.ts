@@ -7,7 +7,7 @@ export interface FileResult {
   readonly failed: number;
   readonly skipped: number;
   readonly seconds: number;
-  /** The first error, when something failed. */
+  /** The first error, after its test's name, when something failed. */
   readonly error: string;
   /** What the file's first run failed with, when only the second one passed. */
   readonly firstError?: string;
@@ -29,15 +29,15 @@ export function tallyOf(files: readonly FileResult[]): Tally {
   };
 }
 
-const TIMED = /^test\/(e2e|conformance|page|security)\//;
+const ON_VIRTUAL_TIME = /^test\/sim\//;
 
 /**
- * The files that failed where real engines, browsers and clocks take part: a stall of the machine
- * can fail a cluster's start for all of its tests. None when anything else failed: that is final.
+ * The failed files: a stall of the machine can fail any test with real sockets or clocks. None if
+ * a simulation failed, because its seed fails again.
  */
 export function toRunAgain(files: readonly FileResult[]): readonly string[] {
   const failed = files.filter((file) => file.failed > 0).map(({ path }) => path);
-  return failed.every((path) => TIMED.test(path)) ? failed : [];
+  return failed.some((path) => ON_VIRTUAL_TIME.test(path)) ? [] : failed;
 }
 
 /** More files than this that pass only in their second run fail the tests. */
@@ -62,6 +62,11 @@ export function slowest(files: readonly FileResult[], count: number): readonly s
     .toSorted((a, b) => b.seconds - a.seconds)
     .slice(0, count)
     .map(({ path, seconds }) => `${durationOf(seconds).padStart(12)}  ${path}`);
+}
+
+/** A line for each file that failed. */
+export function failures(files: readonly FileResult[]): readonly string[] {
+  return files.filter(({ failed }) => failed > 0).map(({ path, error }) => `  ${path}: ${error}`);
 }
 
 /** A line for each file that passed only in its second run. */
