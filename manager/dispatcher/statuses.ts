@@ -1,6 +1,7 @@
 /** Batches reported task statuses, and decides which ones apply. */
+
 import type { Instant } from "../../shared/clock.ts";
-import type { Draft } from "../../shared/domain/codec.ts";
+import { copyTask } from "../../shared/domain/gen/objects.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
 import type { Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
@@ -59,7 +60,8 @@ export function applyStatuses(
   for (const { taskId, status, skipped = [] } of updates) {
     const task = tx.get("task", taskId);
     if (task === undefined || task.nodeId !== nodeId || !counts(task.status, status)) continue;
-    const after: Draft<Task> = { ...task, status: ownStatus(task, status, now) };
+    const after = copyTask(task);
+    after.status = ownStatus(task, status, now);
     const milestones = milestonesAfter(task, [...skipped, status], now);
     if (milestones.length > 0) after.milestonesMs = milestones;
     tx.update("task", after);

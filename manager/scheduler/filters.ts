@@ -55,8 +55,8 @@ type AnyFilter = Filter<unknown>;
 /** Lets one list hold filters of different demands: each gets back only what it returned. */
 const filter = <Demand>(one: Filter<Demand>): AnyFilter => one as AnyFilter;
 
-const orNothing = <Item>(list: readonly Item[]): readonly Item[] | undefined =>
-  list.length === 0 ? undefined : list;
+const orNothing = <Item>(list: readonly Item[] | undefined): readonly Item[] | undefined =>
+  list?.length === 0 ? undefined : list;
 
 /** In Swarm's order. Only a node's first failure is counted. */
 const FILTERS: readonly AnyFilter[] = [
@@ -80,7 +80,10 @@ const FILTERS: readonly AnyFilter[] = [
   }),
   filter<readonly PluginNeed[]>({
     name: "plugins",
-    demand: (spec, { networkDrivers }) => orNothing(pluginsOf(spec, networkDrivers)),
+    demand: (spec, { networkDrivers }) =>
+      spec.ContainerSpec?.Mounts || spec.LogDriver || networkDrivers.length > 0
+        ? orNothing(pluginsOf(spec, networkDrivers))
+        : undefined,
     refuses: (needs, node) => !needs.every((need) => hasPlugin(node, need)),
     phrase: (nodes) => `missing plugin on ${nodes}`,
     detail: (needs, node) => {
@@ -90,7 +93,8 @@ const FILTERS: readonly AnyFilter[] = [
   }),
   filter<readonly Constraint[]>({
     name: "constraints",
-    demand: ({ Placement }) => orNothing(constraintsOf(Placement?.Constraints ?? [])),
+    demand: ({ Placement }) =>
+      Placement?.Constraints && orNothing(constraintsOf(Placement.Constraints)),
     refuses: (constraints, { node }) => !matchesConstraints(constraints, node),
     phrase: (nodes) => `scheduling constraints not satisfied on ${nodes}`,
     detail: (constraints, { node }) =>
@@ -101,7 +105,7 @@ const FILTERS: readonly AnyFilter[] = [
   }),
   filter<readonly Platform[]>({
     name: "platform",
-    demand: ({ Placement }) => orNothing(Placement?.Platforms ?? []),
+    demand: ({ Placement }) => orNothing(Placement?.Platforms),
     refuses: (platforms, { node }) => !platformFits(platforms, node.description),
     phrase: (nodes) => `unsupported platform on ${nodes}`,
     detail: (_platforms, { node: { description } }) =>

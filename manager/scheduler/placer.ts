@@ -4,7 +4,9 @@
  * INVARIANT: within the view, no placement exceeds a node's free resources, reuses a host port, or
  * breaks a service's limit per node. The commit checks that the view was current.
  */
+
 import type { Instant } from "../../shared/clock.ts";
+import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
 import { Candidates, type GroupLoad } from "./candidates.ts";
 import { explain, type Rejection, rejectionOf } from "./filters.ts";
@@ -49,12 +51,11 @@ function assigned(
   message: string,
   now: Instant,
 ): Task {
-  return {
-    ...task,
-    nodeId: node.node.id,
-    status: { state: "assigned", timestampMs: now, message },
-    assignedGeneric: generic,
-  };
+  const after = copyTask(task);
+  after.nodeId = node.node.id;
+  after.status = { state: "assigned", timestampMs: now, message };
+  after.assignedGeneric = generic;
+  return after;
 }
 
 function told(task: Task, err: string, now: Instant): Task {

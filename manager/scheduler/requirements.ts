@@ -29,8 +29,11 @@ export interface Requirements {
   readonly spreads: readonly string[];
 }
 
+const NONE: readonly never[] = [];
+
 /** Host-mode ports, which exclude each other on a node. The engine chooses for port 0. */
 export function hostPortsOf(ports: readonly Port[]): readonly string[] {
+  if (ports.length === 0) return NONE;
   return ports
     .filter((port) => port.publishMode === "host" && port.publishedPort !== 0)
     .map((port) => `${port.protocol}/${port.publishedPort}`);
@@ -56,10 +59,7 @@ export function parseRequirements(
   const demands = demandsOf(spec, { room, networkDrivers, encrypted });
   const key = keyOf(demands);
   const maxReplicas = Placement?.MaxReplicas ?? 0;
-  const spreads = (Placement?.Preferences ?? []).flatMap(({ Spread }) => {
-    const label = Spread?.SpreadDescriptor ?? "";
-    return /^(node|engine)\.labels\../i.test(label) ? [label] : [];
-  });
+  const spreads = spreadsOf(spec);
   const own = maxReplicas > 0 || spreads.length > 0;
   const name = own ? `${key} ${JSON.stringify([maxReplicas, spreads])}` : key;
   const same = known.get(name);
@@ -75,13 +75,22 @@ function keyOf(demands: Demands): string {
   let key = "";
   for (let at = 0; at < demands.length; at++) {
     const demand = demands[at];
-    if (demand !== undefined) key += `${at}=${demand === true ? "" : JSON.stringify(demand)} `;
+    if (demand !== undefined)
+      key += `${at}=${typeof demand === "object" ? JSON.stringify(demand) : demand} `;
   }
   return key;
 }
 
+function spreadsOf({ Placement }: TaskSpec): readonly string[] {
+  if (Placement?.Preferences === undefined) return NONE;
+  const labels = Placement.Preferences.map(({ Spread }) => Spread?.SpreadDescriptor ?? "");
+  return labels.filter((label) => /^(node|engine)\.labels\../i.test(label));
+}
+
 function genericOf({ Resources }: TaskSpec): readonly GenericNeed[] {
-  return (Resources?.Reservations?.GenericResources ?? []).flatMap(
+  const wanted = Resources?.Reservations?.GenericResources;
+  if (wanted === undefined) return NONE;
+  return wanted.flatMap(
     ({ DiscreteResourceSpec: discrete, NamedResourceSpec: named }): GenericNeed[] => {
       const count = discrete?.Value ?? 0;
       return [

@@ -8,10 +8,12 @@
  *
  * The writer also keeps the object that decoding would give, to save the leader the decoding.
  */
+
 import { skep } from "../../proto/messages.ts";
 import type { Instant } from "../../shared/clock.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import { intern } from "../../shared/domain/codec.ts";
+import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import { sameButForHotFields, sameGeneric } from "./task-delta.ts";
@@ -122,7 +124,7 @@ export class EntryWriter {
       return undefined;
     }
     // Built from `before`, as a decoder does.
-    const task: Draft<Task> = { ...before };
+    const task = copyTask(before);
     task.meta = meta;
     if (status !== undefined) task.status = ownStatus(status);
     task.nodeId = after.nodeId;

@@ -1,8 +1,8 @@
 /** Encodes the most frequent change, a task's state or node, without the rest of the task. */
 import type { skep } from "../../proto/messages.ts";
-import type { Draft } from "../../shared/domain/codec.ts";
 import { decodeDesiredState, decodeList, intern } from "../../shared/domain/codec.ts";
 import {
+  copyTask,
   decodeGenericResource,
   decodeTaskStatus,
   encodeGenericResource,
@@ -88,7 +88,7 @@ export function applyDelta(
 ): Change | undefined {
   const before = state.get("task", (delta.id ?? "") as TaskId);
   if (before === undefined) return undefined;
-  const after: Draft<Task> = { ...before };
+  const after = copyTask(before);
   after.meta = {
     versionIndex: index,
     createdMs: before.meta.createdMs,

@@ -3,6 +3,9 @@
  *
  *     npm run bench:schedule -- [--nodes 1000] [--tasks 10000] [--constraints] [--one-service]
  *     npm run bench:schedule -- --swarmkit FOLDER [--rounds 5]    in turns with a clone of SwarmKit
+ *
+ * `--full-gc` collects all garbage before each round. That also discards V8's compiled code, since
+ * the hidden classes that it depends on die with the round before.
  */
 import { LoopbackConsensus } from "../../../manager/raft/host/loopback-consensus.ts";
 import { SchedulerLoop } from "../../../manager/scheduler/scheduler-loop.ts";
@@ -65,12 +68,19 @@ async function fill(store: RaftStore, { nodes, tasks, constraints, oneService }:
   }
 }
 
+/** Objects move to the old generation in their second collection. */
+function emptyYoungGeneration(): void {
+  globalThis.gc?.({ type: "minor" });
+  globalThis.gc?.({ type: "minor" });
+}
+
 /** @returns seconds */
 async function measure(which: Case): Promise<number> {
   const store = new RaftStore({ clock });
   store.attach(new LoopbackConsensus(store));
   await fill(store, which);
-  globalThis.gc?.();
+  if (values["full-gc"]) globalThis.gc?.();
+  else emptyYoungGeneration();
   const heapBefore = process.memoryUsage().heapUsed;
   const stop = new AbortController();
   const loop = new SchedulerLoop({ store, clock, logger: silentLogger });
@@ -127,6 +137,7 @@ const values = readOptions({
   tasks: { type: "string" },
   constraints: { type: "boolean", default: false },
   "one-service": { type: "boolean", default: false },
+  "full-gc": { type: "boolean", default: false },
   swarmkit: { type: "string" },
   rounds: { type: "string", default: "5" },
 });
