@@ -44,6 +44,8 @@ export async function openControlPort(options: ControlPortOptions): Promise<Cont
     },
     close: async () => {
       roles.close();
+      // Otherwise the agents that leave would come back for handshakes, which delay the end.
+      listener.stopAccepting();
       await server?.stop(GRACE_MS);
       await listener.close();
     },

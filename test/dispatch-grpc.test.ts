@@ -10,6 +10,7 @@ import { readOverGrpc } from "../manager/dispatcher/log-broker/leader-logs-drive
 import { LogBroker } from "../manager/dispatcher/log-broker/log-broker-server.ts";
 import { storeForTest } from "../manager/store/testing.ts";
 import type { ClusterId, NodeId, TaskId } from "../shared/ids.ts";
+import { ClusterError } from "../shared/errors.ts";
 import { silentLogger } from "../shared/logger.ts";
 import { systemClock } from "../shared/node/clock.ts";
 import { GrpcServer } from "../shared/node/grpc/server.ts";
@@ -170,22 +171,33 @@ test("an agent reaches the next leader without a handshake", async () => {
   await eventually("it has a session there", 8_000, () => stateAtNext() === "ready");
 });
 
-test("an agent needs no handshake to ask a manager again after an orderly end", async () => {
+const LATE = new ClusterError("DEADLINE_EXCEEDED", "no welcome");
+
+test.each([
+  { after: "orderly ends", ends: [undefined, undefined], next: undefined },
+  { after: "a timeout", ends: [LATE], next: undefined },
+  { after: "two timeouts", ends: [LATE, LATE], next: "UNAVAILABLE" },
+])("after $after, a session that cannot shake hands ends with $next", async ({ ends, next }) => {
   const root = await createRoot(Date.now());
   const manager = await startManager(root);
   const channels = new ManagerChannels(await identity(root, "n1", "worker"));
-  const ask = async (): Promise<unknown> => {
+  const ask = async (failure?: ClusterError): Promise<string | undefined> => {
     const connection = channels.connect(`127.0.0.1:${manager.port}`, AbortSignal.timeout(20_000));
     connection.session.onMessage(() => {});
-    connection.session.end();
-    const error = await new Promise((resolve) => connection.session.onClose(resolve));
+    const closed = new Promise<ClusterError | undefined>((resolve) =>
+      connection.session.onClose(resolve),
+    );
+    if (failure === undefined) connection.session.end();
+    else connection.session.fail(failure);
+    const error = await closed;
     connection.close();
-    return error;
+    return error?.code;
   };
   expect(await ask()).toBeUndefined();
   // From now on, handshakes fail.
   manager.own.setIdentity(await createRoot(Date.now()));
-  expect(await ask()).toBeUndefined();
+  for (const end of ends) expect(await ask(end)).toBe(end?.code);
+  expect(await ask()).toBe(next);
   channels.standBy([]);
 });
 

@@ -42,7 +42,9 @@ async function vitest(where: Run, args: readonly string[]): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), "skep-test-"));
   try {
     const report = join(folder, "report.json");
-    const node = ["env", `SKEP_TEST_REPORT=${report}`, process.execPath];
+    // Tests reach no other machine, and each of their thousand Node processes would parse the file.
+    const unset = ["-u", "NODE_EXTRA_CA_CERTS"];
+    const node = ["env", ...unset, `SKEP_TEST_REPORT=${report}`, process.execPath];
     const program = [...node, "node_modules/vitest/vitest.mjs", "run"];
     const code = await where([...program, "--passWithNoTests", ...args], [folder]);
     return { ok: code === 0, files: JSON.parse(readFileSync(report, "utf8")) as FileResult[] };

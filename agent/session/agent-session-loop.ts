@@ -201,7 +201,8 @@ export class AgentSession {
       if (!(await this.#lasts(live, this.#welcomeTimeoutMs)) || live.welcomed) return;
       // If this process was paused, the welcome may still be unread.
     } while (clock.now() - dueAt > OWN_PAUSE_MS);
-    this.#giveUp(live, `no welcome within ${this.#welcomeTimeoutMs} ms`);
+    const reason = `no welcome within ${this.#welcomeTimeoutMs} ms`;
+    live.connection.session.fail(new ClusterError("DEADLINE_EXCEEDED", reason));
   }
 
   #begin(connection: ManagerConnection): Live {

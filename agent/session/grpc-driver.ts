@@ -15,6 +15,7 @@ const STANDBY_TIMEOUT_MS = 10_000;
 export class ManagerChannels {
   readonly #identity: TlsIdentity;
   readonly #standby = new Map<string, GrpcChannel>();
+  readonly #timedOut = new WeakSet<GrpcChannel>();
 
   constructor(identity: TlsIdentity) {
     this.#identity = identity;
@@ -23,13 +24,19 @@ export class ManagerChannels {
   /**
    * Uses the standby connection to that manager, if it is open. It stands by again after an orderly
    * end: a manager that redirects an agent during an election may lead a moment later.
+   *
+   * It also survives one timeout. A new leader may be late because all agents greet it at once, and
+   * their handshakes would make it later still.
    */
   readonly connect: Connect = (address, signal) => {
     const channel = this.#take(address);
     const session = channel.open(dispatcherService.session, { signal });
     let isReusable = false;
     session.onClose((error) => {
-      isReusable = error === undefined;
+      const isLate = error?.code === "DEADLINE_EXCEEDED";
+      isReusable =
+        error === undefined || (isLate && channel.connected && !this.#timedOut.has(channel));
+      if (isLate) this.#timedOut.add(channel);
     });
     return {
       session,

@@ -173,6 +173,17 @@ describe("when all nodes come to a new leader", () => {
     expect(down).toEqual([[n0, 28_500]]);
   });
 
+  test("the missing ones are unknown only once the others have stopped coming", () => {
+    const liveness = new Liveness(timingOf(undefined, 10));
+    liveness.lead(ids(10), 0);
+    const unknown = Array.from({ length: 30 }).flatMap((_, step) => {
+      const at = 500 * step;
+      if (step > 0 && step < 10) liveness.connect(`n${step}` as NodeId, "session", at);
+      return liveness.sweep(at).unknown.map((id) => [id, at]);
+    });
+    expect(unknown).toEqual([[n0, 5_500]]);
+  });
+
   test("keeps a node that needs two more attempts than the others", () => {
     const others = ids(1_000).slice(1);
     const arriving = (second: number): readonly NodeId[] =>

@@ -159,13 +159,15 @@ export class Liveness {
     const overdue: NodeId[] = [];
     const unknown: NodeId[] = [];
     let suspects = 0;
+    // Thousands of nodes would be written twice, while the leader is busy with their return.
+    const lastReturn = this.#massReturn?.back.size ? this.#massReturn.quietSince : -Infinity;
     for (const [nodeId, presence] of this.#nodes) {
       if (this.#suspect(presence, now)) suspects++;
       if (now >= this.#deadline(presence)) overdue.push(nodeId);
       else if (
         presence.kind === "unknown" &&
         !presence.told &&
-        now - presence.since >= this.#timing.periodMs
+        now - Math.max(presence.since, lastReturn) >= this.#timing.periodMs
       ) {
         presence.told = true;
         unknown.push(nodeId);

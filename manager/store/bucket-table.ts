@@ -43,7 +43,7 @@ function bucketOf(id: string): number {
   return first * RANKS + rankOf(id.charCodeAt(1));
 }
 
-export type FrozenTable<T> = readonly (ReadonlyMap<string, T> | undefined)[];
+export type FrozenTable<T> = readonly ReadonlyMap<string, T>[];
 
 export class BucketTable<T extends Identified> {
   readonly #buckets: (Bucket<T> | undefined)[] = new Array(RANKS * RANKS).fill(undefined);
@@ -111,7 +111,8 @@ export class BucketTable<T extends Identified> {
 
   freeze(): FrozenTable<T> {
     this.#generation += 1;
-    return this.#buckets.map((bucket) => bucket?.objects);
+    const written = this.#buckets.slice(this.#lowest, this.#highest + 1);
+    return written.filter((bucket) => bucket !== undefined).map(({ objects }) => objects);
   }
 
   #bucketsOf(prefix: string): readonly (Bucket<T> | undefined)[] {

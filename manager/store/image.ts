@@ -33,7 +33,6 @@ export function* objectsOf<T extends TableName>(
   table: T,
 ): Iterable<Tables[T]> {
   for (const bucket of frozen[table]) {
-    if (bucket === undefined) continue;
     for (const id of [...bucket.keys()].sort()) {
       const object = bucket.get(id);
       if (object !== undefined) yield object;

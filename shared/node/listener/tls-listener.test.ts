@@ -91,6 +91,16 @@ async function knock(port: number, localAddress = "127.0.0.1") {
   return { socket, closed };
 }
 
+test("refuses new connections once it stops accepting, and keeps the open ones", async () => {
+  const { listener, connections } = await open();
+  const { port } = listener;
+  const { heard } = await dial(port);
+  listener.stopAccepting();
+  expect(await (await dial(port)).heard).toBe("");
+  connections[0]?.socket.end(", goodbye");
+  expect(await heard).toBe("welcome, goodbye");
+});
+
 test("reports the caller, its address and the protocol", async () => {
   const { listener, connections } = await open();
   const { socket } = await dial(listener.port, await certify("w1"));

@@ -68,6 +68,7 @@ export class TlsListener {
   readonly #open: OpenConnections;
   readonly #crowded: RepeatedWarning;
   #scheduled = false;
+  #closed: Promise<void> | undefined;
 
   static async open(options: TlsListenerOptions): Promise<TlsListener> {
     const listener = new TlsListener(options);
@@ -118,11 +119,16 @@ export class TlsListener {
     }
   }
 
-  async close(): Promise<void> {
-    const closed = new Promise<void>((resolve) => this.#tcp.close(() => resolve()));
+  /** The kernel refuses new connections from now on. Established ones stay. */
+  stopAccepting(): void {
+    this.#closed ??= new Promise((resolve) => this.#tcp.close(() => resolve()));
     for (const arrival of this.#arrivals.values()) arrival.end();
+  }
+
+  async close(): Promise<void> {
+    this.stopAccepting();
     this.#open.close();
-    await closed;
+    await this.#closed;
   }
 
   #listen(): Promise<void> {

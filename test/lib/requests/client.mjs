@@ -26,7 +26,11 @@ function ask(url) {
         else reject(new Error(`HTTP ${response.statusCode}`));
       });
     });
-    asking.once("timeout", () => asking.destroy(new Error(`no answer in ${TIMEOUT_MS} ms`)));
+    asking.once("timeout", () => {
+      const { connecting, localPort } = asking.socket;
+      const missing = connecting ? "connection" : "answer";
+      asking.destroy(new Error(`no ${missing} for port ${localPort} in ${TIMEOUT_MS} ms`));
+    });
     asking.once("error", reject);
     asking.end();
   });
