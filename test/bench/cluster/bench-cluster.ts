@@ -38,14 +38,15 @@ export interface CreatedService {
 
 export class BenchCluster {
   managers: readonly BenchManager[];
-  /** The last one has a single agent, which can be killed alone. */
   fleets: readonly Fleet[];
+  /** The last fleet: one agent, which can be killed alone. */
+  readonly single: Fleet = new Fleet();
   readonly phases: Phase[] = [];
 
   constructor(managers: readonly BenchManager[], agents: number) {
     this.managers = managers;
-    const processes = Math.ceil((agents - 1) / AGENTS_A_PROCESS) + 1;
-    this.fleets = Array.from({ length: processes }, () => new Fleet());
+    const processes = Math.ceil((agents - 1) / AGENTS_A_PROCESS);
+    this.fleets = [...Array.from({ length: processes }, () => new Fleet()), this.single];
   }
 
   get leader(): BenchManager {
@@ -61,7 +62,7 @@ export class BenchCluster {
   async join(agents: number, token: string): Promise<void> {
     const { addr } = this.leader;
     const joins = this.fleets.map((fleet, at) => {
-      if (at === this.fleets.length - 1) return fleet.join(1, agents - 1, [addr], token);
+      if (fleet === this.single) return fleet.join(1, agents - 1, [addr], token);
       const first = at * AGENTS_A_PROCESS;
       return fleet.join(Math.min(AGENTS_A_PROCESS, agents - 1 - first), first, [addr], token);
     });
@@ -89,21 +90,28 @@ export class BenchCluster {
   }
 
   async measure(name: string, work: () => Promise<unknown>): Promise<Phase> {
-    const { leader, managers, fleets } = this;
-    const leaderUse = meter("leader", leader);
-    const otherUses = [
-      ...managers.filter((one) => one !== leader).map((one) => meter("follower", one)),
-      ...fleets.slice(0, -1).map((one) => meter("agents", one)),
-    ];
+    const { managers, fleets } = this;
+    const managerUses = managers
+      .filter((one) => !one.isStopped)
+      .map((manager) => ({ manager, use: meter(manager) }));
+    const fleetUses = fleets.filter((one) => one !== this.single).map(meter);
     const lostBefore = this.count("lost");
     const fromUs = nowUs();
     await work();
     const toUs = nowUs();
     await pause(REPORT_MS);
+    const uses = [
+      ...managerUses
+        .filter(({ manager }) => !manager.isStopped)
+        .map(({ manager, use }) => use(manager.leads ? "leader" : "follower")),
+      ...fleetUses.map((use) => use("agents")),
+    ];
+    const leader = uses.find((use) => use.name === "leader");
+    if (leader === undefined) throw new Error(`no manager leads after the phase "${name}"`);
     const phase = {
       ...{ name, fromUs, toUs, wallMs: (toUs - fromUs) / 1_000 },
-      leader: leaderUse(),
-      others: otherUses.map((use) => use()),
+      leader,
+      others: uses.filter((use) => use !== leader),
       lostSessions: this.count("lost") - lostBefore,
       leaderChanges: Math.max(...managers.map((one) => one.leaderChanges)),
     };
@@ -118,10 +126,10 @@ export class BenchCluster {
 }
 
 /** Returns a function that tells what the process has used since. */
-function meter(name: ProcessUse["name"], process: BenchManager | Fleet): () => ProcessUse {
+function meter(process: BenchManager | Fleet): (name: ProcessUse["name"]) => ProcessUse {
   process.forgetDelays();
   const before = usageOf(process.pid);
-  return () => {
+  return (name) => {
     process.mustLive();
     const { cpuMs, rssMiB } = usageOf(process.pid);
     return { name, cpuMs: cpuMs - before.cpuMs, rssMiB, pauseMs: process.lateMs };

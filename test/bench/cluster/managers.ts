@@ -31,6 +31,7 @@ export class BenchManager {
   readonly apiSocket: string;
   lateMs = 0;
   leaderChanges = 0;
+  isStopped = false;
   readonly #start: ManagerStart;
   readonly #process: ManagerProcess;
   #status: Extract<FromManager, { kind: "status" }> | undefined;
@@ -64,7 +65,7 @@ export class BenchManager {
   }
 
   get leads(): boolean {
-    return this.#exit === undefined && this.#status?.leader === true;
+    return !this.isStopped && this.#exit === undefined && this.#status?.leader === true;
   }
 
   get managersKnown(): number {
@@ -107,6 +108,7 @@ export class BenchManager {
   }
 
   async stop(): Promise<void> {
+    this.isStopped = true;
     await this.#process.stop(STOP_MS);
   }
 }

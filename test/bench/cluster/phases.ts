@@ -10,6 +10,7 @@ import { quantile, usageOf } from "./process-usage.ts";
 
 const BOUND_MS = 60_000;
 const COUNT_EVERY_MS = 1_000;
+const PROGRESS_MS = 10_000;
 const QUIET_SERVICES = 100;
 /** Between the single services that are created during the burst. */
 const SINGLE_EVERY_MS = 200;
@@ -100,23 +101,23 @@ export async function startTasks(
   const tasksPerSecond = Math.round((1_000 * times.length) / tookMs);
   console.log(`\n${times.length} tasks RUNNING in ${seconds(tookMs)}: ${tasksPerSecond}/s`);
   console.log(`changes of the leader ${phase.leaderChanges}, sessions lost ${phase.lostSessions}`);
-  console.log(useTable(phase, times.length));
+  console.log(useTable(phase, times.length, "A TASK"));
   console.log(`create to RUNNING, all at once:   ${spread(times)}`);
   console.log(`a single service among them:      ${spread(await timesOf(cluster, singles))}`);
   const { cpuMs, rssMiB } = phase.leader;
   return { tasksPerSecond, leaderMsPerTask: cpuMs / times.length, leaderMiB: rssMiB };
 }
 
-function useTable({ leader, others }: Phase, tasks: number): string {
+function useTable({ leader, others }: Phase, count: number, each: string): string {
   return table(
     [leader, ...others].map(({ name, cpuMs, rssMiB, pauseMs }) => ({
       name,
       cpu: seconds(cpuMs),
-      each: `${(cpuMs / tasks).toFixed(3)} ms`,
+      each: `${(cpuMs / count).toFixed(3)} ms`,
       memory: `${rssMiB} MiB`,
       pause: `${pauseMs.toFixed(0)} ms`,
     })),
-    { name: "", cpu: "CPU", each: "A TASK", memory: "MEMORY", pause: "LONGEST PAUSE" },
+    { name: "", cpu: "CPU", each, memory: "MEMORY", pause: "LONGEST PAUSE" },
   );
 }
 
@@ -150,8 +151,7 @@ export async function listTasks(cluster: BenchCluster): Promise<void> {
 
 /** Replacements wait for the restart delay after they are placed, so placing is timed. */
 export async function killAgent(cluster: BenchCluster): Promise<void> {
-  const victim = cluster.fleets.at(-1);
-  if (victim === undefined) return;
+  const victim = cluster.single;
   cluster.fleets = cluster.fleets.slice(0, -1);
   const before = cluster.count("running");
   const killedAt = Date.now();
@@ -170,17 +170,22 @@ export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<
     (await cluster.leader.api.call<unknown[]>("/tasks")).length;
   const [tasks, agents] = [await taskCount(), cluster.count("connected")];
   const lost = cluster.count("lost");
-  const since = performance.now();
-  if (kill) process.kill(leader.pid, "SIGKILL");
-  const stopped = leader.stop();
-  await eventually("all agents have a new session", BOUND_MS, () => {
-    return cluster.count("lost") >= lost + agents && cluster.count("connected") >= agents;
+  const phase = await cluster.measure("change of leader", async () => {
+    if (kill) process.kill(leader.pid, "SIGKILL");
+    void leader.stop();
+    const progress = setInterval(() => {
+      const [ended, open] = [cluster.count("lost") - lost, cluster.count("connected")];
+      console.log(`  ${ended} sessions have ended, ${open} are open`);
+    }, PROGRESS_MS);
+    await eventually("all agents have a new session", BOUND_MS, () => {
+      return cluster.count("lost") >= lost + agents && cluster.count("connected") >= agents;
+    }).finally(() => clearInterval(progress));
   });
-  const took = seconds(performance.now() - since);
-  await stopped;
+  await leader.stop();
   const replaced = (await taskCount()) - tasks;
-  const ends = kill ? "is killed" : "stops";
+  const [ends, took] = [kill ? "is killed" : "stops", seconds(phase.wallMs)];
   console.log(`the leader ${ends}: all agents are back after ${took}, ${replaced} tasks replaced`);
+  console.log(useTable(phase, agents, "AN AGENT"));
 }
 
 /** Without agents: the managers alone share the processors. */
