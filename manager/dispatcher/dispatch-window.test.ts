@@ -16,14 +16,24 @@ test("an answer releases the next node, and a repeated answer does not", () => {
   window.answered(3);
   window.answered(3);
   expect(woken).toEqual([WINDOW]);
-  expect([window.holds(WINDOW), window.holds(WINDOW + 1)]).toEqual([false, true]);
+  expect([window.takeTurn(WINDOW), window.takeTurn(WINDOW + 1)]).toEqual([true, false]);
 });
 
 test("a small service overtakes a large one, also of the same entry", () => {
   const { window, woken } = afterLargeChange();
   window.add([new Set(range(3 * WINDOW)), new Set([2 * WINDOW])]);
   expect(woken).toEqual([2 * WINDOW]);
-  expect(window.holds(2 * WINDOW)).toBe(false);
+  expect(window.takeTurn(2 * WINDOW)).toBe(true);
+});
+
+test("a node keeps its turn until it uses it, although a large change follows", () => {
+  const { window } = afterLargeChange();
+  const large = new Set(range(3 * WINDOW));
+  window.add([new Set([2 * WINDOW])]);
+  window.add([large]);
+  expect([window.takeTurn(0), window.takeTurn(2 * WINDOW)]).toEqual([true, true]);
+  window.add([large]);
+  expect([window.takeTurn(0), window.takeTurn(2 * WINDOW)]).toEqual([false, false]);
 });
 
 test("every node gets its turn although none answers and more changes come", () => {
@@ -37,9 +47,9 @@ test("every node gets its turn although none answers and more changes come", () 
 test("new sessions get their assignments a window at a time", () => {
   const window = new DispatchWindow<number>(() => {});
   for (const session of range(WINDOW + 1)) window.opened(session);
-  expect(range(WINDOW + 1).filter((session) => window.holds(session))).toEqual([WINDOW]);
+  expect(range(WINDOW + 1).filter((session) => !window.takeTurn(session))).toEqual([WINDOW]);
   window.answered(0);
-  expect(window.holds(WINDOW)).toBe(false);
+  expect(window.takeTurn(WINDOW)).toBe(true);
 });
 
 test("a closed session gives up its place", () => {

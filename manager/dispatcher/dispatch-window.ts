@@ -11,6 +11,8 @@ export class DispatchWindow<Session> {
   readonly #wake: (session: Session) => void;
   /** Oldest first. */
   readonly #waiting = new Set<Session>();
+  /** They keep their turn until they use it, although more changes come for them. */
+  readonly #released = new Set<Session>();
   readonly #unanswered = new Set<Session>();
 
   constructor(wake: (session: Session) => void) {
@@ -30,7 +32,7 @@ export class DispatchWindow<Session> {
     }
     for (const session of concerned) {
       if (overtaking.has(session)) this.#release(session);
-      else this.#waiting.add(session);
+      else if (!this.#released.has(session)) this.#waiting.add(session);
     }
     this.#advance();
   }
@@ -41,8 +43,10 @@ export class DispatchWindow<Session> {
     this.#advance();
   }
 
-  holds(session: Session): boolean {
-    return this.#waiting.has(session);
+  /** Whether the session may send its assignments now. Call it only when the session can send. */
+  takeTurn(session: Session): boolean {
+    this.#released.delete(session);
+    return !this.#waiting.has(session);
   }
 
   answered(session: Session): void {
@@ -51,6 +55,7 @@ export class DispatchWindow<Session> {
 
   closed(session: Session): void {
     this.#waiting.delete(session);
+    this.#released.delete(session);
     this.answered(session);
   }
 
@@ -70,6 +75,7 @@ export class DispatchWindow<Session> {
 
   #release(session: Session): void {
     this.#waiting.delete(session);
+    this.#released.add(session);
     this.#wake(session);
   }
 }

@@ -406,7 +406,7 @@ export class LeaderLoop {
       spec: (id) => this.#specs.get(tx, id),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),
-      holdsBack: (session) => this.#window.holds(session),
+      takeTurn: (session) => this.#window.takeTurn(session),
       clusterView: (nodeId) => {
         const node = tx.get("node", nodeId);
         return node && this.#views.of(node);

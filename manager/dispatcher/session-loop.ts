@@ -20,8 +20,8 @@ export type LogSubscription = skep.v1.LogSubscription.$Properties;
 export interface SessionSource extends AssignmentSource {
   clusterView(nodeId: NodeId): AgentView | undefined;
   networkRows(networkHost: string): NetworkRows;
-  /** Its assignments wait for their turn (dispatch-window.ts). */
-  holdsBack(session: DispatcherSession): boolean;
+  /** False while its assignments must wait (dispatch-window.ts). */
+  takeTurn(session: DispatcherSession): boolean;
   readonly now: Instant;
 }
 
@@ -166,7 +166,7 @@ export class DispatcherSession {
     const { networks } = this;
     const networkState = networks?.next(() => source.networkRows(networks.networkHost), source.now);
     if (networkState !== undefined) return { networkState };
-    if (this.#unackedSets < MAX_UNACKED_SETS && !source.holdsBack(this)) {
+    if (this.#unackedSets < MAX_UNACKED_SETS && source.takeTurn(this)) {
       const assignments = this.assignments.next(source);
       if (assignments !== undefined) {
         this.#unackedSets++;
