@@ -42,9 +42,11 @@ export class BenchCluster {
   /** The last fleet: one agent, which can be killed alone. */
   readonly single: Fleet = new Fleet();
   readonly phases: Phase[] = [];
+  readonly #agents: number;
 
   constructor(managers: readonly BenchManager[], agents: number) {
     this.managers = managers;
+    this.#agents = agents;
     const processes = Math.ceil((agents - 1) / AGENTS_A_PROCESS);
     this.fleets = [...Array.from({ length: processes }, () => new Fleet()), this.single];
   }
@@ -73,7 +75,16 @@ export class BenchCluster {
     return (await Promise.all(this.fleets.map((fleet) => fleet.times()))).flat();
   }
 
-  async createService(name: string, replicas: number): Promise<CreatedService> {
+  /** One task, on the agent that has a process to itself and so waits for no other agent. */
+  createSingle(name: string): Promise<CreatedService> {
+    return this.createService(name, 1, [`node.hostname==agent-${this.#agents - 1}`]);
+  }
+
+  async createService(
+    name: string,
+    replicas: number,
+    Constraints: readonly string[] = [],
+  ): Promise<CreatedService> {
     const requestedAt = Date.now();
     const { ID } = await this.leader.api.call<{ ID: string }>("/services/create", {
       method: "POST",
@@ -82,6 +93,7 @@ export class BenchCluster {
         TaskTemplate: {
           ContainerSpec: { Image: "fake/fast:1", Env: ["GREETING=hello"] },
           Resources: { Reservations: { NanoCPUs: 1_000_000, MemoryBytes: 4 << 20 } },
+          Placement: { Constraints },
         },
         Mode: { Replicated: { Replicas: replicas } },
       },

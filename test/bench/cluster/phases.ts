@@ -92,7 +92,7 @@ export async function startTasks(
   const phase = await cluster.measure("tasks", async () => {
     large.push(...(await Promise.all(names.map((name) => cluster.createService(name, replicas)))));
     const done = untilRunning(cluster, replicas * services).then(() => true);
-    do singles.push(await cluster.createService(`single-${singles.length}`, 1));
+    do singles.push(await cluster.createSingle(`single-${singles.length}`));
     while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
     await untilRunning(cluster, replicas * services + singles.length);
   });
@@ -126,16 +126,16 @@ export async function startOneAtATime(cluster: BenchCluster): Promise<void> {
   await cluster.measure("single services", async () => {
     while (created.length < QUIET_SERVICES) {
       const before = cluster.count("running");
-      created.push(await cluster.createService(`quiet-${created.length}`, 1));
+      created.push(await cluster.createSingle(`quiet-${created.length}`));
       await untilRunning(cluster, before + 1);
     }
   });
   console.log(`one at a time on a quiet cluster: ${spread(await timesOf(cluster, created))}`);
 }
 
-/** Of a task in the burst, and of one on the quiet cluster. */
+/** Of a task in the burst, of a single service in it, and of one on the quiet cluster. */
 export async function printTraces({ leader }: BenchCluster): Promise<void> {
-  for (const service of ["burst-0", `quiet-${QUIET_SERVICES - 1}`]) {
+  for (const service of ["burst-0", "single-0", `quiet-${QUIET_SERVICES - 1}`]) {
     const trace = await leader.api.call<TraceReport>(`/skep/v1/trace/${service}`);
     console.log(`\n${traceText(trace).trimEnd()}`);
   }
