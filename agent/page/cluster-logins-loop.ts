@@ -12,6 +12,7 @@ import type { Logger } from "../../shared/logger.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import { SerialQueue } from "../../shared/node/slots.ts";
 
 /** As the manager lists them. */
 export interface UiTokens {
@@ -85,7 +86,7 @@ export class ClusterLogins implements Logins {
   #logins: ReadonlyMap<string, ClusterLogin> = new Map();
   #confirmedMs: Instant = 0;
   /** One question at a time, so that an old answer never replaces a newer one. */
-  #last: Promise<void> = Promise.resolve();
+  readonly #questions = new SerialQueue();
   #soon: Promise<void> | undefined;
   #timer: Timer | undefined;
 
@@ -112,20 +113,14 @@ export class ClusterLogins implements Logins {
 
   /** Requests with unknown tokens share an answer that is newer than they are. */
   #refreshSoon(): Promise<void> {
-    this.#soon ??= sleep(this.#options.clock, SHARED_MS)
-      // While the manager is slow, they would queue up, and people with a token behind them.
-      .then(() => this.#last)
-      .then(() => {
+    this.#soon ??= sleep(this.#options.clock, SHARED_MS).then(() =>
+      this.#questions.run(() => {
+        // Only now: while the manager is slow, they would queue up before people with a token.
         this.#soon = undefined;
-        return this.#refresh();
-      });
+        return this.#ask();
+      }),
+    );
     return this.#soon;
-  }
-
-  #refresh(): Promise<void> {
-    const asked = this.#last.then(() => this.#ask());
-    this.#last = asked.catch(() => {}); // the caller handles it
-    return asked;
   }
 
   async #ask(): Promise<void> {
@@ -147,9 +142,11 @@ export class ClusterLogins implements Logins {
 
   /** Sessions go on while the manager does not answer. */
   readonly #refreshAgain = (): void => {
-    this.#refresh().catch((error: unknown) => {
-      this.#options.logger.debug({ error: messageOf(error) }, "cannot confirm the page's logins");
-    });
+    this.#questions
+      .run(() => this.#ask())
+      .catch((error: unknown) => {
+        this.#options.logger.debug({ error: messageOf(error) }, "cannot confirm the page's logins");
+      });
   };
 
   #keep(logins: readonly ClusterLogin[]): void {

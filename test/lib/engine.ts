@@ -1,5 +1,6 @@
 /** Container engines for tests. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import {
   chmodSync,
   closeSync,
@@ -81,7 +82,8 @@ let bridges = 0;
 /** Not docker0: engines on one host would share it, and one with `--bridge=none` deletes it. */
 function addBridge(options: EngineOptions): string {
   const number = bridges++;
-  const name = `skt${process.pid}n${number}`;
+  // Not the pid: a killed run leaves its bridges, and the next sandbox has the same pids.
+  const name = `skt${randomBytes(4).toString("hex")}`;
   const address = options.bip ?? `${freeBridgeAddress(process.pid + number)}/24`;
   inNamespace(options, ["ip", "link", "add", name, "type", "bridge"]);
   inNamespace(options, ["ip", "addr", "add", address, "dev", name]);
