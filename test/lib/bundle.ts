@@ -2,12 +2,13 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
+import { packageFile } from "../../shared/node/package-file.ts";
 
 /** @returns the bundle's path */
 export function bundle(source: URL): string {
   const name = basename(source.pathname, ".ts");
-  const cache = new URL(`../../node_modules/.cache/skep/${name}.mjs`, import.meta.url);
-  const outfile = fileURLToPath(cache);
+  // In dist/, where packageFile finds the root. The package takes no .mjs file.
+  const outfile = packageFile(`dist/test/${name}.mjs`);
   buildSync({
     ...{ entryPoints: [fileURLToPath(source)], outfile, bundle: true },
     ...{ format: "esm", platform: "node", packages: "external" },

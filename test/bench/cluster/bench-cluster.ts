@@ -42,6 +42,8 @@ export class BenchCluster {
   /** The last fleet: one agent, which can be killed alone. */
   readonly single: Fleet = new Fleet();
   readonly phases: Phase[] = [];
+  /** Their tasks can run on no other agent. */
+  singleServices = 0;
   readonly #agents: number;
 
   constructor(managers: readonly BenchManager[], agents: number) {
@@ -77,6 +79,7 @@ export class BenchCluster {
 
   /** One task, on the agent that has a process to itself and so waits for no other agent. */
   createSingle(name: string): Promise<CreatedService> {
+    this.singleServices++;
     return this.createService(name, 1, [`node.hostname==agent-${this.#agents - 1}`]);
   }
 

@@ -154,13 +154,14 @@ export async function killAgent(cluster: BenchCluster): Promise<void> {
   const victim = cluster.single;
   cluster.fleets = cluster.fleets.slice(0, -1);
   const before = cluster.count("running");
+  const movable = victim.running - cluster.singleServices;
   const killedAt = Date.now();
   victim.kill();
-  await untilRunning(cluster, before + victim.running);
+  await untilRunning(cluster, before + movable);
   const tasks = await cluster.runningTasks();
   const placedAt = tasks.reduce((last, one) => Math.max(last, one.assignedAt), killedAt);
   const took = seconds(placedAt - killedAt);
-  console.log(`an agent is killed: its ${victim.running} tasks are on other nodes after ${took}`);
+  console.log(`an agent is killed: ${movable} of its tasks are on other nodes after ${took}`);
 }
 
 /** All agents come to the next leader at once, which must take none of them for dead. */

@@ -3,16 +3,16 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { RAFT_PORT } from "../../../cli/local/plan.ts";
 import type { StartMode } from "../../../manager/raft/options.ts";
 import type { ClusterId, NodeId } from "../../../shared/ids.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../../shared/node/pki.ts";
 import type { KeyPair } from "../../../shared/node/tls.ts";
+import { bundle } from "../../lib/bundle.ts";
 import type { Station } from "../../lib/hosts/lan.ts";
 import type { FromChild, ManagerConfig, ToChild } from "./protocol.ts";
 
-const MANAGER = fileURLToPath(new URL("./manager.ts", import.meta.url));
+const MANAGER = bundle(new URL("./manager.ts", import.meta.url));
 const CLUSTER = "benchcluster" as ClusterId;
 
 export class BenchManager {
@@ -33,7 +33,7 @@ export class BenchManager {
   }
 
   #fork(): ChildProcess {
-    const program = [process.execPath, "--import", "tsx", MANAGER];
+    const program = [process.execPath, MANAGER];
     // nsenter execs the program, so this is the manager's pid.
     const line = [...(this.machine?.enter ?? []), ...program];
     const child = spawn(line[0] ?? "", line.slice(1), {

@@ -107,11 +107,11 @@ async function compare(count: number): Promise<void> {
   for (const writers of WARM_UP_WRITERS) for (const one of contenders) await one(writers);
   for (const writers of writerCounts) {
     const [ours, theirs] = await inTurns(contenders, writers);
-    const ratio = ((ours?.rate ?? Number.NaN) / (theirs?.rate ?? Number.NaN)).toFixed(2);
+    const ratio = ours && theirs ? `${(ours.rate / theirs.rate).toFixed(2)} x` : "-";
     const name = `${count} manager${count === 1 ? "" : "s"}`;
     console.log(
       `${name.padEnd(11)} ${String(writers).padStart(7)} | ${cells(ours)} | ${cells(theirs)} | ` +
-        `${ratio.padStart(6)} x`,
+        ratio.padStart(8),
     );
   }
   if (etcd !== undefined) await tellApiCost(etcd);
