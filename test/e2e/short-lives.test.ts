@@ -86,7 +86,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
     };
     // Well before the node's next periodic description.
     const isNext = (subnet: string): Promise<unknown> =>
-      eventually(`${subnet} is next`, 5_000, async () => (await nextSubnet()) === subnet);
+      eventually(`${subnet} is next`, 2_000, async () => (await nextSubnet()) === subnet);
     await isNext("10.1.0.0/24");
     await host.dockerOk("network", "create", "--subnet", "10.1.0.0/24", "local");
     await isNext("10.1.1.0/24");
