@@ -56,7 +56,7 @@ type AnyFilter = Filter<unknown>;
 const filter = <Demand>(one: Filter<Demand>): AnyFilter => one as AnyFilter;
 
 const orNothing = <Item>(list: readonly Item[] | undefined): readonly Item[] | undefined =>
-  list?.length === 0 ? undefined : list;
+  list?.length ? list : undefined;
 
 /** In Swarm's order. Only a node's first failure is counted. */
 const FILTERS: readonly AnyFilter[] = [
@@ -80,10 +80,7 @@ const FILTERS: readonly AnyFilter[] = [
   }),
   filter<readonly PluginNeed[]>({
     name: "plugins",
-    demand: (spec, { networkDrivers }) =>
-      spec.ContainerSpec?.Mounts || spec.LogDriver || networkDrivers.length > 0
-        ? orNothing(pluginsOf(spec, networkDrivers))
-        : undefined,
+    demand: (spec, { networkDrivers }) => orNothing(pluginsOf(spec, networkDrivers)),
     refuses: (needs, node) => !needs.every((need) => hasPlugin(node, need)),
     phrase: (nodes) => `missing plugin on ${nodes}`,
     detail: (needs, node) => {
@@ -94,7 +91,7 @@ const FILTERS: readonly AnyFilter[] = [
   filter<readonly Constraint[]>({
     name: "constraints",
     demand: ({ Placement }) =>
-      Placement?.Constraints && orNothing(constraintsOf(Placement.Constraints)),
+      orNothing(Placement?.Constraints && constraintsOf(Placement.Constraints)),
     refuses: (constraints, { node }) => !matchesConstraints(constraints, node),
     phrase: (nodes) => `scheduling constraints not satisfied on ${nodes}`,
     detail: (constraints, { node }) =>
@@ -267,6 +264,7 @@ function pluginsOf(
 ): readonly PluginNeed[] {
   const volumes = (ContainerSpec?.Mounts ?? []).map(volumeDriver);
   const log = LogDriver?.Name ?? "";
+  if (volumes.length === 0 && networkDrivers.length === 0 && log === "") return [];
   return [
     ...volumes
       .filter((name) => name !== "" && name !== "local")

@@ -75,21 +75,20 @@ function keyOf(demands: Demands): string {
   let key = "";
   for (let at = 0; at < demands.length; at++) {
     const demand = demands[at];
-    if (demand !== undefined)
-      key += `${at}=${typeof demand === "object" ? JSON.stringify(demand) : demand} `;
+    if (demand !== undefined) key += `${at}=${demand === true ? "" : JSON.stringify(demand)} `;
   }
   return key;
 }
 
 function spreadsOf({ Placement }: TaskSpec): readonly string[] {
-  if (Placement?.Preferences === undefined) return NONE;
+  if (!Placement?.Preferences) return NONE;
   const labels = Placement.Preferences.map(({ Spread }) => Spread?.SpreadDescriptor ?? "");
   return labels.filter((label) => /^(node|engine)\.labels\../i.test(label));
 }
 
 function genericOf({ Resources }: TaskSpec): readonly GenericNeed[] {
   const wanted = Resources?.Reservations?.GenericResources;
-  if (wanted === undefined) return NONE;
+  if (!wanted) return NONE;
   return wanted.flatMap(
     ({ DiscreteResourceSpec: discrete, NamedResourceSpec: named }): GenericNeed[] => {
       const count = discrete?.Value ?? 0;
