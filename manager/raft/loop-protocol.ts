@@ -63,7 +63,8 @@ export type Operation =
   | { readonly kind: "stop" };
 
 export type ToLoop =
-  | { readonly kind: "propose"; readonly ids: readonly number[]; readonly data: Packed }
+  /** One entry for each part. They share one outcome. */
+  | { readonly kind: "propose"; readonly id: number; readonly data: Packed }
   | { readonly kind: "read"; readonly id: number }
   | { readonly kind: "operation"; readonly id: number; readonly operation: Operation }
   | { readonly kind: "applied"; readonly index: number }
@@ -83,7 +84,7 @@ export type FromLoop =
       readonly firstIndex: number;
       readonly terms: readonly number[];
       readonly data: Packed;
-      /** This manager's own proposals: id and index. */
+      /** This manager's own proposals that are complete now: id and first index. */
       readonly proposals: readonly (readonly [number, number])[];
       readonly commit: number;
     }

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { silentLogger } from "../../../shared/logger.ts";
 import type { StateMachine } from "../consensus.ts";
+import { pack, type ToLoop } from "../loop-protocol.ts";
 import { HostConsensus, RemovedError } from "./host-consensus.ts";
 
 const machine: StateMachine = {
@@ -16,4 +17,30 @@ test("a member that was removed while it was down says so when it starts", async
   await expect(host.started).rejects.toBeInstanceOf(RemovedError);
   await expect(reading).rejects.toBeInstanceOf(RemovedError);
   await expect(host.readBarrier()).rejects.toBeInstanceOf(RemovedError);
+});
+
+test("proposals of one turn go out as one message, and each learns its own index", async () => {
+  const posted: ToLoop[] = [];
+  const host = new HostConsensus({
+    machine,
+    post: (one) => posted.push(one),
+    logger: silentLogger,
+  });
+  const [first, second, third] = [Uint8Array.of(1), Uint8Array.of(2), Uint8Array.of(3)];
+  const impatient = new AbortController();
+  const outcomes = Promise.allSettled([
+    host.propose(first),
+    host.propose(Uint8Array.of(9), AbortSignal.abort()),
+    host.propose(second, impatient.signal),
+    host.propose(third),
+  ]);
+  await Promise.resolve();
+  const data = pack([first, second, third]);
+  expect(posted).toEqual([{ kind: "propose", id: 1, data }]);
+
+  impatient.abort();
+  const entries = { firstIndex: 7, terms: [1, 1, 1], data, commit: 9 };
+  host.receive({ kind: "committed", ...entries, proposals: [[1, 7]] });
+  const cancelled = { reason: { code: "CANCELLED" } };
+  expect(await outcomes).toMatchObject([{ value: 7 }, cancelled, cancelled, { value: 9 }]);
 });

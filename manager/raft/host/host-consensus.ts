@@ -35,7 +35,12 @@ export class RemovedError extends ClusterError {}
 interface Waiter {
   readonly resolve: (value: never) => void;
   readonly reject: (error: Error) => void;
-  readonly forget: () => void;
+}
+
+/** The proposals of one turn of the event loop. */
+interface ProposalBatch {
+  readonly parts: Uint8Array[];
+  readonly firstIndex: Promise<LogIndex>;
 }
 
 export interface HostConsensusOptions {
@@ -54,7 +59,7 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
   #inbox: FromLoop[] = [];
   #restore: ChunkQueue | undefined;
   #reads: { readonly id: number; readonly index: number }[] = [];
-  readonly #proposals: { readonly id: number; readonly data: Uint8Array }[] = [];
+  #batch: ProposalBatch | undefined;
   #image: Iterator<Uint8Array> | undefined;
   #nextId = 1;
   #raftId = 0;
@@ -109,14 +114,15 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
   }
 
   propose(data: Uint8Array, signal?: AbortSignal): Promise<LogIndex> {
-    return this.#wait(signal, (id) => {
-      this.#proposals.push({ id, data });
-      if (this.#proposals.length === 1) queueMicrotask(() => this.#flushProposals());
+    return cancellable(signal, () => {
+      this.#batch ??= this.#openBatch();
+      const offset = this.#batch.parts.push(data) - 1;
+      return this.#batch.firstIndex.then((first) => (first + offset) as LogIndex);
     });
   }
 
   readBarrier(signal?: AbortSignal): Promise<LogIndex> {
-    return this.#wait(signal, (id) => this.#post({ kind: "read", id }));
+    return cancellable(signal, () => this.#request((id) => ({ kind: "read", id })));
   }
 
   async removeMember(raftId: number): Promise<void> {
@@ -172,37 +178,32 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
   }
 
   #operate<Result = LogIndex>(operation: Operation): Promise<Result> {
-    return this.#wait<Result>(undefined, (id) => this.#post({ kind: "operation", id, operation }));
+    return this.#request<Result>((id) => ({ kind: "operation", id, operation }));
   }
 
-  #wait<Result = LogIndex>(
-    signal: AbortSignal | undefined,
-    send: (id: number) => void,
-  ): Promise<Result> {
+  #request<Result = LogIndex>(message: (id: number) => ToLoop): Promise<Result> {
     if (this.#over !== undefined) return Promise.reject(gone(this.#over));
-    if (signal?.aborted === true) return Promise.reject(cancelled(signal));
     const id = this.#nextId++;
     return new Promise((resolve, reject) => {
-      const onAbort = (): void => this.#waiter(id)?.reject(cancelled(signal));
-      const forget = (): void => signal?.removeEventListener("abort", onAbort);
-      signal?.addEventListener("abort", onAbort);
-      this.#waiters.set(id, { resolve, reject, forget });
-      send(id);
+      this.#waiters.set(id, { resolve, reject });
+      this.#post(message(id));
     });
   }
 
-  /** Its caller waits no longer. Undefined if the caller has given up. */
+  #openBatch(): ProposalBatch {
+    const parts: Uint8Array[] = [];
+    const firstIndex = Promise.resolve().then(() => {
+      this.#batch = undefined;
+      return this.#request((id) => ({ kind: "propose", id, data: pack(parts) }));
+    });
+    return { parts, firstIndex };
+  }
+
+  /** Removes it from the table. */
   #waiter(id: number): Waiter | undefined {
     const waiter = this.#waiters.get(id);
     this.#waiters.delete(id);
-    waiter?.forget();
     return waiter;
-  }
-
-  #flushProposals(): void {
-    const batch = this.#proposals.splice(0);
-    const ids = batch.map(({ id }) => id);
-    this.#post({ kind: "propose", ids, data: pack(batch.map(({ data }) => data)) });
   }
 
   #resolve(id: number, result: unknown): void {
@@ -396,7 +397,18 @@ function gone({ kind }: StopCause): ClusterError {
   return new ErrorClass("UNAVAILABLE", "this manager no longer takes part in raft");
 }
 
-function cancelled(signal: AbortSignal | undefined): ClusterError {
-  const cause: unknown = signal?.reason;
-  return new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", { cause });
+/** An abort ends the wait, not the request. */
+function cancellable<T>(signal: AbortSignal | undefined, request: () => Promise<T>): Promise<T> {
+  if (signal === undefined) return request();
+  return new Promise((resolve, reject) => {
+    const cancel = (): void => {
+      const cause: unknown = signal.reason;
+      reject(new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", { cause }));
+    };
+    if (signal.aborted) return cancel();
+    signal.addEventListener("abort", cancel);
+    void request()
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener("abort", cancel));
+  });
 }

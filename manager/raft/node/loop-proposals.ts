@@ -9,31 +9,30 @@ const NO_BYTES = new Uint8Array(0);
 
 interface Proposed {
   readonly id: number;
+  readonly firstIndex: number;
   readonly term: number;
   readonly sinceMs: number;
 }
 
 export class ProposalDriver {
   readonly #loop: LoopContext;
-  /** By index; not yet committed. */
+  /** By the index of its last entry; not yet committed. */
   readonly #proposed = new Map<number, Proposed>();
 
   constructor(loop: LoopContext) {
     this.#loop = loop;
   }
 
-  propose(ids: readonly number[], packed: Packed): void {
+  propose(id: number, packed: Packed): void {
     const { node, clock, emit } = this.#loop;
     const { hardState, lastIndex } = node.basicStatus();
     const error = this.#refusal(packed) ?? tryAgain(node.proposeBatch(unpack(packed)));
     if (error !== undefined) {
-      emit({ kind: "refused", ids, error });
+      emit({ kind: "refused", ids: [id], error });
       return;
     }
-    const sinceMs = clock.now();
-    ids.forEach((id, i) => {
-      this.#proposed.set(lastIndex + 1 + i, { id, term: hardState.term, sinceMs });
-    });
+    const proposed = { id, firstIndex: lastIndex + 1, term: hardState.term, sinceMs: clock.now() };
+    this.#proposed.set(lastIndex + packed.lengths.length, proposed);
   }
 
   #refusal(packed: Packed): WireError | undefined {
@@ -56,9 +55,9 @@ export class ProposalDriver {
     for (const { index, term } of entries) {
       const proposed = this.#proposed.get(index);
       this.#proposed.delete(index);
-      // Another leader's entry may have taken the place.
+      // Another leader's entry may have taken the place. If not, the entries before it are ours too.
       if (proposed?.term !== term) continue;
-      proposals.push([proposed.id, index]);
+      proposals.push([proposed.id, proposed.firstIndex]);
       counters.commit.recordMs(now - proposed.sinceMs);
     }
     emit({

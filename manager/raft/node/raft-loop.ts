@@ -122,7 +122,7 @@ export class RaftLoop {
   }
 
   readonly #handlers: Handlers<ToLoop> = {
-    propose: ({ ids, data }) => this.#proposals.propose(ids, data),
+    propose: ({ id, data }) => this.#proposals.propose(id, data),
     read: ({ id }) => this.#reads.add(id),
     operation: ({ id, operation }) => this.#answer(id, this.#operate(operation)),
     applied: ({ index }) => this.#onApplied(index),
