@@ -44,3 +44,19 @@ test("proposals of one turn go out as one message, and each learns its own index
   const cancelled = { reason: { code: "CANCELLED" } };
   expect(await outcomes).toMatchObject([{ value: 7 }, cancelled, cancelled, { value: 9 }]);
 });
+
+test("finishes its own snapshot although the leader's arrives, so that later ones can start", async () => {
+  const posted: ToLoop[] = [];
+  const chunk = Uint8Array.of(1);
+  const host = new HostConsensus({
+    machine: { ...machine, image: () => ({ index: 3 as never, chunks: () => [chunk] }) },
+    post: (one) => posted.push(one),
+    logger: silentLogger,
+  });
+  host.receive({ kind: "image-wanted" });
+  host.receive({ kind: "restore", index: 9 });
+  host.receive({ kind: "image-pull" });
+  await expect
+    .poll(() => posted.at(-1), { timeout: 1_000 })
+    .toEqual({ kind: "image-chunk", chunk });
+});

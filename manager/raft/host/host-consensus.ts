@@ -321,7 +321,6 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
   #onRestore(index: number): void {
     const queue = new ChunkQueue(() => this.#post({ kind: "restore-pull" }));
     this.#restore = queue;
-    this.#image = undefined;
     this.#options.machine.restore(index as LogIndex, queue).then(
       () => {
         this.#applied = index;
