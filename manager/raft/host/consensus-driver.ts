@@ -27,21 +27,25 @@ export async function startConsensusThread(
   const { machine, logger } = options;
   const host = new HostConsensus({ machine, logger, post: lazyApplied(post) });
   const refused = new Promise<never>((_, reject) => {
-    worker.on("message", (message: FromThread) => {
+    const receive = (message: FromThread): void => {
       if (message.kind === "log") logger[message.level](message.fields, message.message);
       else if (message.kind === "start-failed") reject(startError(message));
       else host.receive(message);
-    });
+    };
+    const fail = (error: Error): void => {
+      host.end({ kind: "failed", error });
+      reject(error);
+    };
+    // Node reads up to 1,000 messages in a row. If each answer brings the next message, as for a
+    // snapshot's chunks, no socket and no timer gets a turn for seconds.
+    worker.on("message", (message: FromThread) => setImmediate(receive, message));
     worker.on("error", (error: Error) => {
       logger.error({ error }, "the raft thread died");
-      host.end({ kind: "failed", error });
-      reject(error);
+      setImmediate(fail, error);
     });
-    worker.on("exit", () => {
-      const error = new ClusterError("INTERNAL", "the raft thread ended");
-      host.end({ kind: "failed", error });
-      reject(error);
-    });
+    worker.on("exit", () =>
+      setImmediate(fail, new ClusterError("INTERNAL", "the raft thread ended")),
+    );
     options.signal?.addEventListener("abort", () => {
       reject(new ClusterError("CANCELLED", "the start was cancelled"));
     });
