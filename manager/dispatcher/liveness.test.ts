@@ -44,6 +44,13 @@ describe("with default settings a node is down", () => {
     expect(down).toEqual([[n0, 3_250]]);
   });
 
+  test("3 s after its stream broke, also among 10,000 nodes", () => {
+    const liveness = live(10_000);
+    liveness.disconnect(n0, "s-n0", 100);
+    const { down } = run(liveness, 250, 5_000, ids(10_000).slice(1));
+    expect(down).toEqual([[n0, 3_250]]);
+  });
+
   test("6 s after a leader change, and unknown after 1 s", () => {
     const liveness = new Liveness(timingOf(undefined, 2));
     liveness.lead([n0, n1], 0);
@@ -63,6 +70,13 @@ describe("a node stays up", () => {
     liveness.connect(n0, "s2", 2_900);
     liveness.heard(n0, "s2", 4_000);
     expect(liveness.sweep(5_000).down.map(({ nodeId }) => nodeId)).not.toContain(n0);
+  });
+
+  test("when it is one of 200 among 10,000 whose streams broke, and all are back after 6 s", () => {
+    const liveness = live(10_000);
+    const [broken, others] = [ids(200), ids(10_000).slice(200)];
+    for (const id of broken) liveness.disconnect(id, `s-${id}`, 100);
+    expect(run(liveness, 250, 6_000, others).down).toEqual([]);
   });
 
   test("when its old session closes late", () => {

@@ -183,9 +183,9 @@ export class Liveness {
 
   /** A thousand handshakes take longer than any fixed timeout that a small cluster would accept. */
   #areReturning(most: boolean, suspects: number, now: Instant): boolean {
-    const { timeoutMs } = this.#timing;
+    const { timeoutMs, reconnectMs } = this.#timing;
     const neededMs = Math.min(suspects * RETURN_MS_A_NODE, MAX_RETURN_MS);
-    const isCrowd = most || neededMs > timeoutMs;
+    const isCrowd = most || neededMs > reconnectMs;
     if (isCrowd) this.#massReturn ??= { back: new Set(), since: now, quietSince: now };
     if (this.#massReturn === undefined) return false;
     const { since, quietSince } = this.#massReturn;

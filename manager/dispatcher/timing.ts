@@ -8,8 +8,8 @@ export interface Timing {
   /** After this silence a node is down, and an agent leaves its manager. */
   readonly timeoutMs: number;
   /**
-   * Time to reopen a broken stream. Not below the timeout, because a busy machine needs two seconds
-   * to restart skepd.
+   * Time to reopen a broken stream: a busy machine needs two seconds to restart skepd. Unlike the
+   * timeout, it does not grow with the cluster, since no heartbeat is needed to notice the break.
    */
   readonly reconnectMs: number;
   /** How long a node keeps its tasks after its agent stopped in order. */
@@ -29,14 +29,14 @@ const MAX_HEARTBEATS_PER_SECOND = 2_500;
 const NODES_A_STEP = 250;
 
 export function timingOf(heartbeatPeriodNs: number | undefined, nodes: number): Timing {
-  const wishedMs = (heartbeatPeriodNs || DEFAULT_HEARTBEAT_NS) / 5e6;
+  const wishedMs = Math.max(MIN_PERIOD_MS, (heartbeatPeriodNs || DEFAULT_HEARTBEAT_NS) / 5e6);
   const affordableMs = ((nodes - (nodes % NODES_A_STEP)) / MAX_HEARTBEATS_PER_SECOND) * 1_000;
-  const periodMs = Math.round(Math.max(MIN_PERIOD_MS, wishedMs, affordableMs));
+  const periodMs = Math.round(Math.max(wishedMs, affordableMs));
   const timeoutMs = 3 * periodMs;
   return {
     periodMs,
     timeoutMs,
-    reconnectMs: timeoutMs,
+    reconnectMs: 3 * Math.round(wishedMs),
     restartMs: RESTART_MS,
     unknownMs: 2 * timeoutMs,
     brakeMs: 2 * timeoutMs,
