@@ -1,18 +1,37 @@
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { dropExpired, theCluster } from "./issuance.ts";
-import { planRoles, RECONCILE_MS, type RoleAction, type RolePlan } from "./role-manager.ts";
+import {
+  isPlainWorker,
+  planRoles,
+  RECONCILE_MS,
+  type RoleAction,
+  type RolePlan,
+} from "./role-manager.ts";
 
 export interface RoleLoopOptions extends DutyOptions {
   readonly consensus: Consensus;
 }
 
 export function startRoleLoop(options: RoleLoopOptions, signal: AbortSignal): void {
+  /** Raft's status comes every second, so a plan must not read every node. */
+  const concerned = new Set<NodeId>();
+  const put = (node: Node): void => {
+    if (isPlainWorker(node)) concerned.delete(node.id);
+    else concerned.add(node.id);
+  };
   const wake = runDuty(options, signal, {
-    apply: concernsRoles,
-    plan: (tx) => planIn(tx, options),
+    load: (tx) => tx.each("node", put),
+    apply: (change) => {
+      if (change.table !== "node") return false;
+      if (change.after === undefined) concerned.delete(change.before.id);
+      else put(change.after);
+      return concernsRoles(change);
+    },
+    plan: (tx) => planIn(tx, concerned, options),
     execute: async ({ actions, wakeAt }) => {
       for (const action of actions) await execute(action, options, signal);
       await forgetExpired(options, signal);
@@ -25,10 +44,14 @@ export function startRoleLoop(options: RoleLoopOptions, signal: AbortSignal): vo
   signal.addEventListener("abort", () => status.close(), { once: true });
 }
 
-function planIn(tx: ReadTx, { consensus, clock }: RoleLoopOptions): RolePlan {
+function planIn(
+  tx: ReadTx,
+  concerned: ReadonlySet<NodeId>,
+  { consensus, clock }: RoleLoopOptions,
+): RolePlan {
   const { members, raftId } = consensus.status();
-  const nodes: Node[] = [];
-  tx.each("node", (node) => void nodes.push(node));
+  const ids = new Set([...concerned, ...members.map(({ nodeId }) => nodeId)]);
+  const nodes = [...ids].flatMap((id) => tx.get("node", id) ?? []);
   const canRemove = (id: number): boolean => consensus.canRemoveMember(id);
   return planRoles({ nodes, members, selfRaftId: raftId, canRemove }, clock.now());
 }

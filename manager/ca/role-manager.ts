@@ -22,6 +22,7 @@ import type { RaftMember } from "../raft/consensus.ts";
 export type RoleNode = Pick<Node, "id" | "spec" | "role" | "manager">;
 
 export interface RoleView {
+  /** May leave out plain workers that are no members. */
   readonly nodes: readonly RoleNode[];
   readonly members: readonly RaftMember[];
   readonly selfRaftId: number;
@@ -54,16 +55,17 @@ export interface RolePlan {
 /** As in Swarm. An unreachable member may be back by then. */
 export const RECONCILE_MS = 5_000;
 
+/** Nearly every node of a large cluster. Row A, unless it is a member. */
+export function isPlainWorker({ spec, role, manager }: RoleNode): boolean {
+  return spec.Role !== "manager" && role === "worker" && manager === undefined;
+}
+
 export function planRoles(view: RoleView, now: Instant): RolePlan {
   const memberOf = new Map(view.members.map((member) => [member.nodeId, member]));
   const actions: RoleAction[] = [];
   const waitingOn: RoleWait[] = [];
   const leaving: RaftMember[] = [];
-  // Row A, which is nearly every node of a large cluster.
-  const isPlainWorker = ({ id, spec, role, manager }: RoleNode): boolean =>
-    spec.Role !== "manager" && role === "worker" && manager === undefined && !memberOf.has(id);
-  const concerned = view.nodes.filter((node) => !isPlainWorker(node));
-  for (const node of concerned.sort((a, b) => (a.id < b.id ? -1 : 1))) {
+  for (const node of view.nodes.toSorted((a, b) => (a.id < b.id ? -1 : 1))) {
     const member = memberOf.get(node.id);
     memberOf.delete(node.id);
     if (node.spec.Role !== "manager") {

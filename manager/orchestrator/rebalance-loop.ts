@@ -45,7 +45,10 @@ interface RebalancePlan {
 export class RebalanceLoop {
   readonly #options: RebalanceLoopOptions;
   readonly #moving: Set<ServiceId> = new Set();
-  /** When a node that joined or came back has settled. A new leader waits for all of them. */
+  /**
+   * When a node that joined or came back has settled, in the order of their arrival. A new leader
+   * waits for all of them.
+   */
   readonly #settlesAt: Map<NodeId, Instant> = new Map();
   /** A plan reads all tasks, which must not keep the leader from its other work. */
   #restsUntil: Instant = 0;
@@ -101,7 +104,15 @@ export class RebalanceLoop {
   #plan(tx: ReadTx, clockWentBack: boolean): RebalancePlan | undefined {
     const now = this.#options.clock.now();
     if (now < this.#restsUntil && !clockWentBack) return undefined;
-    const settled = [...this.#settlesAt].filter(([, at]) => at <= now).map(([id]) => id);
+    if (clockWentBack) {
+      for (const [id, at] of this.#settlesAt)
+        this.#settlesAt.set(id, Math.min(at, now + SETTLE_MS));
+    }
+    const settled: NodeId[] = [];
+    for (const [id, at] of this.#settlesAt) {
+      if (at > now) break;
+      settled.push(id);
+    }
     const starting = settled.length === 0 ? [] : automaticStarts(tx, now);
     return { now, settled, starting, ...this.#planMoves(tx) };
   }
@@ -139,7 +150,8 @@ export class RebalanceLoop {
       logger.info({ services }, "tasks move, because nodes joined or came back");
     }
     for (const id of settled) this.#settlesAt.delete(id);
-    return this.#settlesAt.size === 0 ? null : Math.min(...this.#settlesAt.values());
+    const [next = null] = this.#settlesAt.values();
+    return next;
   }
 }
 

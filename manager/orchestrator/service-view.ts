@@ -80,10 +80,9 @@ export class ServiceView {
     if (before === undefined) tally(this.versions, after.specVersion, 1);
     else if (this.slotKey(before) !== key) this.#drop(before);
     const slot = this.#slot(key);
-    const known = slot.tasks.some((task) => task.id === after.id);
-    slot.tasks = known
-      ? slot.tasks.map((task) => (task.id === after.id ? after : task))
-      : [...slot.tasks, after];
+    const at = slot.tasks.findIndex((task) => task.id === after.id);
+    // A spread would leave room for 16 more in each slot.
+    slot.tasks = at < 0 ? slot.tasks.concat(after) : slot.tasks.with(at, after);
     this.touched.add(key);
   }
 
@@ -156,8 +155,11 @@ export class ServiceView {
   }
 
   #slot(key: string): Slot {
-    const slot = this.slots.get(key) ?? { key, tasks: [], occupied: false, stale: false };
-    this.slots.set(key, slot);
+    let slot = this.slots.get(key);
+    if (slot === undefined) {
+      slot = { key, tasks: [], occupied: false, stale: false };
+      this.slots.set(key, slot);
+    }
     return slot;
   }
 

@@ -41,8 +41,10 @@ class Series<T> {
     // makes room for many new ones.
     const excess = Math.min(this.#held - samples, list.length - 1, 2);
     this.#held -= list.splice(0, Math.max(excess, list.length - this.#perList)).length;
+    if (this.#lists.size <= series) return;
+    // Only now: to find a map's first entry, V8 steps over all that were deleted before it.
     const [silent] = this.#lists;
-    if (this.#lists.size <= series || silent === undefined) return;
+    if (silent === undefined) return;
     this.#held -= silent[1].length;
     this.#lists.delete(silent[0]);
   }
@@ -91,7 +93,9 @@ export class MemoryTelemetryStore implements TelemetryStore {
     if (index <= this.#lastIndex) return;
     this.#lastIndex = index;
     this.#events.push(...events);
-    this.#events.splice(0, this.#events.length - this.#retention.events);
+    // Seldom, because it moves all the others.
+    const kept = this.#retention.events;
+    if (this.#events.length > 2 * kept) this.#events.splice(0, this.#events.length - kept);
     this.#live.publish(events);
   }
 
@@ -117,7 +121,7 @@ export class MemoryTelemetryStore implements TelemetryStore {
 
   events(range: EventRange, signal: AbortSignal): AsyncIterable<SwarmEvent> {
     const history = async (sinceMs: Instant): Promise<readonly SwarmEvent[]> =>
-      this.#events.filter(({ timeMs }) => timeMs >= sinceMs);
+      this.#events.slice(-this.#retention.events).filter(({ timeMs }) => timeMs >= sinceMs);
     return this.#live.read(history, range, this.#now(), signal);
   }
 

@@ -6,7 +6,7 @@ import type { Instant } from "../../../shared/clock.ts";
 import { NODE_STATES, type Service, type Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import { isTerminal, TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
-import type { ServiceId } from "../../../shared/ids.ts";
+import type { NodeId, ServiceId } from "../../../shared/ids.ts";
 import {
   counter,
   gauge,
@@ -33,6 +33,14 @@ interface ServiceNumbers {
   moves: number;
   /** From creation to running; undefined until this manager saw one as leader. */
   delays: { readonly counts: number[]; sum: number } | undefined;
+  readonly slots: Map<number | NodeId, SlotNumbers>;
+}
+
+/** A new task with the same spec version and job iteration as the slot's newest is a restart. */
+interface SlotNumbers {
+  readonly version: number;
+  readonly iteration: number | undefined;
+  tasks: number;
 }
 
 function isFailed(task: Task | undefined): boolean {
@@ -45,21 +53,15 @@ function isWanted(task: Task | undefined): boolean {
 }
 
 const isRunning = (task: Task | undefined): boolean => task?.status.state === "running";
-const slotKey = (task: Task): string =>
-  `${task.serviceId} ${task.slot === 0 ? task.nodeId : task.slot}`;
+const slotKey = (task: Task): number | NodeId => task.slot || task.nodeId;
 
 export class ClusterMetrics {
   readonly #nodes = new Map<string, number>();
   readonly #tasks = new Map<string, number>();
   readonly #services = new Map<ServiceId, ServiceNumbers>();
-  /** A new task with the same spec version and job iteration as the slot's newest is a restart. */
-  readonly #slots = new Map<
-    string,
-    { version: number; iteration: number | undefined; tasks: number }
-  >();
 
   load(tx: ReadTx): void {
-    for (const map of [this.#nodes, this.#tasks, this.#services, this.#slots]) map.clear();
+    for (const map of [this.#nodes, this.#tasks, this.#services]) map.clear();
     for (const service of tx.all("service")) this.#numbers(service.id).service = service;
     for (const node of tx.all("node")) move(this.#nodes, undefined, node);
     for (const task of tx.all("task")) this.#task(undefined, task, true);
@@ -190,31 +192,14 @@ export class ClusterMetrics {
     const failed = step(isFailed);
     numbers.failed += failed;
     if (failed > 0 && !loading) numbers.failures++;
-    if (before === undefined && this.#openSlot(task) && !loading) {
+    if (before === undefined && openSlot(numbers, task) && !loading) {
       if (task.replaces === undefined) numbers.restarts++;
       else numbers.moves++;
     }
     if (after === undefined) {
-      this.#closeSlot(task);
+      closeSlot(numbers, task);
       this.#forgetIfGone(task.serviceId, numbers);
     }
-  }
-
-  /** Returns whether the slot had a task of this spec. */
-  #openSlot(task: Task): boolean {
-    const key = slotKey(task);
-    const slot = this.#slots.get(key);
-    const { specVersion: version, jobIteration: iteration } = task;
-    this.#slots.set(key, { version, iteration, tasks: (slot?.tasks ?? 0) + 1 });
-    return slot?.version === version && slot.iteration === iteration;
-  }
-
-  #closeSlot(task: Task): void {
-    const key = slotKey(task);
-    const slot = this.#slots.get(key);
-    if (slot === undefined) return;
-    slot.tasks--;
-    if (slot.tasks <= 0) this.#slots.delete(key);
   }
 
   #numbers(id: ServiceId): ServiceNumbers {
@@ -229,6 +214,7 @@ export class ClusterMetrics {
         restarts: 0,
         moves: 0,
         delays: undefined,
+        slots: new Map(),
       };
       this.#services.set(id, numbers);
     }
@@ -239,6 +225,21 @@ export class ClusterMetrics {
     const { service, wanted, running, failed } = numbers;
     if (service === undefined && wanted + running + failed === 0) this.#services.delete(id);
   }
+}
+
+/** Returns whether the slot had a task of this spec. */
+function openSlot({ slots }: ServiceNumbers, task: Task): boolean {
+  const slot = slots.get(slotKey(task));
+  const { specVersion: version, jobIteration: iteration } = task;
+  slots.set(slotKey(task), { version, iteration, tasks: (slot?.tasks ?? 0) + 1 });
+  return slot?.version === version && slot.iteration === iteration;
+}
+
+function closeSlot({ slots }: ServiceNumbers, task: Task): void {
+  const slot = slots.get(slotKey(task));
+  if (slot === undefined) return;
+  slot.tasks--;
+  if (slot.tasks <= 0) slots.delete(slotKey(task));
 }
 
 interface Stateful {

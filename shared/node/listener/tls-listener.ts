@@ -8,6 +8,7 @@ import { constants } from "node:crypto";
 import { createServer, type Server, type Socket } from "node:net";
 import {
   createServer as createTlsServer,
+  type SecureContextOptions,
   type TLSSocket,
   type Server as TlsServer,
 } from "node:tls";
@@ -83,16 +84,17 @@ export class TlsListener {
     const crowded = "too many silent connections: closing the oldest from this address";
     this.#crowded = new RepeatedWarning(options.logger, Date.now, crowded);
     this.#tls = createTlsServer({
+      // Without a root, Node would first read all of its own.
+      ...contextOf(options.identity),
       requestCert: true,
       // New machines get their first certificate here.
       rejectUnauthorized: false,
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       ALPNProtocols: [...options.alpn],
     });
-    const renew = (): void => this.#renewContext();
+    const renew = (): void => this.#tls.setSecureContext(contextOf(options.identity));
     options.identity.addCaCertificateListener(renew);
     options.identity.addIdentityCertificateListener(renew);
-    this.#renewContext();
     this.#tls.on("secureConnection", (socket) => this.#onSecure(socket));
     this.#tls.on("tlsClientError", (error, socket) => {
       options.logger.debug({ error: error.message }, "a TLS handshake failed");
@@ -146,22 +148,6 @@ export class TlsListener {
         });
         resolve();
       });
-    });
-  }
-
-  #renewContext(): void {
-    const { rootPem, pair } = this.#options.identity;
-    if (rootPem === undefined || pair === undefined) {
-      throw new ClusterError("FAILED_PRECONDITION", "a listener needs a certificate and its root");
-    }
-    this.#tls.setSecureContext({
-      ca: rootPem,
-      cert: pair.certPem,
-      key: pair.keyPem,
-      // TLS 1.3 has no renegotiation.
-      minVersion: "TLSv1.3",
-      // Every connection must show its certificate, since the root may have changed.
-      secureOptions: constants.SSL_OP_NO_TICKET,
     });
   }
 
@@ -244,6 +230,21 @@ export class TlsListener {
     if (onRefused === undefined) socket.destroy();
     else onRefused(connection, why);
   }
+}
+
+function contextOf({ rootPem, pair }: TlsIdentity): SecureContextOptions {
+  if (rootPem === undefined || pair === undefined) {
+    throw new ClusterError("FAILED_PRECONDITION", "a listener needs a certificate and its root");
+  }
+  return {
+    ca: rootPem,
+    cert: pair.certPem,
+    key: pair.keyPem,
+    // TLS 1.3 has no renegotiation.
+    minVersion: "TLSv1.3",
+    // Every connection must show its certificate, since the root may have changed.
+    secureOptions: constants.SSL_OP_NO_TICKET,
+  };
 }
 
 /** Identifies a TCP connection; its TLS socket gives the same value. */
