@@ -29,6 +29,7 @@ test("allocates the other tasks' addresses when one task cannot be written", asy
     putService(tx, "s1", { Name: "s1", Networks: [{ Target: "n1" }] });
   });
   const choosy: Store = {
+    freeze: () => store.freeze(),
     view: (read) => store.view(read),
     watch: (snapshot, onBatch) => store.watch(snapshot, onBatch),
     update: (write, signal) => store.update((tx) => write(refusing(tx, "t2")), signal),

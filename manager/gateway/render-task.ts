@@ -2,13 +2,13 @@
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
-import type { ReadTx } from "../store/types.ts";
+import type { FrozenTx } from "../store/types.ts";
 import { renderMeta, timestamp } from "./json.ts";
 import { vniOptions } from "./render-network.ts";
 import { renderPort, renderTaskSpec } from "./render-service.ts";
 
 /** The service's spec when the task was created. */
-export function specOf(tx: ReadTx, task: Task): TaskSpec {
+export function specOf(tx: FrozenTx, task: Task): TaskSpec {
   if (task.ownSpec !== undefined) return task.ownSpec;
   const serviceId = task.serviceId as ServiceId;
   const revision = tx.get("specRevision", specRevisionId(serviceId, task.specVersion));
@@ -17,42 +17,45 @@ export function specOf(tx: ReadTx, task: Task): TaskSpec {
   return service?.specVersion === task.specVersion ? (service.spec.TaskTemplate ?? {}) : {};
 }
 
-export function renderTask(tx: ReadTx, task: Task): object {
-  return JSON.parse(taskRenderer(tx, [task])(task));
+export function renderTask(tx: FrozenTx, task: Task): object {
+  return JSON.parse(taskRenderer(tx)(task));
 }
 
 const text = JSON.stringify;
 
-/**
- * Renders the specs and networks of these tasks now, each once. The function that it returns writes
- * one of the tasks as JSON, also after the store has changed.
- */
-export function taskRenderer(tx: ReadTx, tasks: readonly Task[]): (task: Task) => string {
+/** Returns a function that writes a task as JSON. It renders each spec and network once. */
+export function taskRenderer(tx: FrozenTx): (task: Task) => string {
   const specs = new Map<ServiceId, Map<number, string>>();
   const networks = new Map<NetworkId, string>();
-  for (const task of tasks) {
-    const { serviceId, specVersion } = task;
-    const versions = specs.get(serviceId) ?? new Map<number, string>();
-    if (task.ownSpec === undefined && !versions.has(specVersion)) {
-      specs.set(serviceId, versions.set(specVersion, text(renderTaskSpec(specOf(tx, task)))));
-    }
-    for (const { networkId } of task.networks) {
-      if (!networks.has(networkId)) networks.set(networkId, text(renderNetworkOf(tx, networkId)));
-    }
-  }
+  const specText = (task: Task): string => text(renderTaskSpec(specOf(tx, task)));
+  const networkText = (id: NetworkId): string =>
+    cached(networks, id, () => text(renderNetworkOf(tx, id)));
   return (task) => {
-    const { ownSpec, serviceId, specVersion } = task;
-    const spec = ownSpec ? text(renderTaskSpec(ownSpec)) : specs.get(serviceId)?.get(specVersion);
-    return taskText(task, spec ?? "{}", networks);
+    if (task.ownSpec !== undefined) return taskText(task, specText(task), networkText);
+    const versions = cached(specs, task.serviceId, () => new Map<number, string>());
+    return taskText(
+      task,
+      cached(versions, task.specVersion, () => specText(task)),
+      networkText,
+    );
   };
 }
 
+function cached<Key, Value>(cache: Map<Key, Value>, key: Key, make: () => Value): Value {
+  let value = cache.get(key);
+  if (value === undefined) {
+    value = make();
+    cache.set(key, value);
+  }
+  return value;
+}
+
 /** As text, because most of a task's document is the spec and networks that it shares. */
-function taskText(task: Task, spec: string, networks: ReadonlyMap<NetworkId, string>): string {
+function taskText(task: Task, spec: string, networkText: (id: NetworkId) => string): string {
   const { meta, jobIteration, assignedGeneric } = task;
   const attachments = task.networks.map(
     ({ networkId, addresses }) =>
-      `{"Network":${networks.get(networkId)},"Addresses":${text(addresses)}}`,
+      `{"Network":${networkText(networkId)},"Addresses":${text(addresses)}}`,
   );
   return (
     `{"ID":${text(task.id)},"Version":{"Index":${meta.versionIndex}}` +
@@ -87,7 +90,7 @@ function field(name: string, value: unknown): string {
   return value ? `,"${name}":${text(value)}` : "";
 }
 
-function renderNetworkOf(tx: ReadTx, id: NetworkId): object {
+function renderNetworkOf(tx: FrozenTx, id: NetworkId): object {
   const network = tx.get("network", id);
   return network ? renderClusterNetwork(network) : { ID: id, Spec: { Name: id, Scope: "swarm" } };
 }

@@ -47,16 +47,27 @@ export function json(value: unknown, status = 200): ApiAnswer {
 /** A few milliseconds of rendering. */
 const ITEMS_A_PART = 200;
 
-/** @param render returns JSON. It may run later, so it must not read the store. */
-export function list<Item>(items: readonly Item[], render: (item: Item) => string): ApiAnswer {
+/**
+ * The arguments are used later, so they may read only a frozen state.
+ * @param render returns JSON
+ */
+export function list<Item>(
+  items: Iterable<Item>,
+  render: (item: Item) => string,
+  matches: (item: Item) => boolean = () => true,
+): ApiAnswer {
   function* parts(): Iterable<string> {
-    let at = 0;
-    do {
-      const opening = at === 0 ? "[" : ",";
-      const part = items.slice(at, at + ITEMS_A_PART).map(render);
-      at += ITEMS_A_PART;
-      yield `${opening}${part.join(",")}${at < items.length ? "" : "]\n"}`;
-    } while (at < items.length);
+    let [part, separator, seen] = ["[", "", 0];
+    for (const item of items) {
+      if (matches(item)) {
+        part += separator + render(item);
+        separator = ",";
+      }
+      if (++seen % ITEMS_A_PART !== 0) continue;
+      yield part;
+      part = "";
+    }
+    yield `${part}]\n`;
   }
   return { kind: "list", parts: parts() };
 }

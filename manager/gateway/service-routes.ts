@@ -165,27 +165,28 @@ const listTasks: Handler = (request, ports) => {
   const filters = filtersOf(request.query, TASK_FILTERS);
   checkTaskFilters(filters);
   return read(ports, request.signal, (tx) => {
+    const frozen = ports.store.freeze();
     const context: TaskContext = {
-      labelsOf: (task) => tx.get("service", task.serviceId)?.spec.Labels,
+      labelsOf: (task) => frozen.get("service", task.serviceId)?.spec.Labels,
       isUpToDate: (task) => {
-        const service = tx.get("service", task.serviceId);
-        return service !== undefined && isUpToDate(tx, service, task);
+        const service = frozen.get("service", task.serviceId);
+        return service !== undefined && isUpToDate(frozen, service, task);
       },
     };
-    const tasks = [...candidates(tx, filters)].filter((one) => taskMatches(filters, one, context));
-    return list(tasks, taskRenderer(tx, tasks));
+    const tasks = indexedTasks(tx, filters) ?? frozen.all("task");
+    return list(tasks, taskRenderer(frozen), (task) => taskMatches(filters, task, context));
   });
 };
 
-function candidates(tx: ReadTx, filters: Filters): Iterable<Task> {
+/** Undefined if no filter has an index. */
+function indexedTasks(tx: ReadTx, filters: Filters): readonly Task[] | undefined {
   const services = filters.get("service")?.map((input) => lookUp(tx, "service", input).id);
   const nodes = filters.get("node")?.map((input) => lookUpNode(tx, input).id);
   if (services !== undefined) {
     const tasks = [...new Set(services)].flatMap((id) => tx.by("task", "service", id));
     return nodes === undefined ? tasks : tasks.filter((task) => nodes.includes(task.nodeId));
   }
-  if (nodes !== undefined) return [...new Set(nodes)].flatMap((id) => tx.by("task", "node", id));
-  return tx.all("task");
+  return nodes && [...new Set(nodes)].flatMap((id) => tx.by("task", "node", id));
 }
 
 const inspectTask: Handler = (request, ports) =>

@@ -38,9 +38,27 @@ test.each([0, 200, 201, 600])("a list has each of %i tasks once", async (count) 
   expect(json).toMatchObject(ids.map((ID) => ({ ID, Spec: WEB.spec.TaskTemplate })));
 });
 
+test("a filter finds the few tasks among many that it names", async () => {
+  await add(...Array.from({ length: 700 }, (_, at) => task(`t${1000 + at}`, "web")));
+  const filters = encodeURIComponent(JSON.stringify({ id: ["t1250", "t1699"] }));
+  const { json } = await client.ask("GET", `/tasks?filters=${filters}`);
+  expect(json).toMatchObject([{ ID: "t1250" }, { ID: "t1699" }]);
+});
+
+test("a frozen state keeps its tasks while the store changes", async () => {
+  const [kept, removed] = [task("t1", "web"), task("t2", "web")];
+  await add(kept, removed);
+  const frozen = gateway.store.freeze();
+  await add(task("t10", "web"), task("z", "web"));
+  await gateway.store.update((tx) => tx.remove("task", removed.id));
+  expect([...frozen.all("task")].map(({ id }) => id)).toEqual(["t1", "t2"]);
+  expect(frozen.get("task", removed.id)?.id).toBe("t2");
+  expect(frozen.get("task", task("z", "web").id)).toBeUndefined();
+});
+
 test("a list shows the spec of a service that is removed while the list is sent", async () => {
   const one = task("t", "web");
-  const render = gateway.store.view((tx) => taskRenderer(tx, [one]));
+  const render = taskRenderer(gateway.store.freeze());
   await gateway.store.update((tx) => {
     tx.remove("service", WEB.id);
     tx.remove("specRevision", revision(WEB).id);

@@ -10,8 +10,7 @@ import type { LiveUsageRequest } from "../control/requests.ts";
 import type { Consensus, RaftStatus } from "../raft/consensus.ts";
 import type { KeyChange } from "../raft/options.ts";
 import type { Origin } from "../store/entry-writer.ts";
-import type { RaftStore } from "../store/store.ts";
-import type { Change, ChangeBatch } from "../store/types.ts";
+import type { Change, ChangeBatch, Store } from "../store/types.ts";
 import { ChangeGroup } from "./change-group.ts";
 import type {
   FromLive,
@@ -25,7 +24,7 @@ import { allCreated, projectChanges } from "./projection.ts";
 import type { Election } from "./timeline-events.ts";
 
 export interface LiveFeedOptions extends LiveThreadOptions {
-  readonly store: Pick<RaftStore, "view" | "watch" | "freeze">;
+  readonly store: Pick<Store, "view" | "watch" | "freeze">;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -16,7 +16,7 @@ import type {
 } from "../../shared/live/protocol.ts";
 import { bareAddress } from "../gateway/json.ts";
 import { isSame } from "../is-same.ts";
-import type { Change, Tables } from "../store/types.ts";
+import type { Change, FrozenTx } from "../store/types.ts";
 
 const NANOS = 1_000_000_000;
 const NO_LABELS: Labels = {};
@@ -132,11 +132,9 @@ function isShown(task: Task): boolean {
 }
 
 /** The creation of everything that there is. */
-export function* allCreated(
-  read: <T extends "node" | "service" | "task">(table: T) => Iterable<Tables[T]>,
-): Generator<Change> {
+export function* allCreated(tx: FrozenTx): Generator<Change> {
   for (const table of ["node", "service", "task"] as const) {
-    for (const after of read(table)) yield { table, kind: "create", after } as Change;
+    for (const after of tx.all(table)) yield { table, kind: "create", after } as Change;
   }
 }
 

@@ -48,7 +48,7 @@ export function batchOf({ index, origin, changes }: ChangeBatch): LiveBatch {
 /** The state projected from scratch. */
 export function projectState(tx: ReadTx): LiveState {
   const maps = emptyMaps();
-  applyChanges(maps, projectChanges([...allCreated((table) => tx.all(table))]));
+  applyChanges(maps, projectChanges([...allCreated(tx)]));
   return liveState(maps);
 }
 

@@ -4,10 +4,10 @@
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { specRevisionId } from "../../shared/ids.ts";
-import type { ReadTx } from "../store/types.ts";
+import type { FrozenTx } from "../store/types.ts";
 import { isDirty } from "./dirty.ts";
 
-export function isUpToDate(tx: ReadTx, service: Service, task: Task): boolean {
+export function isUpToDate(tx: FrozenTx, service: Service, task: Task): boolean {
   const specOf = (version: number) =>
     tx.get("specRevision", specRevisionId(service.id, version))?.spec;
   return (

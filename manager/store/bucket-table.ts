@@ -43,15 +43,19 @@ function bucketOf(id: string): number {
   return first * RANKS + rankOf(id.charCodeAt(1));
 }
 
-export type FrozenTable<T> = readonly ReadonlyMap<string, T>[];
+export type FrozenTable<T extends Identified> = Pick<BucketTable<T>, "get" | "all">;
 
 export class BucketTable<T extends Identified> {
-  readonly #buckets: (Bucket<T> | undefined)[] = new Array(RANKS * RANKS).fill(undefined);
+  readonly #buckets: (Bucket<T> | undefined)[];
   #generation = 0;
   #size = 0;
   /** Buckets outside this range were never written. */
   #lowest = RANKS * RANKS;
   #highest = -1;
+
+  constructor(buckets: (Bucket<T> | undefined)[] = new Array(RANKS * RANKS).fill(undefined)) {
+    this.#buckets = buckets;
+  }
 
   get size(): number {
     return this.#size;
@@ -111,8 +115,10 @@ export class BucketTable<T extends Identified> {
 
   freeze(): FrozenTable<T> {
     this.#generation += 1;
-    const written = this.#buckets.slice(this.#lowest, this.#highest + 1);
-    return written.filter((bucket) => bucket !== undefined).map(({ objects }) => objects);
+    const frozen = new BucketTable(this.#buckets.slice(0, this.#highest + 1));
+    frozen.#lowest = this.#lowest;
+    frozen.#highest = this.#highest;
+    return frozen;
   }
 
   #bucketsOf(prefix: string): readonly (Bucket<T> | undefined)[] {

@@ -5,8 +5,8 @@
 import { skep } from "../../proto/messages.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { decodeStoreObject, encodeStoreObject, type Row, TABLE_NAMES } from "./schema.ts";
-import { type FrozenTables, State } from "./state.ts";
-import type { TableName, Tables } from "./types.ts";
+import { State } from "./state.ts";
+import type { FrozenTx } from "./types.ts";
 
 const OBJECTS_A_FRAME = 512;
 const LENGTH_BYTES = 4;
@@ -14,10 +14,10 @@ const LENGTH_BYTES = 4;
 const MAX_FRAME_BYTES = 1 << 30;
 
 /** Equal states give equal bytes. */
-export function* imageChunks(frozen: FrozenTables): Iterable<Uint8Array> {
+export function* imageChunks(frozen: FrozenTx): Iterable<Uint8Array> {
   let frame: skep.v1.StoreObject.$Properties[] = [];
   for (const table of TABLE_NAMES) {
-    for (const object of objectsOf(frozen, table)) {
+    for (const object of frozen.all(table)) {
       frame.push(encodeStoreObject(table, object));
       if (frame.length < OBJECTS_A_FRAME) continue;
       yield encodeFrame(frame);
@@ -25,19 +25,6 @@ export function* imageChunks(frozen: FrozenTables): Iterable<Uint8Array> {
     }
   }
   if (frame.length > 0) yield encodeFrame(frame);
-}
-
-/** Ordered by id. */
-export function* objectsOf<T extends TableName>(
-  frozen: FrozenTables,
-  table: T,
-): Iterable<Tables[T]> {
-  for (const bucket of frozen[table]) {
-    for (const id of [...bucket.keys()].sort()) {
-      const object = bucket.get(id);
-      if (object !== undefined) yield object;
-    }
-  }
 }
 
 function encodeFrame(objects: skep.v1.StoreObject.$Properties[]): Uint8Array {

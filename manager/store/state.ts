@@ -2,7 +2,7 @@
 import { BucketTable, type FrozenTable } from "./bucket-table.ts";
 import { type Row, TABLE_NAMES } from "./schema.ts";
 import { TableIndexes } from "./table-indexes.ts";
-import type { IdOf, Indexes, ReadTx, TableName, Tables } from "./types.ts";
+import type { FrozenTx, IdOf, Indexes, ReadTx, TableName, Tables } from "./types.ts";
 
 type AnyObject = Tables[TableName];
 
@@ -10,8 +10,6 @@ interface TableState {
   readonly objects: BucketTable<AnyObject>;
   readonly indexes: TableIndexes;
 }
-
-export type FrozenTables = { readonly [T in TableName]: FrozenTable<Tables[T]> };
 
 export class State implements ReadTx {
   index = 0;
@@ -75,9 +73,11 @@ export class State implements ReadTx {
     return before as Tables[T] | undefined;
   }
 
-  freeze(): FrozenTables {
-    const tables = TABLE_NAMES.map((name) => [name, this.#tables[name].objects.freeze()] as const);
-    return Object.fromEntries(tables) as unknown as FrozenTables;
+  freeze(): FrozenTx {
+    const tables = Object.fromEntries(
+      TABLE_NAMES.map((name) => [name, this.#tables[name].objects.freeze()]),
+    ) as { readonly [T in TableName]: FrozenTable<Tables[T]> };
+    return { get: (table, id) => tables[table].get(id), all: (table) => tables[table].all() };
   }
 
   /** For tests. */

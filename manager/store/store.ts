@@ -5,18 +5,10 @@ import type { LogIndex } from "../../shared/ids.ts";
 import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raft/consensus.ts";
 import { type AppliedEntry, applyBatch, applyWritten } from "./actions.ts";
 import { EntryWriter, type Origin, type WrittenEntry } from "./entry-writer.ts";
-import { imageChunks, objectsOf, readImage } from "./image.ts";
+import { imageChunks, readImage } from "./image.ts";
 import { OverlayTx, WriteTooLarge } from "./overlay.ts";
 import { State } from "./state.ts";
-import type {
-  ChangeBatch,
-  ReadTx,
-  Store,
-  Subscription,
-  TableName,
-  Tables,
-  WriteTx,
-} from "./types.ts";
+import type { ChangeBatch, FrozenTx, ReadTx, Store, Subscription, WriteTx } from "./types.ts";
 
 /** The last closure in a batch may exceed these. */
 const BATCH_BYTES = 1 << 20;
@@ -127,10 +119,8 @@ export class RaftStore implements Store, StateMachine {
     }
   }
 
-  /** A table as it is now, to read later. Costs no more than an image. */
-  freeze(): <T extends TableName>(table: T) => Iterable<Tables[T]> {
-    const frozen = this.#state.freeze();
-    return (table) => objectsOf(frozen, table);
+  freeze(): FrozenTx {
+    return this.#state.freeze();
   }
 
   image(): StateImage {

@@ -60,6 +60,9 @@ export interface ReadTx {
   count(table: TableName): number;
 }
 
+/** One state, to read in several turns of the event loop. It has no indexes. */
+export type FrozenTx = Pick<ReadTx, "get" | "all">;
+
 export interface WriteTx extends ReadTx {
   /** Throws ALREADY_EXISTS for a known id, and fills in the object's meta. */
   create<T extends TableName>(table: T, object: Tables[T]): void;
@@ -106,6 +109,8 @@ export interface Subscription {
 
 export interface Store {
   view<R>(read: (tx: ReadTx) => R): R;
+  /** The state as it is now. Copies a few thousand pointers, whatever its size. */
+  freeze(): FrozenTx;
   /**
    * Runs `write` on the leader, and resolves once its changes are applied here. Waiting closures
    * share a Raft entry. `write` must be synchronous and free of side effects. Rejects with

@@ -5,6 +5,7 @@
 import { Histogram } from "../../raft/histogram.ts";
 import type {
   ChangeBatch,
+  FrozenTx,
   IdOf,
   ReadTx,
   Store,
@@ -52,6 +53,10 @@ export class MeteredStore implements Store {
     } finally {
       this.writeTx.recordMs(performance.now() - startedAt);
     }
+  }
+
+  freeze(): FrozenTx {
+    return this.#store.freeze();
   }
 
   watch<R>(
