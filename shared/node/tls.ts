@@ -25,6 +25,7 @@ export class TlsIdentity implements experimental.CertificateProvider {
   #ca: CaUpdate | undefined;
   #identity: IdentityUpdate | undefined;
   #pair: KeyPair | undefined;
+  #rootPem: string | undefined;
 
   /** @param rootPem also holds the new root during a rotation */
   constructor(rootPem?: string, pair?: KeyPair) {
@@ -33,6 +34,7 @@ export class TlsIdentity implements experimental.CertificateProvider {
   }
 
   setCa(rootPem: string): void {
+    this.#rootPem = rootPem;
     this.#ca = { caCertificate: Buffer.from(rootPem) };
     for (const listener of this.#caListeners) listener(this.#ca);
   }
@@ -47,7 +49,7 @@ export class TlsIdentity implements experimental.CertificateProvider {
   }
 
   get rootPem(): string | undefined {
-    return this.#ca?.caCertificate.toString();
+    return this.#rootPem;
   }
 
   get pair(): KeyPair | undefined {

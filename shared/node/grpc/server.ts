@@ -137,6 +137,7 @@ export class GrpcServer extends ServedMethods {
 
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true;
+    this.#listener?.stopAccepting();
     const closed = [...this.#connections].map(
       ({ session }) => new Promise<void>((resolve) => session.once("close", resolve)),
     );
