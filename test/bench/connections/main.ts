@@ -1,0 +1,59 @@
+/**
+ * Measures what one agent's connection costs a manager, beside what Node.js alone needs for it.
+ *
+ *     npm run bench:connections [-- --connections 2000]
+ */
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { type ClientHttp2Session, connect } from "node:http2";
+import { createSecureContext } from "node:tls";
+import { table } from "../../../cli/output.ts";
+import { SERVER_NAMES } from "../../../shared/caller.ts";
+import { createRoot } from "../../../shared/node/pki.ts";
+import type { KeyPair } from "../../../shared/node/tls.ts";
+import { bundle } from "../../lib/bundle.ts";
+import { issued } from "../../lib/certificates.ts";
+import { readOptions, wholeNumber } from "../../lib/options.ts";
+import { usageOf } from "../cluster/process-usage.ts";
+import type { ServerStart } from "./server.ts";
+
+const SERVER = bundle(new URL("./server.ts", import.meta.url));
+const AT_ONCE = 10;
+
+const values = readOptions({ connections: { type: "string", default: "2000" } });
+const count = wholeNumber("connections", values.connections, 1);
+const root = await createRoot(Date.now());
+const pairs = await Promise.all(Array.from({ length: count }, (_, at) => issued(root, `n${at}`)));
+
+async function open(port: number, { certPem, keyPem }: KeyPair): Promise<ClientHttp2Session> {
+  const session = connect(`https://127.0.0.1:${port}`, {
+    secureContext: createSecureContext({ ca: root.certPem, cert: certPem, key: keyPem }),
+    servername: SERVER_NAMES.manager,
+  });
+  await once(session, "remoteSettings");
+  return session;
+}
+
+async function measure(kind: ServerStart["kind"]): Promise<Record<string, string>> {
+  const server = fork(SERVER, { execArgv: [] });
+  server.send({ kind, rootPem: root.certPem, pair: await issued(root, "s") } satisfies ServerStart);
+  const [port] = (await once(server, "message")) as [number];
+  const before = usageOf(server.pid ?? 0);
+  const sessions: ClientHttp2Session[] = [];
+  for (let at = 0; at < count; at += AT_ONCE) {
+    const some = pairs.slice(at, at + AT_ONCE);
+    sessions.push(...(await Promise.all(some.map((pair) => open(port, pair)))));
+  }
+  const { cpuMs, rssMiB } = usageOf(server.pid ?? 0);
+  for (const session of sessions) session.destroy();
+  server.kill();
+  return {
+    kind,
+    cpu: `${((cpuMs - before.cpuMs) / count).toFixed(1)} ms`,
+    memory: `${((1024 * (rssMiB - before.rssMiB)) / count).toFixed(0)} KiB`,
+  };
+}
+
+console.log(`${count} idle connections with mutual TLS; each costs the server:`);
+const rows = [await measure("node:http2"), await measure("skep")];
+console.log(table(rows, { kind: "", cpu: "CPU TO OPEN", memory: "MEMORY" }));
