@@ -12,6 +12,7 @@ import {
   type FileResult,
   failures,
   MOST_SECOND_PASSES,
+  type RunReport,
   secondPasses,
   slowest,
   tallyOf,
@@ -24,9 +25,8 @@ const SHARDS = ["1/2", "2/2"];
 
 type Run = (words: readonly string[], shared?: readonly string[]) => Promise<number>;
 
-interface Outcome {
+interface Outcome extends RunReport {
   readonly ok: boolean;
-  readonly files: readonly FileResult[];
 }
 
 async function run([command = "", ...args]: readonly string[]): Promise<number> {
@@ -47,7 +47,7 @@ async function vitest(where: Run, args: readonly string[]): Promise<Outcome> {
     const node = ["env", ...unset, `SKEP_TEST_REPORT=${report}`, process.execPath];
     const program = [...node, "node_modules/vitest/vitest.mjs", "run"];
     const code = await where([...program, "--passWithNoTests", ...args], [folder]);
-    return { ok: code === 0, files: JSON.parse(readFileSync(report, "utf8")) as FileResult[] };
+    return { ok: code === 0, ...(JSON.parse(readFileSync(report, "utf8")) as RunReport) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -72,8 +72,10 @@ async function main(paths: readonly string[]): Promise<number> {
     SHARDS.map((shard) => vitest(where, [`--shard=${shard}`, ...integration])),
   );
   const first = [await alone, ...together];
-  // An error outside of tests fails a run, although no file failed.
-  let ok = first.every((one) => one.ok || tallyOf(one.files).failed > 0);
+  // No file answers for them, so no second run can make up for them.
+  const strayErrors = first.flatMap((one) => one.strayErrors);
+  let ok =
+    strayErrors.length === 0 && first.every((one) => one.ok || tallyOf(one.files).failed > 0);
   let files: readonly FileResult[] = first.flatMap((one) => one.files);
   const again = toRunAgain(files);
   if (again.length > 0) {
@@ -93,6 +95,7 @@ async function main(paths: readonly string[]): Promise<number> {
   if (!steady) say(`that is more than ${MOST_SECOND_PASSES} files: the tests fail`);
   const tally = tallyOf(files);
   if (tally.failed > 0) say(`failed:\n${failures(files).join("\n")}`);
+  if (strayErrors.length > 0) say(`errors outside of tests:\n  ${strayErrors.join("\n  ")}`);
   if (tally.skipped > 0) say(`${tally.skipped} skipped`);
   console.log(`${tally.passed} passed, ${tally.failed} failed`);
   return ok && steady && tally.passed > 0 && tally.failed === 0 ? 0 : 1;

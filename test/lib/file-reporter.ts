@@ -8,7 +8,7 @@ import {
   type TestRunEndReason,
   type TestSpecification,
 } from "vitest/node";
-import { durationOf, type FileResult } from "./report.ts";
+import { durationOf, type FileResult, type RunReport } from "./report.ts";
 
 const PROGRESS_MS = 15_000;
 /** Set by `npm test`, whose runs share the terminal. */
@@ -46,7 +46,8 @@ export class FileReporter extends DefaultReporter {
   ): void {
     super.onTestRunEnd(files, errors, reason);
     if (REPORT === undefined || reason === "interrupted") return;
-    writeFileSync(REPORT, JSON.stringify(files.map(resultOf)));
+    const report: RunReport = { files: files.map(resultOf), strayErrors: errors.map(firstLine) };
+    writeFileSync(REPORT, JSON.stringify(report));
   }
 }
 

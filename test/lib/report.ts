@@ -13,6 +13,13 @@ export interface FileResult {
   readonly firstError?: string;
 }
 
+/** What one run of vitest writes. */
+export interface RunReport {
+  readonly files: readonly FileResult[];
+  /** Errors that belong to no test, such as an unhandled rejection. */
+  readonly strayErrors: readonly string[];
+}
+
 export interface Tally {
   readonly passed: number;
   readonly failed: number;
