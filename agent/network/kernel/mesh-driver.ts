@@ -35,7 +35,7 @@ export class Mesh {
     signal: AbortSignal,
   ): Promise<readonly LeftOut[]> {
     const known = this.#plan.ports;
-    if (meshPorts(topology).some((port) => !known.has(port)))
+    if ([...meshPorts(topology)].some((port) => !known.has(port)))
       await this.lookForPorts(topology, signal);
     const planFor = (services: readonly TopologyService[]): MeshPlan => {
       const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken: this.#taken };
@@ -81,10 +81,10 @@ export class Mesh {
   /** Other programs keep their ports. */
   async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
     const wanted = meshPorts(topology);
-    if (wanted.length === 0) return;
+    if (wanted.size === 0) return;
     const { stdout } = await this.#commands.run("grep", ["", ...SOCKETS], signal);
     const listening = listeningPorts(stdout);
-    const taken = new Set(wanted.filter((port) => listening.has(port)));
+    const taken = new Set([...wanted].filter((port) => listening.has(port)));
     for (const port of taken) {
       if (this.#taken.has(port)) continue;
       this.#logger.warn(

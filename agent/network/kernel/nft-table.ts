@@ -26,10 +26,10 @@ export interface NftTable {
 
 export const NOTHING: CommandText = cmd``;
 
-type Elements = Iterable<readonly [CommandText, CommandText]>;
+type Element = readonly [key: CommandText, value: CommandText];
 
 /** @param type such as `type ipv4_addr : verdict` */
-export const nftMap = (type: CommandText, elements: Elements): NftSet => ({
+export const nftMap = (type: CommandText, elements: Iterable<Element>): NftSet => ({
   ...{ kind: "map", type, elements: new Map(elements) },
 });
 
@@ -138,8 +138,8 @@ function diffElements(
 ): readonly CommandText[] {
   const old = before?.elements ?? new Map<CommandText, CommandText>();
   if (old === elements) return [];
-  const gone = [...old].filter(([one, value]) => elements.get(one) !== value).map(([one]) => one);
-  const added = [...elements].filter(([one, value]) => old.get(one) !== value);
+  const gone = differing(old, elements).map(([one]) => one);
+  const added = differing(elements, old);
   const lines: CommandText[] = [];
   if (gone.length > 0) lines.push(cmd`delete element ${table} ${key} { ${joined(gone, ", ")} }`);
   if (added.length > 0) {
@@ -147,4 +147,13 @@ function diffElements(
     lines.push(cmd`add element ${table} ${key} { ${joined(texts, ", ")} }`);
   }
   return lines;
+}
+
+/** The elements that `other` lacks, or has with another value. */
+function differing(elements: NftSet["elements"], other: NftSet["elements"]): readonly Element[] {
+  const found: Element[] = [];
+  elements.forEach((value, key) => {
+    if (other.get(key) !== value) found.push([key, value]);
+  });
+  return found;
 }

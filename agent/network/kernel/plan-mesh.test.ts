@@ -133,7 +133,7 @@ test.each<[string, Topology, readonly string[]]>([
 });
 
 test("skips ports that are not in ingress mode", () => {
-  expect(meshPorts(topology([{ ...port("tcp"), publishMode: "host" }], []))).toEqual([]);
+  expect(meshPorts(topology([{ ...port("tcp"), publishMode: "host" }], []))).toEqual(new Set());
 });
 
 test("does not redirect a port that another program uses", () => {

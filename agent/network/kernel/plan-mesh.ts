@@ -53,20 +53,44 @@ export const NO_MESH: MeshPlan = {
   slots: new Map(),
 };
 
-export const portKey = (port: PublishedPort): CommandText =>
-  cmd`${port.protocol} . ${port.publishedPort}`;
-
-export function meshPorts(topology: Topology): readonly CommandText[] {
-  return [...new Set(topology.services.flatMap(publishedBy).map(portKey))].toSorted();
+interface MeshPort extends PublishedPort {
+  /** Such as `tcp . 80`. */
+  readonly key: CommandText;
 }
 
-function publishedBy({ ports }: TopologyService): readonly PublishedPort[] {
-  return ports.filter((port) => port.publishMode === "ingress" && port.publishedPort > 0);
+/** Ports of one service and protocol. */
+type PortGroup = readonly [MeshPort, ...MeshPort[]];
+
+export function meshPorts({ services }: Topology): ReadonlySet<CommandText> {
+  const keys = new Set<CommandText>();
+  for (const group of services.flatMap(publishedBy)) for (const { key } of group) keys.add(key);
+  return keys;
+}
+
+/** Each start of a task plans the mesh again, and most services are the same objects as before. */
+const publishedBy = cachedByObject(({ ports }: TopologyService): readonly PortGroup[] => {
+  const published = ports
+    .filter((port) => port.publishMode === "ingress" && port.publishedPort > 0)
+    .map((port) => ({ ...port, key: cmd`${port.protocol} . ${port.publishedPort}` }));
+  return [...groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
+});
+
+function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGroup[] {
+  return first === undefined ? [] : [[first, ...rest]];
+}
+
+function cachedByObject<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
+  const cache = new WeakMap<Key, Value>();
+  return (key) => {
+    const value = cache.get(key) ?? make(key);
+    cache.set(key, value);
+    return value;
+  };
 }
 
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const { topology, overlays, networkHost } = desired;
-  const ports = new Set(meshPorts(topology));
+  const ports = meshPorts(topology);
   if (overlays.length === 0) return { ...NO_MESH, ports };
   const ingress = overlays.find((overlay) => overlay.ingress);
   const balancer = new Balancer(before.slots, desired.salt);
@@ -87,9 +111,6 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
     slots: balancer.slots,
   };
 }
-
-/** Ports of one service and protocol. */
-type PortGroup = readonly [PublishedPort, ...PublishedPort[]];
 
 /** Published ports that have a ready task and share a chain. */
 interface OpenPorts {
@@ -115,7 +136,10 @@ function openPorts(
     // Not an address: publish nowhere rather than everywhere.
     if (at === undefined) return [];
     const members = backends.get(service.id) ?? [];
-    const free = publishedBy(service).filter((port) => !taken.has(portKey(port)));
+    const isFree = ({ key }: MeshPort): boolean => !taken.has(key);
+    const free = publishedBy(service).flatMap((group) =>
+      group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
+    );
     return groupsOf(free, members).flatMap((ports) => {
       const open = planGroup(service, ports, members, balancer);
       // Without a ready task, the host itself refuses at once.
@@ -129,12 +153,11 @@ function openPorts(
  * Only processes need one for each port, because each process listens on other ports.
  */
 function groupsOf(
-  ports: readonly PublishedPort[],
+  byProtocol: readonly PortGroup[],
   members: readonly TopologyMember[],
 ): readonly PortGroup[] {
-  if (members.some(({ hostAddr }) => hostAddr !== "")) return ports.map((port) => [port]);
-  const byProtocol = [...groupBy(ports, ({ protocol }) => protocol).values()];
-  return byProtocol.flatMap(([first, ...rest]) => (first ? [[first, ...rest] as const] : []));
+  const hasProcesses = members.some(({ hostAddr }) => hostAddr !== "");
+  return hasProcesses ? byProtocol.flat().map((port) => [port]) : byProtocol;
 }
 
 function planGroup(
@@ -175,11 +198,24 @@ function planGroup(
   return { name, rules, zones };
 }
 
-function targetPorts(ports: PortGroup): NftSet {
-  return nftMap(
-    cmd`type inet_service : inet_service`,
-    ports.map(({ publishedPort, targetPort }) => [cmd`${publishedPort}`, cmd`${targetPort}`]),
-  );
+const targetPorts = cachedByObject(
+  (ports: PortGroup): NftSet =>
+    nftMap(
+      cmd`type inet_service : inet_service`,
+      ports.map(({ publishedPort, targetPort }) => [cmd`${publishedPort}`, cmd`${targetPort}`]),
+    ),
+);
+
+/** Each port's key, with the jump to its group's chain. */
+function* jumps(
+  groups: readonly OpenPorts[],
+  chain: CommandText,
+  keyOf: (port: MeshPort) => CommandText,
+): Iterable<readonly [CommandText, CommandText]> {
+  for (const group of groups) {
+    const jump = cmd`goto ${chain}_${group.name}`;
+    for (const port of group.ports) yield [keyOf(port), jump];
+  }
 }
 
 function hostSets(
@@ -187,17 +223,14 @@ function hostSets(
   overlays: readonly OverlayPlan[],
   { marks }: ReturnRoutes,
 ): ReadonlyMap<CommandText, NftSet> {
-  const open = groups.flatMap(({ ports, at, name, zones }) =>
-    ports.map((port) => ({ port, at, name, zones })),
-  );
   const gateways = overlays.flatMap(({ subnets }) => subnets.map(({ gateway }) => gateway));
   const portsAt = (family: Family): NftSet =>
     nftMap(
       cmd`type ${WORDS[family].type} . inet_proto . inet_service : verdict`,
-      open.flatMap(({ port, at, name }) =>
+      groups.flatMap(({ ports, at, name }) =>
         at === "" || familyOf(at) !== family
           ? []
-          : [[cmd`${at} . ${portKey(port)}`, cmd`goto p_${name}`] as const],
+          : ports.map(({ key }) => [cmd`${at} . ${key}`, cmd`goto p_${name}`] as const),
       ),
     );
   const gatewaysOf = (family: Family): NftSet =>
@@ -205,12 +238,12 @@ function hostSets(
       cmd`type ${WORDS[family].type}`,
       gateways.filter((gateway) => familyOf(gateway) === family),
     );
-  const anywhere = open.filter(({ at }) => at === "");
-  const zoned = open.filter(({ zones }) => zones.length > 0);
+  const anywhere = groups.filter(({ at }) => at === "");
+  const zoned = groups.filter(({ zones }) => zones.length > 0);
   return named({
     ports: nftMap(
       cmd`type inet_proto . inet_service : verdict`,
-      anywhere.map(({ port, name }) => [portKey(port), cmd`goto p_${name}`]),
+      jumps(anywhere, cmd`p`, ({ key }) => key),
     ),
     ports_v4: portsAt("v4"),
     ports_v6: portsAt("v6"),
@@ -218,7 +251,7 @@ function hostSets(
     own_v6: gatewaysOf("v6"),
     zones: nftMap(
       cmd`type inet_service : verdict`,
-      zoned.map(({ port, name }) => [cmd`${port.publishedPort}`, cmd`goto z_${name}`]),
+      jumps(zoned, cmd`z`, ({ publishedPort }) => cmd`${publishedPort}`),
     ),
     peers: nftMap(cmd`type ether_addr : mark`, marks),
   });
