@@ -4,6 +4,7 @@
  *
  *     npm run bench:engine [-- --rounds 5]
  */
+import { createInterface } from "node:readline";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { table } from "../../../cli/output.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
@@ -72,14 +73,41 @@ async function engineSteps(host: Host): Promise<Steps> {
   };
 }
 
-/** Commands go through the docker CLI. Polls do not, because they would slow the engine down. */
+/** Subscribes now. The function that it returns waits until the engine has reported them all. */
+async function containerEvents(
+  engine: ApiClient,
+  event: "start" | "destroy",
+  count: number,
+): Promise<() => Promise<void>> {
+  const filters = JSON.stringify({ type: ["container"], event: [event] });
+  const events = await engine.stream("/events", { query: { filters } });
+  return async () => {
+    let seen = 0;
+    const lines = createInterface({ input: events, signal: AbortSignal.timeout(BOUND_MS) });
+    for await (const _ of lines) if (++seen === count) break;
+    events.destroy();
+    if (seen < count) throw new Error(`the engine reported ${seen} of ${count} ${event} events`);
+  };
+}
+
+/**
+ * Commands go through the docker CLI. Polls start when the engine has done its part, because the
+ * direct requests have none that would slow it down.
+ */
 async function serviceSteps(host: Host, address: string): Promise<Steps> {
   const swarm = new ApiClient(targetFrom(address));
   const engine = new ApiClient(targetFrom(host.engineAddress));
-  const step = (words: readonly string[], isDone: () => Promise<boolean>) => async () => {
-    await host.runOk("docker", "-H", address, "service", ...words);
-    await eventually(`service ${words[0]} is done`, BOUND_MS, isDone);
-  };
+  const step =
+    (words: readonly string[], containers: number, isDone: () => Promise<boolean>) => async () => {
+      const engineIsDone = await containerEvents(
+        engine,
+        words[0] === "rm" ? "destroy" : "start",
+        containers,
+      );
+      await host.runOk("docker", "-H", address, "service", ...words);
+      await engineIsDone();
+      await eventually(`service ${words[0]} is done`, BOUND_MS, isDone);
+    };
   const service = async (): Promise<ServiceRow | undefined> =>
     (await swarm.call<ServiceRow[]>("/services", { query: { status: true } }))[0];
   const runs = (count: number) => async () =>
@@ -90,12 +118,12 @@ async function serviceSteps(host: Host, address: string): Promise<Steps> {
     ...["--stop-signal", "SIGKILL", await imageOf(host), ...COMMAND],
   ];
   return {
-    create: step(create, runs(FEW)),
-    scale: step(["scale", "--detach", `bench=${MANY}`], runs(MANY)),
-    update: step(["update", "--detach", "--env-add", "V=2", "bench"], async () => {
+    create: step(create, FEW, runs(FEW)),
+    scale: step(["scale", "--detach", `bench=${MANY}`], MANY - FEW, runs(MANY)),
+    update: step(["update", "--detach", "--env-add", "V=2", "bench"], MANY, async () => {
       return (await service())?.UpdateStatus?.State === "completed";
     }),
-    remove: step(["rm", "bench"], async () => {
+    remove: step(["rm", "bench"], 2 * MANY, async () => {
       const query = { all: true, limit: 1 };
       return (await engine.call<unknown[]>("/containers/json", { query })).length === 0;
     }),
