@@ -1,4 +1,5 @@
 /** Renders a task for the API. */
+import { cached } from "../../shared/cached.ts";
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
@@ -33,21 +34,9 @@ export function taskRenderer(tx: FrozenTx): (task: Task) => string {
   return (task) => {
     if (task.ownSpec !== undefined) return taskText(task, specText(task), networkText);
     const versions = cached(specs, task.serviceId, () => new Map<number, string>());
-    return taskText(
-      task,
-      cached(versions, task.specVersion, () => specText(task)),
-      networkText,
-    );
+    const spec = cached(versions, task.specVersion, () => specText(task));
+    return taskText(task, spec, networkText);
   };
-}
-
-function cached<Key, Value>(cache: Map<Key, Value>, key: Key, make: () => Value): Value {
-  let value = cache.get(key);
-  if (value === undefined) {
-    value = make();
-    cache.set(key, value);
-  }
-  return value;
 }
 
 /** As text, because most of a task's document is the spec and networks that it shares. */

@@ -4,6 +4,7 @@
  * The entry node rewrites only the destination, so that the task sees the client's address. Replies
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
+import { cached } from "../../../shared/cached.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../shared/ip.ts";
 import { groupBy } from "../group-by.ts";
 import { Balancer, type BalancerSlots, slotMap, zoneOf } from "./balancer.ts";
@@ -81,11 +82,7 @@ function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGroup[] {
 
 function cachedByObject<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
   const cache = new WeakMap<Key, Value>();
-  return (key) => {
-    const value = cache.get(key) ?? make(key);
-    cache.set(key, value);
-    return value;
-  };
+  return (key) => cached(cache, key, () => make(key));
 }
 
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
