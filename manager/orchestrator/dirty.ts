@@ -2,6 +2,7 @@
  * Decides whether a changed spec needs new tasks; scaling does not. If only the placement changed,
  * the task's node decides.
  */
+import { cached } from "../../shared/cached.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -31,14 +32,11 @@ export function isDirty(
   node: Node | undefined,
 ): boolean {
   if (specVersion === service.specVersion) return false;
-  const changes = compared.get(service) ?? new Map<number, SpecChange>();
-  compared.set(service, changes);
-  let change = changes.get(specVersion);
-  if (change === undefined) {
+  const changes = cached(compared, service, () => new Map<number, SpecChange>());
+  const change = cached(changes, specVersion, (): SpecChange => {
     const spec = specOf(specVersion);
-    change = spec === undefined ? "task" : compareSpecs(spec, service.spec);
-    changes.set(specVersion, change);
-  }
+    return spec === undefined ? "task" : compareSpecs(spec, service.spec);
+  });
   if (change !== "placement" || node === undefined) return change !== "none";
   return !nodeMeets(service.spec.TaskTemplate?.Placement?.Constraints, node);
 }

@@ -3,6 +3,7 @@
  * update brought to all tasks, oldest first; their specs are kept as revisions. The current version
  * is the last one, unless its update is unfinished.
  */
+import { cached } from "../../shared/cached.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import { compareSpecs } from "./dirty.ts";
 import type { ServiceView } from "./service-view.ts";
@@ -41,9 +42,7 @@ export function historyAfter(service: Service, next: Service["spec"]): readonly 
 const sizes: WeakMap<SpecRevision, number> = new WeakMap();
 
 function sizeOf(revision: SpecRevision): number {
-  const size = sizes.get(revision) ?? JSON.stringify(revision.spec).length;
-  sizes.set(revision, size);
-  return size;
+  return cached(sizes, revision, () => JSON.stringify(revision.spec).length);
 }
 
 /** The revisions that neither tasks nor the history need. */

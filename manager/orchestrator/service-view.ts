@@ -2,6 +2,7 @@
  * One service's tasks by slot, with marks for changed slots, so that reconciling costs only what
  * changed. A slot's key is its number, or its node for global services.
  */
+import { cached } from "../../shared/cached.ts";
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
@@ -155,12 +156,7 @@ export class ServiceView {
   }
 
   #slot(key: string): Slot {
-    let slot = this.slots.get(key);
-    if (slot === undefined) {
-      slot = { key, tasks: [], occupied: false, stale: false };
-      this.slots.set(key, slot);
-    }
-    return slot;
+    return cached(this.slots, key, () => ({ key, tasks: [], occupied: false, stale: false }));
   }
 
   #drop(task: Task): void {

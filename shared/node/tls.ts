@@ -19,10 +19,11 @@ interface IdentityUpdate {
   readonly privateKey: Buffer;
 }
 
+const caUpdate = (rootPem: string): CaUpdate => ({ caCertificate: Buffer.from(rootPem) });
+
 export class TlsIdentity implements experimental.CertificateProvider {
   readonly #caListeners = new Set<(update: CaUpdate | null) => void>();
   readonly #identityListeners = new Set<(update: IdentityUpdate | null) => void>();
-  #ca: CaUpdate | undefined;
   #identity: IdentityUpdate | undefined;
   #pair: KeyPair | undefined;
   #rootPem: string | undefined;
@@ -35,8 +36,7 @@ export class TlsIdentity implements experimental.CertificateProvider {
 
   setCa(rootPem: string): void {
     this.#rootPem = rootPem;
-    this.#ca = { caCertificate: Buffer.from(rootPem) };
-    for (const listener of this.#caListeners) listener(this.#ca);
+    for (const listener of this.#caListeners) listener(caUpdate(rootPem));
   }
 
   setIdentity(pair: KeyPair): void {
@@ -68,7 +68,8 @@ export class TlsIdentity implements experimental.CertificateProvider {
     this.#caListeners.add(listener);
     // Without a call the channel waits; null makes it fail.
     queueMicrotask(() => {
-      if (this.#ca !== undefined && this.#caListeners.has(listener)) listener(this.#ca);
+      const rootPem = this.#rootPem;
+      if (rootPem !== undefined && this.#caListeners.has(listener)) listener(caUpdate(rootPem));
     });
   }
 

@@ -2,7 +2,9 @@
  * Pulls each image once for all waiting tasks. As in Swarm, a tag is pulled every time, since it
  * may have moved. A failed pull is ignored if the image is present.
  */
+
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
+import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { TaskRejected } from "../runtime.ts";
 import { type EngineClient, EngineError, encodeAuth, jsonLines } from "./adapters/engine-client.ts";
 import type { EnginePullLine } from "./engine-types.ts";
@@ -196,13 +198,4 @@ export class ImagePuller {
       if (progress.text !== undefined) onProgress?.(progress.text);
     }
   }
-}
-
-function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const aborted = (): void => reject(signal.reason);
-    if (signal.aborted) aborted();
-    signal.addEventListener("abort", aborted, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
-  });
 }

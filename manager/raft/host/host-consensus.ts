@@ -1,8 +1,10 @@
 /** The main thread's side of consensus: talks to a RaftLoop and drives the state machine. */
+
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { LogIndex, NodeId, Term } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { sourceStack } from "../../../shared/node/source-stack.ts";
+import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import type { Consensus, RaftMember, RaftStatus, StateMachine } from "../consensus.ts";
 import {
   type FromLoop,
@@ -396,18 +398,14 @@ function gone({ kind }: StopCause): ClusterError {
   return new ErrorClass("UNAVAILABLE", "this manager no longer takes part in raft");
 }
 
-/** An abort ends the wait, not the request. */
+/** An abort ends the wait, not the request. After one, no request starts. */
 function cancellable<T>(signal: AbortSignal | undefined, request: () => Promise<T>): Promise<T> {
   if (signal === undefined) return request();
-  return new Promise((resolve, reject) => {
-    const cancel = (): void => {
-      const cause: unknown = signal.reason;
-      reject(new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", { cause }));
-    };
-    if (signal.aborted) return cancel();
-    signal.addEventListener("abort", cancel);
-    void request()
-      .then(resolve, reject)
-      .finally(() => signal.removeEventListener("abort", cancel));
-  });
+  if (signal.aborted) return Promise.reject(cancelled(signal));
+  return untilAborted(request(), signal, cancelled);
+}
+
+function cancelled(signal: AbortSignal): ClusterError {
+  const cause: unknown = signal.reason;
+  return new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", { cause });
 }
