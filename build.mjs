@@ -1,39 +1,78 @@
-// Bundles each program with all that it needs into dist/, where it starts three times as fast as from
-// hundreds of modules. Programs share chunks; what a program imports dynamically is a chunk as well.
-import { readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+// Bundles each program with all that it needs into one script in dist/bundles/, and compiles it.
+// dist/agent/main.js and the like only start their bundle: see shared/node/code-cache.ts.
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join, relative } from "node:path";
 import { build } from "esbuild";
 import { writeLicences } from "./deploy/package/licences.mjs";
 
 const PROGRAMS = ["agent/**/main.ts", "manager/**/main.ts", "manager/**/*-main.ts", "cli/skep.ts"];
+const CODE_CACHE = "dist/code-cache.js";
+const common = { bundle: true, platform: "node", target: "node20.11", logLevel: "warning" };
+
+/** A script cannot import, so Node's own modules come through `require`. */
+const requireBuiltins = {
+  name: "require-builtins",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
+      isBuiltin(path) && kind !== "require-call" ? { path, namespace: "builtin" } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
+      contents: `module.exports = require("${path}");`,
+    }));
+  },
+};
 
 const { metafile } = await build({
+  ...common,
   entryPoints: PROGRAMS,
-  outdir: "dist",
+  outdir: "dist/bundles",
   outbase: ".",
-  chunkNames: "chunks/[name]-[hash]",
-  bundle: true,
-  splitting: true,
+  entryNames: "[dir]/[name]-[hash]",
+  // Only this format has top-level await. The function around it makes it a script.
   format: "esm",
-  platform: "node",
-  target: "node20.11",
+  banner: { js: '(async function (require, $url) { "use strict";' },
+  footer: { js: "})" },
+  define: { "import.meta.url": "$url" },
+  plugins: [requireBuiltins],
   alias: { "raft-ts": "./shared/raft-ts/src/index.ts" },
   // Optional parts of ws, in C++, and what grpc-js loads only for services that Skep does not offer.
   external: ["bufferutil", "utf-8-validate", "@grpc/proto-loader"],
-  // Packages in CommonJS call it.
-  banner: {
-    js: 'import { createRequire as $createRequire } from "node:module";\nconst require = $createRequire(import.meta.url);',
-  },
+  // Each thread keeps its program's text in memory.
+  minifyWhitespace: true,
+  lineLimit: 200,
   // See shared/node/source-stack.ts.
   sourcemap: "linked",
   sourcesContent: false,
   metafile: true,
-  logLevel: "warning",
 });
+await build({ ...common, entryPoints: ["shared/node/code-cache.ts"], outfile: CODE_CACHE });
 writeLicences(metafile, "dist/licences.txt");
+const built = new Set([CODE_CACHE, ...Object.keys(metafile.outputs)]);
+
+/** Leaves an equal file alone, because a program may be starting from it. */
+function write(file, text) {
+  built.add(file);
+  mkdirSync(dirname(file), { recursive: true });
+  if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
+}
+
+// Node's loader for ES modules would cost each thread 10 ms.
+write("dist/package.json", '{ "type": "commonjs" }\n');
+for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
+  if (entryPoint === undefined) continue;
+  const starter = join("dist", entryPoint.replace(/\.ts$/, ".js"));
+  const to = (file) => JSON.stringify(relative(dirname(starter), file));
+  write(starter, `require(${to(CODE_CACHE)}).runBundle(require.resolve(${to(bundle)}));\n`);
+  built.add(`${bundle}.cache`);
+}
 
 // What an earlier build left would be packed too.
 for (const file of readdirSync("dist", { recursive: true }).map((name) => join("dist", name))) {
-  const isOurs = /\.js(\.map)?$/.test(file) && !file.startsWith("dist/manager/page/assets/");
-  if (isOurs && !(file in metafile.outputs)) rmSync(file);
+  const isOurs =
+    /\.js(\.map|\.cache)?$/.test(file) && !file.startsWith("dist/manager/page/assets/");
+  if (isOurs && !built.has(file)) rmSync(file);
 }
+
+const { writeCaches } = await import(`./${CODE_CACHE}`);
+writeCaches("dist/bundles");

@@ -125,7 +125,7 @@ function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
 }
 
 /** @param argv without node and script */
-export async function run(argv: readonly string[]): Promise<number> {
+async function run(argv: readonly string[]): Promise<number> {
   const interrupt = new AbortController();
   let stubborn = false;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

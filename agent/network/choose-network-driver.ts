@@ -64,15 +64,16 @@ async function lackingForKernelNetwork(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return "skepd does not run as root";
   const here = new NetCommands([]);
   const { signal } = new AbortController();
-  for (const [tool, ...args] of TOOLS) {
+  const faults = TOOLS.map(async ([tool, ...args]) => {
     try {
       const { code, stderr } = await here.run(tool, args, signal);
+      if (code === 0) return undefined;
       if (code === 127) return `${tool} is not installed`;
-      if (code !== 0) return `${tool} does not work: ${stderr.trim() || `exit status ${code}`}`;
+      return `${tool} does not work: ${stderr.trim() || `exit status ${code}`}`;
     } catch (error) {
       // Such as a file that may not be executed.
       return `${tool} does not work: ${messageOf(error)}`;
     }
-  }
-  return undefined;
+  });
+  return (await Promise.all(faults)).find((fault) => fault !== undefined);
 }

@@ -139,6 +139,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await machine.runOk("rm", "-f", "/run/docker.sock");
     await install(deb, await lateEngine());
     expect(await machine.runOk("skep", "--version")).toBe(SKEP_VERSION);
+    expect(await machine.runOk("find", "/usr/lib/skep", "-name", "*.cache")).toContain("manager");
     const { address } = machine.station;
     // The API must answer as soon as the installation ends.
     await machine.runOk("docker", "swarm", "init", "--advertise-addr", address);
@@ -172,8 +173,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await machine.runOk("docker", "swarm", "leave", "--force");
     await machine.runOk("apt-get", "remove", "--yes", "skep");
     expect((await machine.run("systemctl", "is-active", "skepd")).stdout).toBe("inactive\n");
-    const left = [await has("/usr/sbin/skepd"), await has(CONFIG), await has(STATE)];
-    expect(left).toEqual([false, true, true]);
+    const paths = ["/usr/sbin/skepd", "/usr/lib/skep", CONFIG, STATE];
+    expect(await Promise.all(paths.map(has))).toEqual([false, false, true, true]);
     await machine.runOk("apt-get", "purge", "--yes", "skep");
     expect([await has(CONFIG), await has(STATE)]).toEqual([false, false]);
   });

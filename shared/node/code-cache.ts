@@ -1,0 +1,56 @@
+/**
+ * Runs the build's bundles from V8's bytecode, which saves a third of a manager's start. Node 20
+ * takes such a cache only for scripts, so build.mjs makes each bundle a script.
+ *
+ * INVARIANT: a bundle's name contains a hash of its text. V8 checks only the text's length.
+ */
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { setFlagsFromString } from "node:v8";
+import { Script } from "node:vm";
+
+/** What a bundle's text evaluates to. */
+type Program = (require: NodeJS.Require, url: string) => Promise<void>;
+
+const cacheOf = (bundle: string): string => `${bundle}.cache`;
+
+/** V8 ignores the cache of another version of itself or of other flags, and compiles the text. */
+function compile(bundle: string): { readonly script: Script; readonly isCached: boolean } {
+  const cache = cacheOf(bundle);
+  const script = new Script(readFileSync(bundle, "utf8"), {
+    filename: pathToFileURL(bundle).href,
+    ...(existsSync(cache) && { cachedData: readFileSync(cache) }),
+  });
+  return { script, isCached: script.cachedDataRejected === false };
+}
+
+/** @param bundle an absolute path */
+export function runBundle(bundle: string): Promise<void> {
+  const program: Program = compile(bundle).script.runInThisContext();
+  return program(createRequire(bundle), pathToFileURL(bundle).href);
+}
+
+/**
+ * Compiles all bundles below a folder for the Node.js that calls it.
+ * @returns the bundles whose cache was missing or unusable
+ */
+export function writeCaches(folder: string): readonly string[] {
+  const stale = readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".js"))
+    .map((name) => join(folder, name))
+    .filter((bundle) => !compile(bundle).isCached);
+  for (const bundle of stale) {
+    // All functions, not only the outermost. Without a file name, or V8 would reuse its work above.
+    // The cache records the flags, so they go back first.
+    setFlagsFromString("--no-lazy");
+    const script = new Script(readFileSync(bundle, "utf8"));
+    setFlagsFromString("--lazy");
+    // V8 has no checksum, so a cache must be whole before it has its name.
+    const draft = `${cacheOf(bundle)}.${process.pid}`;
+    writeFileSync(draft, script.createCachedData(), { flush: true });
+    renameSync(draft, cacheOf(bundle));
+  }
+  return stale;
+}
