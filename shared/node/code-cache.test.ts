@@ -33,9 +33,14 @@ beforeEach(() => {
   writeBundle("old");
 });
 
-test("runs a bundle without a cache, and names it in stacks", () => {
+test("runs a bundle without a cache", () => {
   expect(run()).toBe("old main-HASH.js");
+});
+
+test("stacks name the bundle, with and without its cache", () => {
   writeFileSync(bundle, "(async function () { console.log(new Error().stack); })");
+  expect(run()).toContain(pathToFileURL(bundle).href);
+  compileAll();
   expect(run()).toContain(pathToFileURL(bundle).href);
 });
 

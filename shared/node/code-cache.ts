@@ -17,19 +17,17 @@ type Program = (require: NodeJS.Require, url: string) => Promise<void>;
 const cacheOf = (bundle: string): string => `${bundle}.cache`;
 
 /** V8 ignores the cache of another version of itself or of other flags, and compiles the text. */
-function compile(bundle: string): { readonly script: Script; readonly isCached: boolean } {
+function load(bundle: string, filename: string): Script {
   const cache = cacheOf(bundle);
-  const script = new Script(readFileSync(bundle, "utf8"), {
-    filename: pathToFileURL(bundle).href,
-    ...(existsSync(cache) && { cachedData: readFileSync(cache) }),
-  });
-  return { script, isCached: script.cachedDataRejected === false };
+  const cached = existsSync(cache) && { cachedData: readFileSync(cache) };
+  return new Script(readFileSync(bundle, "utf8"), { filename, ...cached });
 }
 
 /** @param bundle an absolute path */
 export function runBundle(bundle: string): Promise<void> {
-  const program: Program = compile(bundle).script.runInThisContext();
-  return program(createRequire(bundle), pathToFileURL(bundle).href);
+  const url = pathToFileURL(bundle).href;
+  const program: Program = load(bundle, url).runInThisContext();
+  return program(createRequire(bundle), url);
 }
 
 /**
@@ -40,12 +38,14 @@ export function writeCaches(folder: string): readonly string[] {
   const stale = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".js"))
     .map((name) => join(folder, name))
-    .filter((bundle) => !compile(bundle).isCached);
+    // Under another name, or V8 would reuse this lazy compilation below.
+    .filter((bundle) => load(bundle, "trial").cachedDataRejected !== false);
   for (const bundle of stale) {
-    // All functions, not only the outermost. Without a file name, or V8 would reuse its work above.
-    // The cache records the flags, so they go back first.
+    // All functions, not only the outermost. The cache records the flags, so they go back first.
     setFlagsFromString("--no-lazy");
-    const script = new Script(readFileSync(bundle, "utf8"));
+    const script = new Script(readFileSync(bundle, "utf8"), {
+      filename: pathToFileURL(bundle).href,
+    });
     setFlagsFromString("--lazy");
     // V8 has no checksum, so a cache must be whole before it has its name.
     const draft = `${cacheOf(bundle)}.${process.pid}`;
