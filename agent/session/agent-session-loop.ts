@@ -102,7 +102,7 @@ export class AgentSession {
   #live: Live | undefined;
   #lastSession = "";
   #description: NodeDescription | undefined;
-  #flush: Timer | undefined;
+  #flush: { readonly timer: Timer; readonly delayMs: number } | undefined;
   #heartbeatSeq = 0;
   /** Grows with the heartbeat timeout: in a large cluster, a new leader has many handshakes to do. */
   #welcomeTimeoutMs = WELCOME_TIMEOUT_MS;
@@ -137,7 +137,7 @@ export class AgentSession {
       statuses.close();
       health.close();
       this.#options.standBy?.([]);
-      this.#flush?.cancel();
+      this.#flush?.timer.cancel();
       // The session runs again when the engine is back.
       [this.#flush, this.#stop, this.#over] = [undefined, undefined, false];
     }
@@ -356,25 +356,33 @@ export class AgentSession {
     this.#flushSoon();
   }
 
-  /** Sends the statuses of one turn of the event loop together. */
+  /** Even without a delay, the statuses of one turn of the event loop go together. */
   #flushSoon(): void {
-    if (this.#flush !== undefined || this.#live?.welcomed !== true) return;
-    this.#flush = this.#options.clock.after(0, () => {
+    const { delayMs } = this.#reporter;
+    if (delayMs === undefined || this.#live?.welcomed !== true) return;
+    if (this.#flush !== undefined && this.#flush.delayMs <= delayMs) return;
+    this.#flush?.timer.cancel();
+    const timer = this.#options.clock.after(delayMs, () => {
       this.#flush = undefined;
-      const live = this.#live;
-      if (live === undefined || !live.welcomed || live.blocked) return;
-      const report = this.#reporter.next();
-      if (report === undefined) return;
-      const updates = report.updates.map(([taskId, status, skipped]) => ({
-        taskId,
-        status: encodeTaskStatus(status),
-        skipped: skipped.map(({ state, timestampMs }) => ({
-          state: taskStateNumber(state),
-          timestampMs,
-        })),
-      }));
-      this.#send(live, { statuses: { seq: report.seq, updates } });
+      this.#sendStatuses();
     });
+    this.#flush = { timer, delayMs };
+  }
+
+  #sendStatuses(): void {
+    const live = this.#live;
+    if (live === undefined || !live.welcomed || live.blocked) return;
+    const report = this.#reporter.next();
+    if (report === undefined) return;
+    const updates = report.updates.map(([taskId, status, skipped]) => ({
+      taskId,
+      status: encodeTaskStatus(status),
+      skipped: skipped.map(({ state, timestampMs }) => ({
+        state: taskStateNumber(state),
+        timestampMs,
+      })),
+    }));
+    this.#send(live, { statuses: { seq: report.seq, updates } });
   }
 
   #offer(message: AgentMessage): boolean {

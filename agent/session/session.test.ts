@@ -85,6 +85,20 @@ describe("the status reporter", () => {
     expect(reporter.next()).toEqual({ seq: 2, updates });
   });
 
+  test("lets progress wait, and sends it along with the next result", () => {
+    const reporter = new StatusReporter();
+    expect(reporter.delayMs).toBeUndefined();
+    reporter.note(id("a"), { ...status(1), state: "starting" });
+    expect(reporter.delayMs).toBeGreaterThan(0);
+    reporter.note(id("b"), { ...status(2), state: "rejected" });
+    expect(reporter.delayMs).toBe(0);
+    expect(reporter.next()?.updates).toHaveLength(2);
+    reporter.note(id("c"), { ...status(3), state: "preparing" });
+    expect(reporter.delayMs).toBeUndefined();
+    reporter.acknowledge(1);
+    expect(reporter.delayMs).toBeGreaterThan(0);
+  });
+
   test("keeps the time of each skipped state, once", () => {
     const reporter = new StatusReporter();
     const [preparing, ready] = [

@@ -19,26 +19,39 @@ export interface StatusReport {
 }
 
 const MAX_UPDATES = 1_000;
+const PROGRESS_DELAY_MS = 250;
 
 export class StatusReporter {
   readonly #waiting = new Map<TaskId, Update>();
   #underWay: StatusReport | undefined;
   #seq = 0;
+  #hasResult = false;
 
   note(id: TaskId, status: TaskStatus): void {
     const [, replaced = status, skipped = []] = this.#waiting.get(id) ?? [];
     const earlier = ({ state }: StateTime): boolean => compareTaskStates(state, status.state) < 0;
     this.#waiting.set(id, [id, status, [...skipped, replaced].filter(earlier)]);
+    if (compareTaskStates(status.state, "running") >= 0) this.#hasResult = true;
+  }
+
+  /**
+   * How long the next batch should wait for more; undefined when there is none to send. The states
+   * before RUNNING only show progress, and each batch is a write on all managers.
+   */
+  get delayMs(): number | undefined {
+    if (this.#underWay !== undefined || this.#waiting.size === 0) return undefined;
+    return this.#hasResult ? 0 : PROGRESS_DELAY_MS;
   }
 
   next(): StatusReport | undefined {
-    if (this.#underWay !== undefined || this.#waiting.size === 0) return undefined;
+    if (this.delayMs === undefined) return undefined;
     const updates: Update[] = [];
     for (const [id, update] of this.#waiting) {
       if (updates.length >= MAX_UPDATES) break;
       updates.push(update);
       this.#waiting.delete(id);
     }
+    if (this.#waiting.size === 0) this.#hasResult = false;
     this.#underWay = { seq: ++this.#seq, updates };
     return this.#underWay;
   }
@@ -55,6 +68,7 @@ export class StatusReporter {
     for (const update of lost) {
       const [id] = update;
       if (!this.#waiting.has(id)) this.#waiting.set(id, update);
+      this.#hasResult = true;
     }
   }
 

@@ -2,8 +2,10 @@
  * Stores the task database as JSON lines. It appends, and rewrites the file at start and when it
  * has grown. Does not sync each record, because a power loss also stops the containers.
  */
-import { appendFile, mkdir } from "node:fs/promises";
+import { appendFile, close, open } from "node:fs";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
@@ -25,6 +27,8 @@ export class FileTaskDb implements TaskDb {
   readonly #logger: Logger;
   #queue: string[] = [];
   #writing: Promise<void> | undefined;
+  /** A descriptor. It stays open, because opening the file costs more than a write. */
+  #file: number | undefined;
   #records = 0;
   #rewriteAt = MIN_REWRITE_RECORDS;
 
@@ -43,7 +47,7 @@ export class FileTaskDb implements TaskDb {
       await this.#rewrite(saved);
     } catch (error) {
       // Tasks must run even if the disk is full. The line break separates a damaged record.
-      this.#logger.error({ err: messageOf(error) }, "task database: write failed");
+      this.#failed(error);
       this.#queue.unshift("\n");
     }
     return saved;
@@ -54,8 +58,20 @@ export class FileTaskDb implements TaskDb {
     this.#writing ??= this.#drain();
   }
 
+  /** Also closes the file; the next record opens it again. */
   async flush(): Promise<void> {
     await this.#writing;
+    await this.#close();
+  }
+
+  async #close(): Promise<void> {
+    const file = this.#file;
+    this.#file = undefined;
+    if (file !== undefined) await promisify(close)(file).catch((error) => this.#failed(error));
+  }
+
+  #failed(error: unknown): void {
+    this.#logger.error({ err: messageOf(error) }, "task database: write failed");
   }
 
   async #drain(): Promise<void> {
@@ -64,14 +80,15 @@ export class FileTaskDb implements TaskDb {
       const lines = this.#queue;
       this.#queue = [];
       try {
-        await appendFile(join(this.#dir, FILE), lines.join(""), { mode: OWNER_ONLY });
+        this.#file ??= await promisify(open)(join(this.#dir, FILE), "a", OWNER_ONLY);
+        await promisify(appendFile)(this.#file, lines.join(""));
         this.#records += lines.length;
         if (this.#records >= this.#rewriteAt) {
           await this.#rewrite(replay(parseRecords(await this.#read()).records));
         }
       } catch (error) {
         // Only a restart without managers would miss these records.
-        this.#logger.error({ err: messageOf(error) }, "task database: write failed");
+        this.#failed(error);
       }
     }
     this.#writing = undefined;
@@ -83,6 +100,7 @@ export class FileTaskDb implements TaskDb {
 
   async #rewrite(saved: SavedTasks): Promise<void> {
     const lines = [...recordsOf(saved)].map((record) => `${JSON.stringify(record)}\n`);
+    await this.#close();
     await writeFileAtomic(join(this.#dir, FILE), lines.join(""), OWNER_ONLY);
     this.#records = lines.length;
     this.#rewriteAt = Math.max(MIN_REWRITE_RECORDS, lines.length * 8);

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -66,6 +66,19 @@ test("a flipped bit in one record does not lose other tasks", () => {
   for (const line of ["null", "7", '{"kind":"task"}', '{"kind":"spec","spec":null}']) {
     expect(parseRecords(`${line}\n`)).toEqual({ records: [], damaged: true });
   }
+});
+
+test("keeps the records that follow a compaction", async () => {
+  const dir = await mkdtemp(join(tmpdir(), "skep-task-db-"));
+  const db = new FileTaskDb(dir, silentLogger);
+  await db.load();
+  for (let i = 0; i < 5_000; i++) db.save(record("t1", "web@1"));
+  await expect.poll(() => readFile(join(dir, "tasks.jsonl"), "utf8")).toMatch(/^.+\n$/);
+  db.save(record("t2", "web@1"));
+  await db.flush();
+  const { tasks } = await new FileTaskDb(dir, silentLogger).load();
+  expect([...tasks.keys()]).toEqual(["t1", "t2"]);
+  await rm(dir, { recursive: true });
 });
 
 test("loads and saves tasks even when compaction fails", async () => {

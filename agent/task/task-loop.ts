@@ -300,6 +300,8 @@ export class TaskLoop {
       stop: async () => {
         const { signal: stopSignal, graceMs } = this.#host.stopOf(this.id);
         await runtime.stop(this.id, stopSignal, graceMs, signal);
+        // The inspection is newer than all events so far.
+        this.#stale = false;
         return await runtime.inspect(this.id, signal);
       },
       remove: async () => {

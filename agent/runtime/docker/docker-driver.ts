@@ -80,10 +80,13 @@ export class DockerRuntime implements Runtime {
   readonly #life: EngineLife;
   readonly #slots = new Slots(MAX_CALLS);
   readonly #networks: NodeLocalNetworks;
-  /** A cache. */
   readonly #containerIds = new Map<TaskId, string>();
+  /** Whether `#containerIds` has all of this node's: a search costs the engine a pass over all. */
+  #knownIds: "some" | "all" | "never all" = "some";
   readonly #processes = new ContainerProcesses();
   readonly #preparing = new Set<TaskId>();
+  /** Their events need no report, because `start` inspects the container afterwards. */
+  readonly #starting = new Set<TaskId>();
 
   constructor(options: DockerRuntimeOptions) {
     this.#options = options;
@@ -157,6 +160,8 @@ export class DockerRuntime implements Runtime {
         const path = "/containers/create";
         return (await this.#client.call<{ Id: string }>("POST", path, request, signal)).Id;
       } catch (error) {
+        // Without an answer, the engine may still create the container.
+        if (!(error instanceof EngineError)) this.#knownIds = "never all";
         const isTaken = error instanceof EngineError && error.status === 409;
         const existing = isTaken ? await this.#fetch(plan.name, signal) : undefined;
         if (existing !== undefined && taskOfLabels(existing.Config?.Labels) === id) {
@@ -191,12 +196,15 @@ export class DockerRuntime implements Runtime {
     // A task never runs twice.
     if (before.state !== "created") return before;
     return this.#slots.run(signal, async () => {
+      this.#starting.add(taskId);
       try {
         await this.#client.call("POST", `/containers/${before.containerId}/start`, {}, signal);
       } catch (error) {
         // The container keeps the reason as State.Error.
         if (!(error instanceof EngineError)) throw error;
         throw new TaskRejected(`starting container failed: ${error.message}`, { cause: error });
+      } finally {
+        this.#starting.delete(taskId);
       }
       return this.#observe(taskId, signal);
     });
@@ -271,6 +279,7 @@ export class DockerRuntime implements Runtime {
       this.#containerIds.set(taskId, Id);
       return [taskId];
     });
+    if (this.#knownIds === "some") this.#knownIds = "all";
     await this.#options.files.keepOnly(new Set([...tasks, ...this.#preparing]));
     return askOfEach(tasks, signal, (taskId) => this.inspect(taskId, signal));
   }
@@ -287,7 +296,7 @@ export class DockerRuntime implements Runtime {
     };
     return watchEvents(options, (event) => {
       if (event.kind === "resync") this.#life.connected();
-      onEvent(event);
+      if (event.kind !== "changed" || !this.#starting.has(event.taskId)) onEvent(event);
     });
   }
 
@@ -358,6 +367,8 @@ export class DockerRuntime implements Runtime {
   async #find(taskId: TaskId, signal: AbortSignal): Promise<string | undefined> {
     const known = this.#containerIds.get(taskId);
     if (known !== undefined) return known;
+    // A new task must learn that the engine is away, and wait for it.
+    if (this.#knownIds === "all" && this.#life.isConnected) return undefined;
     const [item] = await this.#listByLabels([`${TASK_LABEL}=${taskId}`], signal);
     if (item !== undefined) this.#containerIds.set(taskId, item.Id);
     return item?.Id;

@@ -18,6 +18,10 @@ export class EngineLife {
     this.#clock = clock;
   }
 
+  get isConnected(): boolean {
+    return this.#isConnected;
+  }
+
   /** The stream of events broke. */
   disconnected(): void {
     this.#isConnected = false;

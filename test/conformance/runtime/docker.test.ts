@@ -1,10 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Dockerode from "dockerode";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { EngineClient } from "../../../agent/runtime/docker/adapters/engine-client.ts";
 import { DockerRuntime } from "../../../agent/runtime/docker/docker-driver.ts";
 import { TaskFiles } from "../../../agent/runtime/files-driver.ts";
@@ -50,9 +51,9 @@ describe.skipIf(unavailable("dockerd", "docker", "busybox", "ip"))("DockerRuntim
     rmSync(runFolder, { recursive: true, force: true });
   });
 
-  const openRuntime = (): DockerRuntime =>
+  const openRuntime = (address = engine.address): DockerRuntime =>
     new DockerRuntime({
-      engine: engine.address,
+      engine: address,
       files: new TaskFiles(runFolder),
       clock: systemClock,
       logger: silentLogger,
@@ -115,6 +116,29 @@ describe.skipIf(unavailable("dockerd", "docker", "busybox", "ip"))("DockerRuntim
       }
       return { code: observed.exitCode, text };
     };
+
+    test("after a list, finds a container whose creation was never answered", async () => {
+      const path = join(runFolder, "lossy.sock");
+      const lossy = createServer((near) => {
+        const far = connect(engine.address.replace("unix://", ""));
+        let isCreating = false;
+        near.on("data", (request) => {
+          isCreating ||= request.includes("/containers/create");
+          far.write(request);
+        });
+        far.on("data", (answer) => (isCreating ? near.destroy() : near.write(answer)));
+        near.on("close", () => far.destroy());
+      }).listen(path);
+      const unlucky = openRuntime(`unix://${path}`);
+      onTestFinished(() => {
+        unlucky.close();
+        lossy.close();
+      });
+      await unlucky.list(nodeId, never);
+      const task = containerTask({ Command: ["true"] });
+      await expect(unlucky.prepare(task, never)).rejects.toThrow();
+      expect((await unlucky.inspect(task.task.id, never))?.state).toBe("created");
+    });
 
     test("creates the container as its spec says", async () => {
       const script = [
