@@ -8,19 +8,24 @@
  *     npm run bench:cluster -- --kill               kills the leader instead of stopping it
  *     npm run bench:cluster -- --profile FOLDER     also where the leader's time goes; slower
  *     npm run bench:cluster -- --plot FILE.svg      from 10 to 10,000 agents
+ *     npm run bench:cluster -- --swarmkit FOLDER    then the same with a clone of SwarmKit
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions, wholeNumber } from "../../lib/options.ts";
 import { BenchCluster } from "./bench-cluster.ts";
+import { comparison, type Figures, leaderMsPerTask, tasksPerSecond } from "./figures.ts";
 import { growthPlot } from "./growth-plot.ts";
 import { startManagers } from "./managers.ts";
 import * as phases from "./phases.ts";
 import { printProfile } from "./profile.ts";
+import { measureSwarmKit, type Size } from "./swarmkit.ts";
 
 const TASKS_AN_AGENT = 10;
 const PLOTTED_AGENTS = [10, 100, 1_000, 3_000, 10_000];
+/** With more, SwarmKit takes too long on a small machine. */
+const MOST_SWARMKIT_AGENTS = 1_000;
 
 const values = readOptions({
   agents: { type: "string" },
@@ -33,27 +38,37 @@ const values = readOptions({
   kill: { type: "boolean", default: false },
   profile: { type: "string" },
   plot: { type: "string" },
+  swarmkit: { type: "string" },
 });
 const services = wholeNumber("services", values.services, 1);
 const managers = wholeNumber("managers", values.managers, 1);
 
-interface Figures extends phases.Burst {
-  readonly leaderMsPerJoin: number;
-}
-
-async function measure(cluster: BenchCluster, agents: number, tasks: number): Promise<Figures> {
+async function measure(cluster: BenchCluster, { agents, replicas }: Size): Promise<Figures> {
   const { pid } = cluster.leader;
-  const joinMs = await phases.joinNodes(cluster, agents);
+  const joinCpuMs = await phases.joinNodes(cluster, agents);
   if (!values.cold) await phases.awaitStandbys(cluster, agents);
-  const burst = await phases.startTasks(cluster, tasks, services);
-  await phases.startOneAtATime(cluster);
+  const burst = await phases.startTasks(cluster, services, replicas);
+  const quietMs = await phases.startOneAtATime(cluster);
   await phases.printTraces(cluster);
   await phases.listTasks(cluster);
   await phases.killAgent(cluster);
   if (managers >= 3) await phases.stopLeader(cluster, values.kill);
   await phases.restartManagers(cluster);
   if (values.profile !== undefined) printProfile(values.profile, pid, cluster.phases);
-  return { ...burst, leaderMsPerJoin: joinMs / agents };
+  return { ...burst, joinCpuMs, quietMs };
+}
+
+async function measureSkep(size: Size): Promise<Figures> {
+  const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
+  let cluster: BenchCluster | undefined;
+  try {
+    const options = { folder, count: managers, profileFolder: values.profile };
+    cluster = new BenchCluster(await startManagers(options), size.agents);
+    return await measure(cluster, size);
+  } finally {
+    await cluster?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 async function run(agents: number): Promise<Figures> {
@@ -62,27 +77,25 @@ async function run(agents: number): Promise<Figures> {
     `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
       `${cpus().length} processors shared by all\n`,
   );
-  const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
-  let cluster: BenchCluster | undefined;
-  try {
-    const options = { folder, count: managers, profileFolder: values.profile };
-    cluster = new BenchCluster(await startManagers(options), agents);
-    return await measure(cluster, agents, tasks);
-  } finally {
-    await cluster?.stop();
-    rmSync(folder, { recursive: true, force: true });
+  const size = { managers, agents, services, replicas: Math.ceil(tasks / services) };
+  const figures = await measureSkep(size);
+  if (values.swarmkit !== undefined && agents <= MOST_SWARMKIT_AGENTS) {
+    console.log(`\n${comparison(figures, measureSwarmKit(values.swarmkit, size))}`);
   }
+  return figures;
 }
 
 async function plot(file: string): Promise<void> {
-  const runs: Figures[] = [];
-  for (const agents of PLOTTED_AGENTS) runs.push(await run(agents));
-  const of = (figure: keyof Figures): readonly number[] => runs.map((one) => one[figure]);
+  const runs: (readonly [Figures, agents: number])[] = [];
+  for (const agents of PLOTTED_AGENTS) runs.push([await run(agents), agents]);
+  const of = (figure: (figures: Figures, agents: number) => number): readonly number[] =>
+    runs.map((one) => figure(...one));
+  const joinMs = of(({ joinCpuMs }, agents) => joinCpuMs / agents);
   const svg = growthPlot(PLOTTED_AGENTS, [
-    { title: "tasks to RUNNING a second", values: of("tasksPerSecond"), goal: 4_000 },
-    { title: "the leader's CPU for a task, ms", values: of("leaderMsPerTask"), goal: 0.2 },
-    { title: "the leader's CPU for a join, ms", values: of("leaderMsPerJoin"), goal: 3 },
-    { title: "the leader's memory, MiB", values: of("leaderMiB"), goal: 500 },
+    { title: "tasks to RUNNING a second", values: of(tasksPerSecond), goal: 4_000 },
+    { title: "the leader's CPU for a task, ms", values: of(leaderMsPerTask), goal: 0.2 },
+    { title: "the leader's CPU for a join, ms", values: joinMs, goal: 3 },
+    { title: "the leader's memory, MiB", values: of(({ leaderMiB }) => leaderMiB), goal: 500 },
   ]);
   writeFileSync(file, svg);
 }

@@ -14,6 +14,8 @@ import type { Probed } from "./protocol.ts";
 
 const MANAGER = fileURLToPath(new URL("../../../dist/manager/main.js", import.meta.url));
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
+/** The first three bytes of the managers' addresses. */
+export const SUBNET: string = `127.${20 + (process.pid % 200)}.250`;
 const START_MS = 60_000;
 const STOP_MS = 20_000;
 const log = createLogger({ name: "bench", level: "warn", format: "json" });
@@ -138,7 +140,7 @@ const init: ManagerStart["how"] = {
 function startOf(folder: string, number: number): Omit<ManagerStart, "how"> {
   const stateDir = join(folder, `manager-${number}`);
   mkdirSync(stateDir, { recursive: true });
-  const addr = `127.${20 + (process.pid % 200)}.250.${number}:${CONTROL_PORT}`;
+  const addr = `${SUBNET}.${number}:${CONTROL_PORT}`;
   return {
     kind: "start",
     stateDir,

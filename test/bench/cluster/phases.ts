@@ -5,6 +5,7 @@ import { table } from "../../../cli/output.ts";
 import type { TraceReport } from "../../../shared/domain/trace-report.ts";
 import { eventually } from "../../lib/wait.ts";
 import type { BenchCluster, CreatedService, Phase } from "./bench-cluster.ts";
+import { type Figures, tasksPerSecond } from "./figures.ts";
 import { joinTokens } from "./managers.ts";
 import { quantile, usageOf } from "./process-usage.ts";
 
@@ -73,19 +74,12 @@ export async function awaitStandbys(cluster: BenchCluster, agents: number): Prom
   console.log(`they open ${wanted} standby connections, spread over ${costOf(phase)}`);
 }
 
-export interface Burst {
-  readonly tasksPerSecond: number;
-  readonly leaderMsPerTask: number;
-  readonly leaderMiB: number;
-}
-
 /** The clock stops when the leader acknowledges that the last RUNNING is committed. */
 export async function startTasks(
   cluster: BenchCluster,
-  tasks: number,
   services: number,
-): Promise<Burst> {
-  const replicas = Math.ceil(tasks / services);
+  replicas: number,
+): Promise<Omit<Figures, "joinCpuMs" | "quietMs">> {
   const names = Array.from({ length: services }, (_, at) => `burst-${at}`);
   const large: CreatedService[] = [];
   const singles: CreatedService[] = [];
@@ -96,16 +90,14 @@ export async function startTasks(
     while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
     await untilRunning(cluster, replicas * services + singles.length);
   });
-  const times = await timesOf(cluster, large);
-  const tookMs = quantile(times, 1);
-  const tasksPerSecond = Math.round((1_000 * times.length) / tookMs);
-  console.log(`\n${times.length} tasks RUNNING in ${seconds(tookMs)}: ${tasksPerSecond}/s`);
+  const [burstMs, amongMs] = [await timesOf(cluster, large), await timesOf(cluster, singles)];
+  const took = seconds(quantile(burstMs, 1));
+  console.log(`\n${burstMs.length} tasks RUNNING in ${took}: ${tasksPerSecond({ burstMs })}/s`);
   console.log(`changes of the leader ${phase.leaderChanges}, sessions lost ${phase.lostSessions}`);
-  console.log(useTable(phase, times.length, "A TASK"));
-  console.log(`create to RUNNING, all at once:   ${spread(times)}`);
-  console.log(`a single service among them:      ${spread(await timesOf(cluster, singles))}`);
-  const { cpuMs, rssMiB } = phase.leader;
-  return { tasksPerSecond, leaderMsPerTask: cpuMs / times.length, leaderMiB: rssMiB };
+  console.log(useTable(phase, burstMs.length, "A TASK"));
+  console.log(`create to RUNNING, all at once:   ${spread(burstMs)}`);
+  console.log(`a single service among them:      ${spread(amongMs)}`);
+  return { burstMs, amongMs, burstCpuMs: phase.leader.cpuMs, leaderMiB: phase.leader.rssMiB };
 }
 
 function useTable({ leader, others }: Phase, count: number, each: string): string {
@@ -121,7 +113,7 @@ function useTable({ leader, others }: Phase, count: number, each: string): strin
   );
 }
 
-export async function startOneAtATime(cluster: BenchCluster): Promise<void> {
+export async function startOneAtATime(cluster: BenchCluster): Promise<readonly number[]> {
   const created: CreatedService[] = [];
   await cluster.measure("single services", async () => {
     while (created.length < QUIET_SERVICES) {
@@ -130,7 +122,9 @@ export async function startOneAtATime(cluster: BenchCluster): Promise<void> {
       await untilRunning(cluster, before + 1);
     }
   });
-  console.log(`one at a time on a quiet cluster: ${spread(await timesOf(cluster, created))}`);
+  const times = await timesOf(cluster, created);
+  console.log(`one at a time on a quiet cluster: ${spread(times)}`);
+  return times;
 }
 
 /** Of a task in the burst, of a single service in it, and of one on the quiet cluster. */
