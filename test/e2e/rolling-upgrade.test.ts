@@ -13,6 +13,13 @@ const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
 const LONGEST_MS = 1_000;
+/**
+ * On newer kernels 0.2.0 drops its own VXLAN packets from port 1024. Without this rule, about one
+ * request in 10,000 hangs for seconds before any upgrade has begun.
+ */
+const AVOID_PORT_1024 = `add table inet test
+  add chain inet test out { type filter hook output priority -10; }
+  add rule inet test out udp dport 4789 udp sport 1024 udp sport set 1023`;
 
 describe.skipIf(unavailable(...HOSTS_NEED))("rolling upgrade", { timeout: 400_000 }, () => {
   let hosts: Hosts;
@@ -22,6 +29,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("rolling upgrade", { timeout: 400_00
     release = unpackRelease(RELEASE);
     hosts = await startHosts({ count: 4, managers: 3, program: release });
     buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
+    for (const host of hosts.nodes) await host.runOk("nft", AVOID_PORT_1024);
     await hosts.init();
     const create = ["service", "create", "--quiet", "--no-resolve-image", "--name", "web"];
     const rest = ["--replicas", String(REPLICAS), "-p", "8000:8080", "--update-monitor", "500ms"];

@@ -5,7 +5,7 @@
 import { request } from "node:http";
 
 const AT_ONCE = 2;
-const PAUSE_MS = 20;
+const PAUSE_MS = 10;
 /** A busy machine answers late; a lost packet is sent again well before that. */
 const TIMEOUT_MS = 10_000;
 
