@@ -57,21 +57,21 @@ function write(file, text) {
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
 }
 
-// Node's loader for ES modules would cost each thread 10 ms.
+// So that no thread has to start Node's loader for ES modules.
 write("dist/package.json", '{ "type": "commonjs" }\n');
 for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
   if (entryPoint === undefined) continue;
   const starter = join("dist", entryPoint.replace(/\.ts$/, ".js"));
   const to = (file) => JSON.stringify(relative(dirname(starter), file));
   write(starter, `require(${to(CODE_CACHE)}).runBundle(require.resolve(${to(bundle)}));\n`);
-  built.add(`${bundle}.cache`);
 }
 
 // What an earlier build left would be packed too.
 for (const file of readdirSync("dist", { recursive: true }).map((name) => join("dist", name))) {
-  const isOurs =
-    /\.js(\.map|\.cache)?$/.test(file) && !file.startsWith("dist/manager/page/assets/");
-  if (isOurs && !built.has(file)) rmSync(file);
+  // A program, its source map or its cache.
+  const program = /^(.*\.js)(\.map|\..*cache)?$/.exec(file)?.[1];
+  const isOurs = program !== undefined && !file.startsWith("dist/manager/page/assets/");
+  if (isOurs && !built.has(program)) rmSync(file);
 }
 
 const { writeCaches } = await import(`./${CODE_CACHE}`);

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -56,15 +56,17 @@ test("runs inner functions from the cache too", () => {
   expect(run()).toBe("old main-HASH.js");
 });
 
-test("ignores the cache of a V8 that differs", () => {
+test("ignores the cache of another Node.js, or of other flags", () => {
   compileAll();
   writeBundle("new");
+  const upgrade = 'Object.defineProperty(process, "version", { value: "v99.0.0" });';
+  expect(node(`${upgrade} runBundle("${bundle}")`)).toBe("new main-HASH.js");
   expect(run("--no-flush-bytecode")).toBe("new main-HASH.js");
 });
 
 test("ignores and replaces a cache that is cut short", () => {
   compileAll();
-  writeFileSync(`${bundle}.cache`, readFileSync(`${bundle}.cache`).subarray(0, 100));
+  truncateSync(`${bundle}.${process.version}-${process.arch}.cache`, 100);
   expect(run()).toBe("old main-HASH.js");
   expect(compileAll()).toBe(bundle);
 });

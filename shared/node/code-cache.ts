@@ -4,7 +4,7 @@
  *
  * INVARIANT: a bundle's name contains a hash of its text. V8 checks only the text's length.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -14,13 +14,20 @@ import { Script } from "node:vm";
 /** What a bundle's text evaluates to. */
 type Program = (require: NodeJS.Require, url: string) => Promise<void>;
 
-const cacheOf = (bundle: string): string => `${bundle}.cache`;
+/** Releases of Node.js patch V8 without changing the version that V8 checks. */
+const cacheOf = (bundle: string): string => `${bundle}.${process.version}-${process.arch}.cache`;
 
-/** V8 ignores the cache of another version of itself or of other flags, and compiles the text. */
+function readCache(bundle: string): { readonly cachedData?: Buffer } {
+  try {
+    return { cachedData: readFileSync(cacheOf(bundle)) };
+  } catch {
+    return {}; // the bundle only starts more slowly
+  }
+}
+
+/** V8 ignores a cache that was made with other flags, and compiles the text. */
 function load(bundle: string, filename: string): Script {
-  const cache = cacheOf(bundle);
-  const cached = existsSync(cache) && { cachedData: readFileSync(cache) };
-  return new Script(readFileSync(bundle, "utf8"), { filename, ...cached });
+  return new Script(readFileSync(bundle, "utf8"), { filename, ...readCache(bundle) });
 }
 
 /** @param bundle an absolute path */
