@@ -49,7 +49,7 @@ function partOf(frame: Runtime.CallFrame): string | undefined {
   const { url, functionName, lineNumber, columnNumber } = frame;
   if (functionName.startsWith("(")) return functionName;
   if (url.startsWith("node:")) return url.replace("internal/", "").split("/")[0];
-  if (!url.includes("/dist/")) return undefined;
+  if (!url.includes("/dist/bundles/")) return undefined;
   const map =
     sourceMaps.get(url) ??
     new SourceMap(JSON.parse(readFileSync(fileURLToPath(`${url}.map`), "utf8")));
