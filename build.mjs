@@ -75,4 +75,4 @@ for (const file of readdirSync("dist", { recursive: true }).map((name) => join("
 }
 
 const { writeCaches } = await import(`./${CODE_CACHE}`);
-writeCaches("dist/bundles");
+await writeCaches("dist/bundles");

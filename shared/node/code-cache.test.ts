@@ -19,7 +19,8 @@ function node(expression: string, ...flags: readonly string[]): string {
   const script = `const { runBundle, writeCaches } = require("${library}"); ${expression}`;
   return execFileSync(process.execPath, [...flags, "-e", script], { encoding: "utf8" }).trim();
 }
-const compileAll = (): string => node(`console.log(writeCaches("${bundles}").join())`);
+const compileAll = (): string =>
+  node(`writeCaches("${bundles}").then((all) => console.log(all.join()))`);
 const run = (...flags: readonly string[]): string => node(`runBundle("${bundle}")`, ...flags);
 
 function writeBundle(word: string): void {

@@ -4,11 +4,10 @@
  *
  * INVARIANT: a bundle's name contains a hash of its text. V8 checks only the text's length.
  */
-import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { setFlagsFromString } from "node:v8";
 import { Script } from "node:vm";
 
 /** What a bundle's text evaluates to. */
@@ -41,7 +40,10 @@ export function runBundle(bundle: string): Promise<void> {
  * Compiles all bundles below a folder for the Node.js that calls it.
  * @returns the bundles whose cache was missing or unusable
  */
-export function writeCaches(folder: string): readonly string[] {
+export async function writeCaches(folder: string): Promise<readonly string[]> {
+  // Here, because every thread's start loads this file.
+  const { setFlagsFromString } = await import("node:v8");
+  const { writeFileAtomic } = await import("./atomic-file.ts");
   const stale = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".js"))
     .map((name) => join(folder, name))
@@ -55,9 +57,7 @@ export function writeCaches(folder: string): readonly string[] {
     });
     setFlagsFromString("--lazy");
     // V8 has no checksum, so a cache must be whole before it has its name.
-    const draft = `${cacheOf(bundle)}.${process.pid}`;
-    writeFileSync(draft, script.createCachedData(), { flush: true });
-    renameSync(draft, cacheOf(bundle));
+    await writeFileAtomic(cacheOf(bundle), script.createCachedData(), 0o644);
   }
   return stale;
 }

@@ -1,6 +1,6 @@
 /** What a run measures of Skep and of SwarmKit alike. */
 import { table } from "../../../cli/output.ts";
-import { quantile } from "./process-usage.ts";
+import { quantile } from "../raft/quantile.ts";
 
 /** CPU times are the leader's. The lists have each task's time from its request to RUNNING, sorted. */
 export interface Figures {

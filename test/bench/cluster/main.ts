@@ -8,7 +8,7 @@
  *     npm run bench:cluster -- --kill               kills the leader instead of stopping it
  *     npm run bench:cluster -- --profile FOLDER     also where the leader's time goes; slower
  *     npm run bench:cluster -- --plot FILE.svg      from 10 to 10,000 agents
- *     npm run bench:cluster -- --swarmkit FOLDER    then the same with a clone of SwarmKit
+ *     npm run bench:cluster -- --swarmkit FOLDER    then a clone of SwarmKit, up to 1,000 agents
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";

@@ -4,10 +4,11 @@ import { traceText } from "../../../cli/commands/trace.ts";
 import { table } from "../../../cli/output.ts";
 import type { TraceReport } from "../../../shared/domain/trace-report.ts";
 import { eventually } from "../../lib/wait.ts";
+import { quantile } from "../raft/quantile.ts";
 import type { BenchCluster, CreatedService, Phase } from "./bench-cluster.ts";
 import { type Figures, tasksPerSecond } from "./figures.ts";
 import { joinTokens } from "./managers.ts";
-import { quantile, usageOf } from "./process-usage.ts";
+import { usageOf } from "./process-usage.ts";
 
 const BOUND_MS = 60_000;
 const COUNT_EVERY_MS = 1_000;

@@ -18,7 +18,3 @@ export function usageOf(pid: number): Usage {
   const rssKiB = Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0);
   return { cpuMs: ticks * MS_PER_TICK, rssMiB: Math.round(rssKiB / 1024) };
 }
-
-export function quantile(sorted: readonly number[], share: number): number {
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
-}

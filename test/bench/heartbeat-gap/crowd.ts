@@ -3,7 +3,7 @@ import { request } from "node:http";
 import { captureHello, Siege, says, saysNothing, saysTooMuch } from "../../lib/siege.ts";
 import { Fleet } from "../cluster/fleet-process.ts";
 import { type BenchManager, joinTokens } from "../cluster/managers.ts";
-import { quantile } from "../cluster/process-usage.ts";
+import { quantile } from "../raft/quantile.ts";
 
 const ATTACKER = "127.66.0.1";
 const TALKERS = 20;
