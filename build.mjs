@@ -59,6 +59,8 @@ function write(file, text) {
 
 // So that no thread has to start Node's loader for ES modules.
 write("dist/package.json", '{ "type": "commonjs" }\n');
+// As CommonJS, the declarations of the services would gain a default export in the next type check.
+write("dist/proto/package.json", '{ "type": "module" }\n');
 for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
   if (entryPoint === undefined) continue;
   const starter = join("dist", entryPoint.replace(/\.ts$/, ".js"));
