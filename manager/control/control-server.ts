@@ -25,6 +25,7 @@ import type { Rng } from "../../shared/rng.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
+import { type ClusterActionRequest, parseClusterAction } from "./cluster-actions.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
 import { named } from "./generated-name.ts";
@@ -132,6 +133,12 @@ export class Control {
   async actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<void> {
     await this.#lead(controlService.actOnService, request, signal, (bounded) =>
       this.actOnServiceHere(request, bounded),
+    );
+  }
+
+  actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<UpdateResult> {
+    return this.#lead(controlService.actOnCluster, request, signal, (bounded) =>
+      this.actOnClusterHere(request, bounded),
     );
   }
 
@@ -272,6 +279,15 @@ export class Control {
     const id = request.serviceId as ServiceId;
     await this.#ports.store.update((tx) => act(tx, find(tx, "service", id), now), signal);
     return {};
+  }
+
+  async actOnClusterHere(
+    request: ClusterActionRequest,
+    signal: AbortSignal,
+  ): Promise<UpdateResult> {
+    const act = parseClusterAction(request);
+    const now = this.#ports.now();
+    return { warnings: [...(await this.#ports.store.update((tx) => act(tx, now), signal))] };
   }
 
   async usageHere(request: UsageRequest, signal: AbortSignal): Promise<UsageResult> {

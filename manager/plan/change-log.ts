@@ -14,6 +14,7 @@ export class ChangeLog {
     config: new Map(),
     specRevision: new Map(),
     volume: new Map(),
+    volumeHome: new Map(),
   };
 
   note({ table, before, after }: Change): void {

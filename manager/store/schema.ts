@@ -13,6 +13,7 @@ import {
   decodeSpecRevision,
   decodeTask,
   decodeVolume,
+  decodeVolumeHome,
   encodeCluster,
   encodeConfig,
   encodeNetwork,
@@ -22,6 +23,7 @@ import {
   encodeSpecRevision,
   encodeTask,
   encodeVolume,
+  encodeVolumeHome,
 } from "../../shared/domain/gen/objects.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
@@ -127,6 +129,7 @@ export const SCHEMA: Schema = {
   config: { name: newestNamed },
   specRevision: { service: single((revision) => revision.serviceId) },
   volume: { name: volumeNamed },
+  volumeHome: { node: single((home) => home.nodeId) },
 };
 
 /** Pass only this table's objects. */
@@ -159,6 +162,7 @@ const CODECS: { readonly [T in TableName]: Codec<Tables[T], NonNullable<Messages
   secret: { encode: encodeSecret, decode: decodeSecret },
   config: { encode: encodeConfig, decode: decodeConfig },
   volume: { encode: encodeVolume, decode: decodeVolume },
+  volumeHome: { encode: encodeVolumeHome, decode: decodeVolumeHome },
 };
 const CODED = Object.keys(CODECS) as readonly TableName[];
 

@@ -12,6 +12,7 @@ import type {
   SpecRevision,
   Task,
   Volume,
+  VolumeHome,
 } from "../../shared/domain/objects.ts";
 import type { Origin } from "./entry-writer.ts";
 
@@ -25,6 +26,7 @@ export interface Tables {
   readonly config: Config;
   readonly specRevision: SpecRevision;
   readonly volume: Volume;
+  readonly volumeHome: VolumeHome;
 }
 
 export type TableName = keyof Tables;
@@ -43,6 +45,7 @@ export interface Indexes {
   readonly config: "name";
   readonly specRevision: "service";
   readonly volume: "name";
+  readonly volumeHome: "node";
 }
 
 export interface ReadTx {

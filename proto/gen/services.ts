@@ -8,6 +8,7 @@ export const controlService: {
   readonly update: Method<skep.v1.UpdateRequest.$Properties, skep.v1.UpdateResponse.$Properties>;
   readonly remove: Method<skep.v1.RemoveRequest.$Properties, skep.v1.RemoveResponse.$Properties>;
   readonly actOnService: Method<skep.v1.ServiceActionRequest.$Properties, skep.v1.ServiceActionResponse.$Properties>;
+  readonly actOnCluster: Method<skep.v1.ClusterActionRequest.$Properties, skep.v1.ClusterActionResponse.$Properties>;
   readonly queryUsage: Method<skep.v1.UsageQuery.$Properties, skep.v1.UsageAnswer.$Properties>;
   readonly queryLiveUsage: Method<skep.v1.LiveUsageQuery.$Properties, skep.v1.UsageAnswer.$Properties>;
   readonly leave: Method<skep.v1.LeaveRequest.$Properties, skep.v1.LeaveResponse.$Properties>;
@@ -17,6 +18,7 @@ export const controlService: {
   update: method("/skep.v1.Control/Update", skep.v1.UpdateRequest, skep.v1.UpdateResponse, false, false),
   remove: method("/skep.v1.Control/Remove", skep.v1.RemoveRequest, skep.v1.RemoveResponse, false, false),
   actOnService: method("/skep.v1.Control/ActOnService", skep.v1.ServiceActionRequest, skep.v1.ServiceActionResponse, false, false),
+  actOnCluster: method("/skep.v1.Control/ActOnCluster", skep.v1.ClusterActionRequest, skep.v1.ClusterActionResponse, false, false),
   queryUsage: method("/skep.v1.Control/QueryUsage", skep.v1.UsageQuery, skep.v1.UsageAnswer, false, false),
   queryLiveUsage: method("/skep.v1.Control/QueryLiveUsage", skep.v1.LiveUsageQuery, skep.v1.UsageAnswer, false, false),
   leave: method("/skep.v1.Control/Leave", skep.v1.LeaveRequest, skep.v1.LeaveResponse, false, false),

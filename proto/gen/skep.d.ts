@@ -1615,6 +1615,49 @@ export namespace skep {
             type $Shape = skep.v1.Volume.$Properties;
         }
 
+        interface IVolumeHome extends skep.v1.VolumeHome.$Properties {
+        }
+
+        class VolumeHome {
+
+            constructor(properties?: skep.v1.VolumeHome.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            nodeId: string;
+
+            static create(properties: skep.v1.VolumeHome.$Shape): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
+            static create(properties?: skep.v1.VolumeHome.$Properties): skep.v1.VolumeHome;
+
+            static encode(message: skep.v1.VolumeHome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace VolumeHome {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                nodeId?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.VolumeHome.$Properties;
+        }
+
         interface IEncryptionKey extends skep.v1.EncryptionKey.$Properties {
         }
 
@@ -1848,6 +1891,10 @@ export namespace skep {
 
             uiTokens: skep.v1.UiToken.$Properties[];
 
+            waitsForVolumes: boolean;
+
+            maxTasks: number;
+
             static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
             static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
 
@@ -1892,6 +1939,10 @@ export namespace skep {
 
                 uiTokens?: (skep.v1.UiToken.$Properties[]|null);
 
+                waitsForVolumes?: (boolean|null);
+
+                maxTasks?: (number|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -1925,7 +1976,9 @@ export namespace skep {
 
             volume?: (skep.v1.Volume.$Properties|null);
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume");
+            volumeHome?: (skep.v1.VolumeHome.$Properties|null);
+
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
             static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
@@ -1961,7 +2014,9 @@ export namespace skep {
 
                 volume?: (skep.v1.Volume.$Properties|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume");
+                volumeHome?: (skep.v1.VolumeHome.$Properties|null);
+
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome");
 
                 $unknowns?: Uint8Array[];
             }
@@ -1976,9 +2031,10 @@ export namespace skep {
               config?: skep.v1.Config.$Shape|null;
               specRevision?: skep.v1.SpecRevision.$Shape|null;
               volume?: skep.v1.Volume.$Shape|null;
+              volumeHome?: skep.v1.VolumeHome.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape })
             );
         }
 
@@ -3078,6 +3134,80 @@ export namespace skep {
             }
 
             type $Shape = skep.v1.ServiceActionResponse.$Properties;
+        }
+
+        interface IClusterActionRequest extends skep.v1.ClusterActionRequest.$Properties {
+        }
+
+        class ClusterActionRequest {
+
+            constructor(properties?: skep.v1.ClusterActionRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            action: string;
+
+            argumentsJson: Uint8Array;
+
+            static create(properties: skep.v1.ClusterActionRequest.$Shape): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
+            static create(properties?: skep.v1.ClusterActionRequest.$Properties): skep.v1.ClusterActionRequest;
+
+            static encode(message: skep.v1.ClusterActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ClusterActionRequest {
+
+            interface $Properties {
+
+                action?: (string|null);
+
+                argumentsJson?: (Uint8Array|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ClusterActionRequest.$Properties;
+        }
+
+        interface IClusterActionResponse extends skep.v1.ClusterActionResponse.$Properties {
+        }
+
+        class ClusterActionResponse {
+
+            constructor(properties?: skep.v1.ClusterActionResponse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            warnings: string[];
+
+            static create(properties: skep.v1.ClusterActionResponse.$Shape): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
+            static create(properties?: skep.v1.ClusterActionResponse.$Properties): skep.v1.ClusterActionResponse;
+
+            static encode(message: skep.v1.ClusterActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ClusterActionResponse {
+
+            interface $Properties {
+
+                warnings?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ClusterActionResponse.$Properties;
         }
 
         interface IAgentMessage extends skep.v1.AgentMessage.$Properties {

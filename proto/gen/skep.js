@@ -5558,6 +5558,142 @@ export const skep = $root.skep = (() => {
             return Volume;
         })();
 
+        v1.VolumeHome = (function() {
+
+            const VolumeHome = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeHome.prototype.id = "";
+
+            VolumeHome.prototype.meta = null;
+
+            VolumeHome.prototype.nodeId = "";
+
+            VolumeHome.create = function(properties) {
+                return new VolumeHome(properties);
+            };
+
+            VolumeHome.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.nodeId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeHome.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeHome();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            VolumeHome.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                    if (!$util.isString(message.nodeId))
+                        return "nodeId: string expected";
+                return null;
+            };
+
+            VolumeHome.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.VolumeHome";
+            };
+
+            return VolumeHome;
+        })();
+
         v1.EncryptionKey = (function() {
 
             const EncryptionKey = function (properties) {
@@ -6243,6 +6379,10 @@ export const skep = $root.skep = (() => {
 
             Cluster.prototype.uiTokens = $util.emptyArray;
 
+            Cluster.prototype.waitsForVolumes = false;
+
+            Cluster.prototype.maxTasks = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -6295,6 +6435,10 @@ export const skep = $root.skep = (() => {
                 if (message.uiTokens != null && message.uiTokens.length)
                     for (let i = 0; i < message.uiTokens.length; ++i)
                         $root.skep.v1.UiToken.encode(message.uiTokens[i], writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
+                if (message.waitsForVolumes != null && $Object.hasOwnProperty.call(message, "waitsForVolumes") && message.waitsForVolumes !== false)
+                    writer.uint32(/* id 31, wireType 0 =*/248).bool(message.waitsForVolumes);
+                if (message.maxTasks != null && $Object.hasOwnProperty.call(message, "maxTasks") && (typeof message.maxTasks === "object" ? message.maxTasks.low || message.maxTasks.high : message.maxTasks !== 0))
+                    writer.uint32(/* id 32, wireType 0 =*/256).uint64(message.maxTasks);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6442,6 +6586,24 @@ export const skep = $root.skep = (() => {
                             message.uiTokens.push($root.skep.v1.UiToken.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 31: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.waitsForVolumes = value;
+                            else
+                                delete message.waitsForVolumes;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.maxTasks = value;
+                            else
+                                delete message.maxTasks;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6537,6 +6699,12 @@ export const skep = $root.skep = (() => {
                             return "uiTokens." + error;
                     }
                 }
+                if (message.waitsForVolumes != null && $Object.hasOwnProperty.call(message, "waitsForVolumes"))
+                    if (typeof message.waitsForVolumes !== "boolean")
+                        return "waitsForVolumes: boolean expected";
+                if (message.maxTasks != null && $Object.hasOwnProperty.call(message, "maxTasks"))
+                    if (!$util.isInteger(message.maxTasks) && !(message.maxTasks && $util.isInteger(message.maxTasks.low) && $util.isInteger(message.maxTasks.high)))
+                        return "maxTasks: integer|Long expected";
                 return null;
             };
 
@@ -6576,11 +6744,13 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.volume = null;
 
+            StoreObject.prototype.volumeHome = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -6613,6 +6783,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.SpecRevision.encode(message.specRevision, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
                     $root.skep.v1.Volume.encode(message.volume, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                if (message.volumeHome != null && $Object.hasOwnProperty.call(message, "volumeHome"))
+                    $root.skep.v1.VolumeHome.encode(message.volumeHome, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6707,6 +6879,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.volume = $root.skep.v1.Volume.decode(reader, reader.size(), $undefined, _depth + 1, message.volume);
                             message.object = "volume";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.volumeHome = $root.skep.v1.VolumeHome.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeHome);
+                            message.object = "volumeHome";
                             continue;
                         }
                     }
@@ -6820,6 +6999,16 @@ export const skep = $root.skep = (() => {
                         let error = $root.skep.v1.Volume.verify(message.volume, _depth + 1);
                         if (error)
                             return "volume." + error;
+                    }
+                }
+                if (message.volumeHome != null && $Object.hasOwnProperty.call(message, "volumeHome")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.VolumeHome.verify(message.volumeHome, _depth + 1);
+                        if (error)
+                            return "volumeHome." + error;
                     }
                 }
                 return null;
@@ -10288,6 +10477,237 @@ export const skep = $root.skep = (() => {
             };
 
             return ServiceActionResponse;
+        })();
+
+        v1.ClusterActionRequest = (function() {
+
+            const ClusterActionRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClusterActionRequest.prototype.action = "";
+
+            ClusterActionRequest.prototype.argumentsJson = $util.newBuffer([]);
+
+            ClusterActionRequest.create = function(properties) {
+                return new ClusterActionRequest(properties);
+            };
+
+            ClusterActionRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.action);
+                if (message.argumentsJson != null && $Object.hasOwnProperty.call(message, "argumentsJson") && message.argumentsJson.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.argumentsJson);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClusterActionRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ClusterActionRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.action = value;
+                            else
+                                delete message.action;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.argumentsJson = value;
+                            else
+                                delete message.argumentsJson;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            ClusterActionRequest.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
+                    if (!$util.isString(message.action))
+                        return "action: string expected";
+                if (message.argumentsJson != null && $Object.hasOwnProperty.call(message, "argumentsJson"))
+                    if (!(message.argumentsJson && typeof message.argumentsJson.length === "number" || $util.isString(message.argumentsJson)))
+                        return "argumentsJson: buffer expected";
+                return null;
+            };
+
+            ClusterActionRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.ClusterActionRequest";
+            };
+
+            return ClusterActionRequest;
+        })();
+
+        v1.ClusterActionResponse = (function() {
+
+            const ClusterActionResponse = function (properties) {
+                this.warnings = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClusterActionResponse.prototype.warnings = $util.emptyArray;
+
+            ClusterActionResponse.create = function(properties) {
+                return new ClusterActionResponse(properties);
+            };
+
+            ClusterActionResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClusterActionResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ClusterActionResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            ClusterActionResponse.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.warnings != null && $Object.hasOwnProperty.call(message, "warnings")) {
+                    if (!$Array.isArray(message.warnings))
+                        return "warnings: array expected";
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        if (!$util.isString(message.warnings[i]))
+                            return "warnings: string[] expected";
+                }
+                return null;
+            };
+
+            ClusterActionResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.ClusterActionResponse";
+            };
+
+            return ClusterActionResponse;
         })();
 
         v1.AgentMessage = (function() {

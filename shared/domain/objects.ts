@@ -32,6 +32,7 @@ export type {
   UiToken,
   UpdateStatus,
   Volume,
+  VolumeHome,
 } from "./gen/objects.ts";
 
 /**

@@ -11,6 +11,8 @@ export interface LabelRule {
   /** Continues "expected …". */
   readonly expected: string;
   readonly accepts: (value: string) => boolean;
+  /** The feature level that brought the label. Absent: every node of a cluster knows it. */
+  readonly level?: number;
 }
 
 export const LABEL_PREFIX = "skep.";
@@ -47,6 +49,8 @@ export const NETWORK_LABELS: Readonly<Record<string, LabelRule>> = {
 
 export const REBALANCE_LABEL = "skep.rebalance";
 export const AFTER_LABEL = "skep.after";
+export const FAILOVER_LABEL = "skep.failover";
+export const VOLUME_LABEL = "skep.volume";
 
 export const SERVICE_LABELS: Readonly<Record<string, LabelRule>> = {
   ...NETWORK_LABELS,
@@ -61,6 +65,12 @@ export const SERVICE_LABELS: Readonly<Record<string, LabelRule>> = {
   "skep.cron.overlap": oneOf("skip", "queue", "replace"),
   "skep.cron.window": TIME,
   [REBALANCE_LABEL]: oneOf("auto", "off"),
+  [FAILOVER_LABEL]: {
+    expected: `never, or ${TIME.expected}`,
+    accepts: (value) => value === "never" || TIME.accepts(value),
+    level: 3,
+  },
+  [VOLUME_LABEL]: { ...oneOf("home", "anywhere", "shared"), level: 3 },
   [AFTER_LABEL]: {
     expected: `SERVICE:CONDITION,… with the conditions ${CONDITIONS.join(", ")}`,
     accepts: (value) => parseAfter(value) !== undefined,

@@ -47,6 +47,9 @@ export function serveControl(
   serve(controlService.actOnService, (request, signal) =>
     control.actOnServiceHere(request, signal),
   );
+  serve(controlService.actOnCluster, (request, signal) =>
+    control.actOnClusterHere(request, signal),
+  );
   serve(controlService.queryUsage, (request, signal) => control.usageHere(request, signal));
   serve(controlService.queryLiveUsage, (request, signal) =>
     control.liveUsageHere(checkLiveUsage(request), signal),

@@ -298,6 +298,10 @@ export interface Cluster {
   /** see Node.spec_since */
   readonly specSince?: number;
   readonly uiTokens?: readonly UiToken[];
+  /** a task waits for its volume's home; else it fails over */
+  readonly waitsForVolumes?: boolean;
+  /** absent: the limit follows from the managers' memory */
+  readonly maxTasks?: number;
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -317,6 +321,8 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.networkKeys.length > 0) wire.networkKeys = value.networkKeys.map(encodeEncryptionKey);
   if (value.specSince !== undefined) wire.specSince = value.specSince;
   if (value.uiTokens !== undefined) wire.uiTokens = value.uiTokens.map(encodeUiToken);
+  if (value.waitsForVolumes !== undefined) wire.waitsForVolumes = value.waitsForVolumes;
+  if (value.maxTasks !== undefined) wire.maxTasks = value.maxTasks;
   return wire;
 }
 
@@ -337,6 +343,8 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   };
   if (wire.specSince !== undefined && wire.specSince !== null) value.specSince = wire.specSince;
   if (wire.uiTokens?.length) value.uiTokens = decodeList(wire.uiTokens, decodeUiToken);
+  if (wire.waitsForVolumes) value.waitsForVolumes = wire.waitsForVolumes;
+  if (wire.maxTasks) value.maxTasks = wire.maxTasks;
   return value;
 }
 
@@ -484,6 +492,32 @@ export function decodeVolume(wire: skep.v1.Volume.$Properties): Volume {
     spec: parseJsonBytes<object>(wire.specJson, "spec"),
   };
   if (wire.stateJson?.length) value.state = parseJsonBytes<object>(wire.stateJson, "state");
+  return value;
+}
+
+/** The node that holds a local named volume. */
+export interface VolumeHome {
+  /** the volume's name */
+  readonly id: string;
+  readonly meta: Meta;
+  readonly nodeId: NodeId;
+}
+
+export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Properties {
+  const wire: skep.v1.VolumeHome.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    nodeId: value.nodeId,
+  };
+  return wire;
+}
+
+export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHome {
+  const value: Draft<VolumeHome> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    nodeId: (wire.nodeId ?? "") as NodeId,
+  };
   return value;
 }
 
