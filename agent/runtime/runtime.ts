@@ -70,8 +70,8 @@ export interface Observed {
   readonly exitCode: number;
   readonly oomKilled: boolean;
   /**
-   * Whether the engine ended after an exit with 0. If the agent missed the exit, it assumes that
-   * the engine stopped the container, and the task fails.
+   * Whether the engine or the machine ended after the exit. If the agent missed the exit, it assumes
+   * that this stopped the container: the task fails, as interrupted.
    */
   readonly engineEndedSince?: boolean;
   readonly error: string;

@@ -105,7 +105,7 @@ const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
   [
     "starting, container vanished",
     { state: "starting" },
-    become("failed", "starting", "No such container"),
+    become("failed", "interrupted", "No such container"),
   ],
   ["running", { state: "running", observed: running }, wait],
   [
@@ -116,7 +116,12 @@ const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
   [
     "running, exited 0 as the engine ended",
     { state: "running", observed: container("exited", { engineEndedSince: true }) },
-    become("failed", "started", "the container engine stopped it as it ended"),
+    become("failed", "interrupted", "the container engine stopped it as it ended"),
+  ],
+  [
+    "running, found dead after a power cut",
+    { state: "running", observed: container("exited", { exitCode: 255, engineEndedSince: true }) },
+    become("failed", "interrupted", "task: non-zero exit (255)"),
   ],
   [
     "running, exited 1",
@@ -128,7 +133,7 @@ const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
     { state: "running", observed: container("exited", { exitCode: 137, oomKilled: true }) },
     become("failed", "started", "task: non-zero exit (137): out of memory"),
   ],
-  ["running, vanished", { state: "running" }, become("failed", "started", "No such container")],
+  ["running, vanished", { state: "running" }, become("failed", "interrupted", "No such container")],
   ["running, unhealthy", { state: "running", observed: unhealthyRunning }, stop("unhealthy")],
   [
     "running, unhealthy, exited 0 on the signal",

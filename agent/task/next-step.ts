@@ -2,6 +2,7 @@
  * Chooses the next step for one task. States and messages are Swarm's: errors reject a task before
  * STARTING, and fail it from then on. An exited container never starts again.
  */
+import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import { isTerminal, taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { Observed } from "../runtime/runtime.ts";
@@ -107,7 +108,7 @@ function stepsToNothing(view: TaskView, observed: Observed | undefined): TaskSte
 }
 
 function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskStep {
-  if (observed === undefined) return become("failed", "starting", NO_CONTAINER);
+  if (observed === undefined) return become("failed", INTERRUPTED, NO_CONTAINER);
   if (observed.state === "created") {
     return observed.error === ""
       ? { kind: "start" }
@@ -117,7 +118,7 @@ function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskSte
     // Without a health check it was briefly RUNNING, which orchestrators rely on.
     if (observed.health === "none" && !view.unhealthy) return become("running", "started");
     const err = exitError(view, observed);
-    return err === undefined ? become("running", "started") : become("failed", "starting", err);
+    return err === undefined ? become("running", "started") : failed(view, observed, err);
   }
   if (observed.health === "unhealthy" || view.unhealthy)
     return { kind: "stop", because: "unhealthy" };
@@ -126,11 +127,12 @@ function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskSte
 }
 
 function stepOfRunning(view: TaskView, observed: Observed | undefined): TaskStep {
-  if (observed === undefined) return become("failed", "started", NO_CONTAINER);
-  if (observed.state === "created") return become("failed", "started", "container is not running");
+  if (observed === undefined) return become("failed", INTERRUPTED, NO_CONTAINER);
+  if (observed.state === "created")
+    return become("failed", INTERRUPTED, "container is not running");
   if (observed.state === "exited") {
     const err = exitError(view, observed);
-    return err === undefined ? become("complete", "finished") : become("failed", "started", err);
+    return err === undefined ? become("complete", "finished") : failed(view, observed, err);
   }
   if (observed.health === "unhealthy" || view.unhealthy) {
     // Other nodes must stop using its name and address first.
@@ -138,6 +140,12 @@ function stepOfRunning(view: TaskView, observed: Observed | undefined): TaskStep
     return told ? { kind: "stop", because: "unhealthy" } : { kind: "announce" };
   }
   return view.networking === "attached" ? { kind: "connect" } : WAIT;
+}
+
+function failed(view: TaskView, observed: Observed, err: string): TaskStep {
+  const isOwn = view.unhealthy || observed.oomKilled || observed.engineEndedSince !== true;
+  const phase = view.state === "starting" ? "starting" : "started";
+  return become("failed", isOwn ? phase : INTERRUPTED, err);
 }
 
 /** In Swarm's words; undefined for a success. */

@@ -221,8 +221,8 @@ export class DockerRuntime implements Runtime {
     const observed = observedFrom(taskId, container);
     this.#checks.see(observed);
     await this.#processes.see(observed);
-    const { exitCode, finishedMs } = observed;
-    if (exitCode !== 0 || finishedMs === null) return observed;
+    const { finishedMs } = observed;
+    if (finishedMs === null) return observed;
     const engineEndedSince = await this.#life.hasEndedSince(finishedMs, signal);
     return { ...observed, engineEndedSince };
   }

@@ -266,7 +266,11 @@ export class FakeRuntime implements Runtime {
 
   /** Like a power loss: no events. */
   reboot(): void {
-    for (const { taskId } of this.#containers.values()) this.exit(taskId, KILLED);
+    for (const container of this.#containers.values()) {
+      this.exit(container.taskId, KILLED);
+      if (container.observed.state !== "exited") continue;
+      container.observed = { ...container.observed, engineEndedSince: true };
+    }
     this.#queued = [];
     this.#emit({ kind: "resync" });
   }

@@ -60,6 +60,7 @@ export interface TaskRecords {
 }
 
 const EXIT_POLL_MS = 200;
+const WENT_DOWN = "the machine or the shim of the process went down; its exit code is unknown";
 const KILL_BOUND_MS = 10_000;
 const CGROUP_ROUNDS = 50;
 const CGROUP_PAUSE_MS = 20;
@@ -222,7 +223,7 @@ export class ProcessRuntime implements Runtime {
     const record = {
       exitCode: KILLED,
       oomKilled: false,
-      error: "the machine or the shim of the process went down; its exit code is unknown",
+      error: WENT_DOWN,
       finishedMs: this.#options.clock.now(),
     };
     writeDocument(folder, "exit.json", record);
@@ -407,6 +408,7 @@ function observed(
     exitCode: exit?.exitCode ?? 0,
     oomKilled: exit?.oomKilled ?? false,
     error: exit?.error ?? "",
+    ...(exit?.error === WENT_DOWN && { engineEndedSince: true }),
     startedMs: started?.startedMs ?? null,
     finishedMs: exit?.finishedMs ?? null,
     ports:
