@@ -4,9 +4,8 @@
  */
 import type { skep } from "../../proto/messages.ts";
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
-import { encodeNodeDescription, encodeTaskStatus } from "../../shared/domain/gen/objects.ts";
+import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDescription, TaskStatus } from "../../shared/domain/objects.ts";
-import { taskStateNumber } from "../../shared/domain/task-state.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
@@ -16,11 +15,12 @@ import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/version.ts";
 import type { NetworkLoop } from "../network/network-loop.ts";
-import type { ClusterUpdate, JoinedNode } from "../node/lifecycle.ts";
+import type { JoinedNode } from "../node/lifecycle.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";
-import { decodeAssignments, decodeLogDriver } from "./decode-assignments.ts";
+import { decodeAssignments, decodeClusterUpdate, decodeLogDriver } from "./decode-assignments.ts";
 import { ManagerChoice } from "./next-manager.ts";
-import { StatusReporter } from "./status-reporter.ts";
+import { PathWatch, type Probe } from "./path-watch.ts";
+import { encodeReport, StatusReporter } from "./status-reporter.ts";
 import type { TaskStreamClient } from "./task-streams.ts";
 
 type AgentMessage = skep.v1.AgentMessage.$Properties;
@@ -34,6 +34,7 @@ export type PublishStream = MessageStream<
 export interface ManagerConnection {
   readonly session: MessageStream<ManagerMessage, AgentMessage>;
   publishLogs(signal: AbortSignal): PublishStream;
+  readonly probe?: Probe;
   close(): void;
 }
 export type Connect = (addr: string, signal: AbortSignal) => ManagerConnection;
@@ -80,6 +81,7 @@ const MAX_HEALTH_OUTPUT = 4_096;
 
 interface Live {
   readonly connection: ManagerConnection;
+  readonly path: PathWatch | undefined;
   welcomed: boolean;
   periodMs: number;
   timeoutMs: number;
@@ -176,7 +178,7 @@ export class AgentSession {
     }
     const { clock } = this.#options;
     const connection = this.#options.connect(addr, signal);
-    const live = this.#begin(connection);
+    const live = this.#begin(addr, connection);
     const startedAt = clock.now();
     const ended = new Promise<ClusterError | undefined>((resolve) =>
       connection.session.onClose(resolve),
@@ -186,6 +188,7 @@ export class AgentSession {
     void this.#awaitWelcome(live);
     live.described = JSON.stringify(description);
     this.#send(live, { hello: this.#hello(description) });
+    if (this.#choice.isEager) live.path?.expectAnswer();
     const error = await ended;
     this.#end(live);
     if (live.welcomed && clock.now() - startedAt >= LASTING_MS) this.#choice.lasted();
@@ -205,9 +208,15 @@ export class AgentSession {
     live.connection.session.fail(new ClusterError("DEADLINE_EXCEEDED", reason));
   }
 
-  #begin(connection: ManagerConnection): Live {
+  #begin(addr: string, connection: ManagerConnection): Live {
+    const { probe } = connection;
+    const reconnect = (): void => {
+      this.#choice.prefer(addr);
+      this.#giveUp(live, "the network is back after a gap");
+    };
     const live: Live = {
       connection,
+      path: probe && new PathWatch(probe, this.#options.clock, reconnect),
       welcomed: false,
       periodMs: 0,
       timeoutMs: WELCOME_TIMEOUT_MS,
@@ -238,6 +247,7 @@ export class AgentSession {
     if (this.#live === live) this.#live = undefined;
     this.#options.logs?.reset();
     this.#options.networks?.reset();
+    live.path?.stop();
     live.connection.close();
     if (!live.welcomed) return;
     this.#welcomeTimeoutMs = Math.max(WELCOME_TIMEOUT_MS, live.timeoutMs);
@@ -266,6 +276,7 @@ export class AgentSession {
   #hear(live: Live, message: ManagerMessage): void {
     live.heardAt = this.#options.clock.now();
     live.heard = true;
+    live.path?.stop();
     if (message.welcome) this.#welcome(live, message.welcome);
     else if (message.redirect) {
       live.redirect = message.redirect;
@@ -292,6 +303,7 @@ export class AgentSession {
     live.periodMs = welcome.heartbeatPeriodMs || 1_000;
     live.timeoutMs = welcome.heartbeatTimeoutMs || 3 * live.periodMs;
     this.#lastSession = welcome.sessionId ?? "";
+    this.#choice.welcomed(live.periodMs);
     if (this.#stop !== undefined) {
       this.#send(live, { stopping: { tasksRunOn: this.#stop.tasksRunOn } });
     }
@@ -321,7 +333,8 @@ export class AgentSession {
     if (change.complete) {
       const stored = change.tasks.map(({ task }) => task);
       this.#reporter.catchUp(worker.statuses(), stored);
-      this.#flushSoon();
+      // Before the acknowledgement, after which a node that was down is ready.
+      this.#sendStatuses();
     }
     live.resultsIn = assignments.resultsIn ?? "";
     this.#send(live, { assignmentsAck: { resultsIn: live.resultsIn } });
@@ -334,12 +347,7 @@ export class AgentSession {
     }
     this.#learnManagers(view.managers ?? []);
     this.#options.worker.setDefaultLogDriver(decodeLogDriver(view));
-    const update: Partial<ClusterUpdate> = {
-      ...(view.rootCaPem?.length && { rootCaPem: new TextDecoder().decode(view.rootCaPem) }),
-      ...(view.desiredRole && { desiredRole: view.desiredRole as "worker" | "manager" }),
-      renewCertificate: view.renewCertificate ?? false,
-    };
-    this.#options.membership.learn(update);
+    this.#options.membership.learn(decodeClusterUpdate(view));
   }
 
   #learnManagers(peers: readonly skep.v1.ManagerPeer.$Properties[]): void {
@@ -373,16 +381,7 @@ export class AgentSession {
     const live = this.#live;
     if (live === undefined || !live.welcomed || live.blocked) return;
     const report = this.#reporter.next();
-    if (report === undefined) return;
-    const updates = report.updates.map(([taskId, status, skipped]) => ({
-      taskId,
-      status: encodeTaskStatus(status),
-      skipped: skipped.map(({ state, timestampMs }) => ({
-        state: taskStateNumber(state),
-        timestampMs,
-      })),
-    }));
-    this.#send(live, { statuses: { seq: report.seq, updates } });
+    if (report !== undefined) this.#send(live, { statuses: encodeReport(report) });
   }
 
   #offer(message: AgentMessage): boolean {
@@ -427,6 +426,7 @@ export class AgentSession {
       live.heard = false;
       if (needed && !live.blocked) {
         this.#send(live, { heartbeat: { seq: ++this.#heartbeatSeq, loopLagMs: lateMs } });
+        if (this.#choice.isEager) live.path?.expectAnswer();
       }
     }
   }

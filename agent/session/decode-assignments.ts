@@ -4,6 +4,7 @@ import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, SecretId, TaskId } from "../../shared/ids.ts";
+import type { ClusterUpdate } from "../node/lifecycle.ts";
 import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 
 export function decodeAssignments(wire: skep.v1.Assignments.$Properties): AssignmentChange {
@@ -39,5 +40,13 @@ function decodeSpec(wire: skep.v1.AssignedSpec.$Properties): AssignedSpec {
       id: id ?? "",
       spec: parseJsonBytes<NetworkSpec>(specJson ?? new Uint8Array(), "network spec"),
     })),
+  };
+}
+
+export function decodeClusterUpdate(view: skep.v1.ClusterView.$Properties): Partial<ClusterUpdate> {
+  return {
+    ...(view.rootCaPem?.length && { rootCaPem: new TextDecoder().decode(view.rootCaPem) }),
+    ...(view.desiredRole && { desiredRole: view.desiredRole as "worker" | "manager" }),
+    renewCertificate: view.renewCertificate ?? false,
   };
 }

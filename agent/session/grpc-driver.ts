@@ -7,6 +7,7 @@ import { SERVER_NAMES } from "../../shared/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { Connect } from "./agent-session-loop.ts";
+import { probePath } from "./path-probe-driver.ts";
 
 /** Heartbeats find a dead manager sooner, and pings cost a leader as much as they do. */
 const KEEPALIVE_MS = 120_000;
@@ -41,6 +42,8 @@ export class ManagerChannels {
     return {
       session,
       publishLogs: (publishing) => channel.open(logsService.publish, { signal: publishing }),
+      // A connection that has lost packets waits ever longer before it sends again.
+      probe: (probing) => probePath(address, () => this.#timedOut.add(channel), probing),
       close: () => {
         if (isReusable && !this.#standby.has(address)) this.#standby.set(address, channel);
         else channel.close();

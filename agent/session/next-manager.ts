@@ -11,6 +11,11 @@ export interface Attempt {
 
 const FIRST_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 2_000;
+/** The managers count a gap until the agent is back, so its pauses are short while that matters. */
+const EAGER_PAUSE_MS = 400;
+const EAGER_FAILURES = 200;
+/** With a longer period the cluster is large, and its leader could not bear eager agents. */
+const EAGER_PERIOD_MS = 1_000;
 /** Spreads the agents that have lost their leader. */
 const JITTER_MS = 20;
 /** Managers that disagree about the leader could redirect an agent forever. */
@@ -23,6 +28,7 @@ export class ManagerChoice {
   #hint: string | undefined;
   #redirects = 0;
   #failures = 0;
+  #isEager = false;
 
   constructor(managers: readonly string[], rng: Rng) {
     this.#managers = managers;
@@ -40,12 +46,29 @@ export class ManagerChoice {
     if (this.#hint !== undefined) {
       const addr = this.#hint;
       this.#hint = undefined;
+      // If this manager fails, the others come first.
+      if (this.#managers.includes(addr)) this.#at = this.#managers.indexOf(addr) + 1;
       return { addr, delayMs: this.#redirects > MAX_FREE_REDIRECTS ? this.#pause() : 0 };
     }
     const addr = this.#managers[this.#at % Math.max(1, this.#managers.length)];
     if (addr === undefined) return undefined;
     this.#at++;
     return { addr, delayMs: this.#pause() };
+  }
+
+  /** Whether the agent had a session in a cluster that notices a gap within seconds. */
+  get isEager(): boolean {
+    return this.#isEager;
+  }
+
+  welcomed(periodMs: number): void {
+    this.#isEager = periodMs <= EAGER_PERIOD_MS;
+  }
+
+  /** The next attempt goes to this manager, at once. */
+  prefer(addr: string): void {
+    this.#hint = addr;
+    this.#redirects = 0;
   }
 
   /** Resets the delays. */
@@ -69,7 +92,11 @@ export class ManagerChoice {
     if (this.#failures === 0) return 0;
     const rounds = Math.floor(this.#failures / Math.max(1, this.#managers.length));
     if (rounds === 0) return jitterMs;
-    const ceiling = Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.min(rounds, 16));
+    const isGap = this.#isEager && this.#redirects === 0 && this.#failures < EAGER_FAILURES;
+    const ceiling = Math.min(
+      isGap ? EAGER_PAUSE_MS : MAX_PAUSE_MS,
+      FIRST_PAUSE_MS * 2 ** Math.min(rounds, 16),
+    );
     return ceiling / 2 + this.#rng.fraction() * (ceiling / 2);
   }
 }

@@ -5,10 +5,12 @@
  * INVARIANT: each status is waiting or in flight until it is acknowledged or replaced by a newer
  * one. When the connection is lost, statuses in flight wait again.
  */
+import type { skep } from "../../proto/messages.ts";
+import { encodeTaskStatus } from "../../shared/domain/gen/objects.ts";
 import type { StateTime } from "../../shared/domain/milestones.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 
 type Update = readonly [id: TaskId, status: TaskStatus, skipped: readonly StateTime[]];
@@ -86,4 +88,18 @@ export class StatusReporter {
       if (theirs !== undefined && !isSameStatus(status, theirs)) this.note(id, status);
     }
   }
+}
+
+export function encodeReport({ seq, updates }: StatusReport): skep.v1.TaskStatusBatch.$Properties {
+  return {
+    seq,
+    updates: updates.map(([taskId, status, skipped]) => ({
+      taskId,
+      status: encodeTaskStatus(status),
+      skipped: skipped.map(({ state, timestampMs }) => ({
+        state: taskStateNumber(state),
+        timestampMs,
+      })),
+    })),
+  };
 }
