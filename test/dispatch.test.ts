@@ -298,20 +298,40 @@ describe("a node", () => {
     expect(refused[0]).toContain("not part of this cluster");
   });
 
-  test("that is down for a day leaves its tasks orphaned", async () => {
+  test("that is down for a day leaves its replaced tasks orphaned", async () => {
     const { clock, leader, agent, state } = bench();
     await createNodes(leader, "n1");
     const { kill } = agent("n1");
-    await createTasks(leader, "n1", "t1");
+    await createTasks(leader, "n1", "t1", "t2");
     await clock.advance(5_000);
     kill();
     await clock.advance(10_000);
+    await desire(leader, "t1", "shutdown");
     clock.freeze(23 * 3_600_000);
     await clock.advance(120_000);
     expect(state("t1")).toBe("running");
     clock.freeze(3_600_000);
     await clock.advance(120_000);
-    expect(state("t1")).toBe("orphaned");
+    expect([state("t1"), state("t2")]).toEqual(["orphaned", "running"]);
+  });
+
+  test("that returns from a power cut is ready only once its tasks' ends are stored", async () => {
+    const { clock, leader, agent, state, nodeState } = bench();
+    await createNodes(leader, "n1");
+    const { runtime, isolate } = agent("n1");
+    await createTasks(leader, "n1", "t1");
+    await clock.advance(5_000);
+    isolate(true);
+    runtime.reboot();
+    await clock.advance(10_000);
+    const seen = new Set<string>();
+    leader.store.watch(
+      () => {},
+      () => void seen.add(`${nodeState("n1")} ${state("t1")}`),
+    );
+    isolate(false);
+    await clock.advance(10_000);
+    expect([...seen]).toEqual(["down failed", "ready failed"]);
   });
 });
 

@@ -3,6 +3,7 @@
  * of the old managers. Pure.
  */
 import type { Instant } from "../../shared/clock.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { State } from "../store/state.ts";
@@ -32,7 +33,7 @@ function formerManager(node: Node, now: Instant): Node {
     status: {
       ...node.status,
       state: "down",
-      message: "was a manager until the swarm was restored from a backup: it must join again",
+      message: DOWN_BECAUSE.restored,
     },
     downSinceMs: now,
   };

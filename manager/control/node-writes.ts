@@ -1,6 +1,7 @@
 /** Changes and removes nodes. */
 import type { Instant } from "../../shared/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/document.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
@@ -107,7 +108,7 @@ export function leaveNode(tx: WriteTx, id: NodeId, now: Instant): void {
   if (node.status.state === "down") return;
   tx.update("node", {
     ...node,
-    status: { ...node.status, state: "down", message: "node has left the swarm" },
+    status: { ...node.status, state: "down", message: DOWN_BECAUSE.left },
     downSinceMs: now,
   });
 }

@@ -75,7 +75,7 @@ export class LeaderLoop {
     this.#lead = lead;
     this.#time = new RunningTime(options.clock.now(), 2 * SWEEP_MS);
     this.#timing = options.store.view((tx) => timingIn(tx));
-    this.#liveness = new Liveness(this.#timing);
+    this.#liveness = new Liveness(this.#timing, ownNode(options)?.id);
     this.#views = new ClusterViews(options, () => this.#timing.periodMs);
     this.#outgoing = new Outgoing(options.clock, (sessions) => this.#flush(sessions));
     this.#specs = new SpecSource(options.logger);
@@ -146,7 +146,7 @@ export class LeaderLoop {
     stream: AgentStream,
     peer: string,
   ): DispatcherSession {
-    const { store, logger } = this.#options;
+    const { store, clock, logger } = this.#options;
     checkProtocol(wire.protocolVersion);
     const node = store.view((tx) => tx.get("node", nodeId));
     if (node === undefined) throw removed(nodeId);
@@ -155,11 +155,17 @@ export class LeaderLoop {
     if (earlier !== undefined) this.#replace(earlier, wire.previousSession ?? "");
     const introduction = this.#incoming.hello(nodeId, wire, peer);
     const session = this.#welcome(node, stream);
-    this.#reports.node(nodeId, {
-      state: { state: "ready", message: "", at: this.#options.clock.now() },
-      ...introduction,
-    });
-    this.#loadTasks(session);
+    this.#reports.node(nodeId, introduction);
+    const tasks = this.#loadTasks(session);
+    const becomeReady = (): void => {
+      if (this.#sessions.get(nodeId) !== session) return;
+      this.#reports.node(nodeId, { state: { state: "ready", message: "", at: clock.now() } });
+    };
+    // After a power cut its tasks still count as running, and would displace their replacements.
+    const isStale =
+      node.status.state === "down" && tasks.some((task) => task.status.state === "running");
+    if (isStale) session.whenReported(becomeReady);
+    else becomeReady();
     this.#openNetworks(session);
     logger.debug({ node: nodeId, session: session.id, peer: stream.peer }, "agent connected");
     for (const listener of this.#listeners) listener(nodeId, true);
@@ -199,11 +205,12 @@ export class LeaderLoop {
     earlier.fail(new ClusterError("ABORTED", "replaced by a newer session of the same node"));
   }
 
-  #loadTasks(session: DispatcherSession): void {
+  #loadTasks(session: DispatcherSession): readonly Task[] {
     const tasks = this.#options.store.view((tx) => tx.by("task", "node", session.nodeId));
     for (const task of tasks) session.assignments.note(task.id, task);
     this.#window.opened(session);
     this.#wake(session);
+    return tasks;
   }
 
   #openNetworks(session: DispatcherSession): void {
@@ -460,6 +467,12 @@ export function redirectTo(consensus: Consensus, reason: string): skep.v1.Redire
   const managers = managerPeers(consensus.status().members);
   const leader = managers.find((peer) => peer.leader);
   return leader === undefined ? { managers, reason } : { leader, managers, reason };
+}
+
+function ownNode({ store, consensus }: DispatcherOptions): Node | undefined {
+  const { members, raftId } = consensus.status();
+  const own = members.find((member) => member.raftId === raftId);
+  return own && store.view((tx) => tx.get("node", own.nodeId));
 }
 
 function removed(nodeId: NodeId): ClusterError {

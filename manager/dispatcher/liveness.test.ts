@@ -157,15 +157,43 @@ describe("the brake on mass failures", () => {
     expect(down).toEqual([]);
   });
 
-  test("does not apply to clusters of a few nodes", () => {
-    const { down } = run(live(5), 0, 4_000, []);
-    expect(down).toHaveLength(5);
+  test("does not apply to most of a few nodes", () => {
+    const { down } = run(live(5), 0, 4_000, [n0]);
+    expect(down).toHaveLength(4);
   });
 
   test("engages when every stream breaks because the leader's network failed", () => {
     const liveness = live(10);
     for (const id of ids(10)) liveness.disconnect(id, `s-${id}`, 0);
     expect(run(liveness, 250, 4_000, []).down).toEqual([]);
+  });
+});
+
+describe("a leader that hears no other node", () => {
+  function leading(count: number): Liveness {
+    const liveness = new Liveness(timingOf(undefined, count), n0);
+    for (const id of ids(count)) liveness.connect(id, `s-${id}`, 0);
+    return liveness;
+  }
+
+  test.each([2, 3, 10])("waits 15 s more, among %i nodes", (count) => {
+    const { down } = run(leading(count), 0, 30_000, [n0]);
+    expect(down).toEqual(
+      ids(count)
+        .slice(1)
+        .map((id) => [id, 18_000]),
+    );
+  });
+
+  test("keeps all that are back within that time, also one after the other", () => {
+    const liveness = leading(3);
+    expect(run(liveness, 0, 15_750, [n0]).down).toEqual([]);
+    expect(run(liveness, 16_000, 17_750, ids(2)).down).toEqual([]);
+    expect(run(liveness, 18_000, 30_000, ids(3)).down).toEqual([]);
+  });
+
+  test("does not wait while it hears one", () => {
+    expect(run(leading(3), 0, 30_000, ids(2)).down).toEqual([["n2", 3_000]]);
   });
 });
 

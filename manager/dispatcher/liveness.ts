@@ -5,7 +5,8 @@
  * - an agent that reports a hang of its event loop gets that much longer;
  * - after a broken stream the agent has `reconnectMs` to come back;
  * - an agent that stops and leaves its tasks running has `restartMs`;
- * - when most nodes vanish at once, the brake waits, because our own network is the likely cause;
+ * - when most nodes vanish at once, or all but our own, the brake waits, because our own network is
+ *   the likely cause;
  * - while a crowd of nodes comes back, none goes down: the rest may wait for a handshake, or for
  *   TCP to send again. The more are missing, the longer the leader waits for the next one.
  *
@@ -87,12 +88,15 @@ interface MassReturn {
 
 export class Liveness {
   #timing: Timing;
+  readonly #own: NodeId | undefined;
   readonly #nodes = new Map<NodeId, Presence>();
   #brakeSince: Instant | undefined;
   #massReturn: MassReturn | undefined;
 
-  constructor(timing: Timing) {
+  /** @param own the leader's node, whose agent it hears without a network */
+  constructor(timing: Timing, own?: NodeId) {
     this.#timing = timing;
+    this.#own = own;
   }
 
   retime(timing: Timing): void {
@@ -159,10 +163,14 @@ export class Liveness {
     const overdue: NodeId[] = [];
     const unknown: NodeId[] = [];
     let suspects = 0;
+    const others = { heard: 0, suspects: 0 };
     // Thousands of nodes would be written twice, while the leader is busy with their return.
     const lastReturn = this.#massReturn?.back.size ? this.#massReturn.quietSince : -Infinity;
     for (const [nodeId, presence] of this.#nodes) {
-      if (this.#suspect(presence, now)) suspects++;
+      const isSuspect = this.#suspect(presence, now);
+      if (isSuspect) suspects++;
+      if (nodeId !== this.#own && presence.kind !== "restarting")
+        others[isSuspect ? "suspects" : "heard"]++;
       if (now >= this.#deadline(presence)) overdue.push(nodeId);
       else if (
         presence.kind === "unknown" &&
@@ -173,8 +181,11 @@ export class Liveness {
         unknown.push(nodeId);
       }
     }
-    const most = this.#nodes.size >= BRAKE_MIN_NODES && suspects * 2 > this.#nodes.size;
-    const brake = this.#applyBrake(overdue.length, most, now);
+    const isAlone = this.#own !== undefined && others.suspects > 0 && others.heard === 0;
+    const most =
+      isAlone || (this.#nodes.size >= BRAKE_MIN_NODES && suspects * 2 > this.#nodes.size);
+    const { brakeMs, aloneMs } = this.#timing;
+    const brake = this.#applyBrake(overdue.length, most, isAlone ? aloneMs : brakeMs, now);
     const isBraking = this.#brakeSince !== undefined && brake !== "gave-up";
     const held = this.#areReturning(most, suspects, now) || isBraking;
     const down = held ? [] : overdue.sort().map((nodeId) => this.#bury(nodeId));
@@ -208,7 +219,7 @@ export class Liveness {
    * | e | yes | on, not spent | -   | no node goes down |
    * | f | yes | on, spent     | -   | gave up; overdue go down until the release |
    */
-  #applyBrake(overdue: number, most: boolean, now: Instant): Sweep["brake"] {
+  #applyBrake(overdue: number, most: boolean, forMs: number, now: Instant): Sweep["brake"] {
     if (!most) {
       if (this.#brakeSince === undefined) return undefined;
       this.#brakeSince = undefined;
@@ -219,7 +230,7 @@ export class Liveness {
       this.#brakeSince = now;
       return "engaged";
     }
-    return now - this.#brakeSince >= this.#timing.brakeMs ? "gave-up" : undefined;
+    return now - this.#brakeSince >= forMs ? "gave-up" : undefined;
   }
 
   /** Below the timeout, because nodes that were cut off together time out one by one. */

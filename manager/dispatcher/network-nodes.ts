@@ -1,4 +1,5 @@
 /** Finds changes of a node that matter to other nodes' networks. */
+import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../is-same.ts";
 import { dataAddressOf } from "./data-addresses.ts";
@@ -30,6 +31,6 @@ export function samePlace(a: Node, b: Node): boolean {
     networkHostOf(a) === networkHostOf(b) &&
     dataAddressOf(a) === dataAddressOf(b) &&
     a.description?.runtime === b.description?.runtime &&
-    (a.status.state === "down") === (b.status.state === "down")
+    absenceOf(a) === absenceOf(b)
   );
 }

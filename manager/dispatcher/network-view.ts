@@ -33,6 +33,7 @@ import {
   type ServiceRow,
   serviceRow,
 } from "./network-wire.ts";
+import { ServingTasks } from "./serving-tasks.ts";
 import { SetMap } from "./set-map.ts";
 
 interface NetworkEntry {
@@ -73,6 +74,7 @@ export class NetworkView {
   /** Only placed tasks with networks. */
   readonly #tasks = new Map<TaskId, Task>();
   readonly #tasksByNode = new SetMap<NodeId, TaskId>();
+  readonly #serving = new ServingTasks();
   /** Of tasks that are about to stop. */
   readonly #drains = new Map<TaskId, Confirmation>();
   /** Keys that may not have reached all peers. */
@@ -233,18 +235,24 @@ export class NetworkView {
   }
 
   #noteMembers(id: TaskId, before: Task | undefined, after: Task | undefined): void {
+    const node = after && this.#nodes.get(after.nodeId);
+    const known = after ?? before;
+    for (const otherId of known ? this.#serving.put(known, after, node) : NONE) {
+      const other = this.#tasks.get(otherId);
+      this.#noteMembers(otherId, other, other);
+    }
     for (const { networkId } of before?.networks ?? NONE) {
       const stays = after?.networks.some((one) => one.networkId === networkId) ?? false;
       if (!stays) this.#setMember(networkId, memberIdOf(id, networkId));
     }
     if (after === undefined) return;
-    const node = this.#nodes.get(after.nodeId);
+    const ready = this.#serving.isReady(after);
     for (const attachment of after.networks) {
       // A node without a network host is unreachable.
       const row =
         node === undefined || networkHostOf(node) === ""
           ? undefined
-          : memberRow(after, attachment, node, this.#addresses.of(node));
+          : memberRow(after, attachment, node, this.#addresses.of(node), ready);
       this.#setMember(attachment.networkId, memberIdOf(id, attachment.networkId), row);
     }
   }

@@ -46,16 +46,13 @@ export function isLeaving({ status, desiredState }: Task): boolean {
   return status.state === "running" && (unwanted || status.withdrawn === true);
 }
 
-/** May get new connections. RUNNING includes healthy. */
-function isReady(task: Task, node: Node): boolean {
-  return task.status.state === "running" && !isLeaving(task) && node.status.state !== "down";
-}
-
+/** @param ready whether the task may get new connections */
 export function memberRow(
   task: Task,
   attachment: NetworkAttachment,
   node: Node,
   dataAddr: string,
+  ready: boolean,
 ): MemberRow {
   const { networkId, addresses, aliases } = attachment;
   const onHost = node.description?.runtime === "process";
@@ -70,7 +67,7 @@ export function memberRow(
     // A service's aliases lead to its virtual address.
     aliases: task.serviceId === "" ? [...aliases] : [],
     taskName: taskName(task),
-    ready: isReady(task, node),
+    ready,
     hostAddr: onHost ? dataAddr : "",
     hostPorts: onHost ? (task.status.ports ?? NONE).map(encodePort) : [],
   };

@@ -1,9 +1,11 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
 import type { Instant } from "../../shared/clock.ts";
-import type { Node, NodeDescription, NodeState } from "../../shared/domain/objects.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
+import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
+import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
+import { neverFailsOver } from "../orchestrator/failover.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { settle } from "./contested.ts";
 
@@ -29,7 +31,7 @@ export function restarting(at: Instant, restartMs: number): NonNullable<NodeUpda
 }
 
 export function shutDown(at: Instant): NonNullable<NodeUpdate["state"]> {
-  return { state: "down", message: "the machine or its container engine shuts down", at };
+  return { state: "down", message: DOWN_BECAUSE.shutdown, at };
 }
 
 /** A few KiB each. */
@@ -141,6 +143,12 @@ export function planOrphans(tx: ReadTx, now: Instant): readonly NodeId[] {
   return nodes;
 }
 
+/** An orphan's agent stops it, and its slot counts it as ended. */
+function isAwaited(tx: ReadTx, task: Task): boolean {
+  const service = tx.get("service", task.serviceId);
+  return service !== undefined && (isWanted(task) || neverFailsOver(service.spec));
+}
+
 /** ASSIGNED to RUNNING becomes ORPHANED. Returns the number. */
 export function orphanTasks(tx: WriteTx, nodeId: NodeId, now: Instant): number {
   let orphaned = 0;
@@ -148,6 +156,7 @@ export function orphanTasks(tx: WriteTx, nodeId: NodeId, now: Instant): number {
     const { state } = task.status;
     if (compareTaskStates(state, "assigned") < 0 || compareTaskStates(state, "running") > 0)
       continue;
+    if (isAwaited(tx, task)) continue;
     tx.update("task", { ...task, status: { ...task.status, state: "orphaned", timestampMs: now } });
     orphaned++;
   }

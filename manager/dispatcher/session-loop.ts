@@ -45,6 +45,8 @@ export class DispatcherSession {
   #pauses = 0;
   #unackedSets = 0;
   #unackedBatches = 0;
+  #hasAnswered = false;
+  #onReported: (() => void) | undefined;
   #statusSeq: number | undefined;
   #heartbeatSeq: number | undefined;
   /** Any message since the last heartbeat counts as the answer to it. */
@@ -104,7 +106,27 @@ export class DispatcherSession {
   heartbeat(seq: number): void {
     this.#heartbeatSeq = seq;
     this.#spoke = false;
+    this.#answered();
+  }
+
+  /**
+   * Calls back once the statuses are written that the agent sends before its first answer. Those
+   * tell what became of its tasks.
+   */
+  whenReported(callback: () => void): void {
+    this.#onReported = callback;
+  }
+
+  #answered(): void {
+    this.#hasAnswered = true;
+    this.#maybeReported();
     this.#wake(this);
+  }
+
+  #maybeReported(): void {
+    if (!this.#hasAnswered || this.#unackedBatches > 0) return;
+    this.#onReported?.();
+    this.#onReported = undefined;
   }
 
   /** Throws when the agent sends too many unacknowledged batches. */
@@ -118,12 +140,13 @@ export class DispatcherSession {
   batchWritten(seq: number): void {
     this.#unackedBatches--;
     this.#statusSeq = Math.max(this.#statusSeq ?? 0, seq);
+    this.#maybeReported();
     this.#wake(this);
   }
 
   setTaken(): void {
     this.#unackedSets = Math.max(0, this.#unackedSets - 1);
-    this.#wake(this);
+    this.#answered();
   }
 
   subscribe(subscription: LogSubscription): boolean {

@@ -6,6 +6,11 @@ export class SetMap<K, V> {
     return this.#sets.get(key) ?? [];
   }
 
+  /** Without a value: whether the key has any. */
+  has(key: K, value?: V): boolean {
+    return value === undefined ? this.#sets.has(key) : this.#sets.get(key)?.has(value) === true;
+  }
+
   add(key: K, value: V): void {
     const set = this.#sets.get(key);
     if (set === undefined) this.#sets.set(key, new Set([value]));

@@ -18,10 +18,13 @@ export interface Timing {
   readonly unknownMs: number;
   /** See liveness.ts. */
   readonly brakeMs: number;
+  /** The brake of a leader that hears no other node. */
+  readonly aloneMs: number;
 }
 
 const DEFAULT_HEARTBEAT_NS = 5e9;
 const RESTART_MS = 120_000;
+const ALONE_MS = 15_000;
 const MIN_PERIOD_MS = 100;
 /** Beyond this, the period grows. */
 const MAX_HEARTBEATS_PER_SECOND = 2_500;
@@ -40,5 +43,6 @@ export function timingOf(heartbeatPeriodNs: number | undefined, nodes: number): 
     restartMs: RESTART_MS,
     unknownMs: 2 * timeoutMs,
     brakeMs: 2 * timeoutMs,
+    aloneMs: Math.max(ALONE_MS, 2 * timeoutMs),
   };
 }

@@ -29,7 +29,8 @@ export function serviceForTask(plan: Plan, service: Service, replaced?: Task): S
 function canaryTasks(plan: Plan, service: Service): ReadonlyMap<string, Task> {
   const found = new Map<string, Task>();
   for (const slot of plan.view.slots.values()) {
-    const task = plan.view.updatable(slot).find((one) => hasNewSpec(plan, service, one));
+    const tasks = plan.view.updatable(slot).filter((one) => hasNewSpec(plan, service, one));
+    const task = tasks.find((one) => !plan.isOutOfTouch(one)) ?? tasks[0];
     if (task !== undefined) found.set(slot.key, task);
   }
   return found;
@@ -80,7 +81,9 @@ export function planWaitingCanary(
     putService(plan, service, { ...updating, canary: { phase: "replacing" } });
     return;
   }
-  const isHealthy = tasks.every((task) => task.status.state === "running");
+  const isHealthy = tasks.every(
+    (task) => task.status.state === "running" && !plan.isOutOfTouch(task),
+  );
   const known = service.canary?.healthySinceMs;
   // A leader's clock may be behind the one before.
   const since = isHealthy ? Math.min(known ?? now, now) : undefined;

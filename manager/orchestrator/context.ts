@@ -1,20 +1,27 @@
 /** The input and output of plans. */
 import type { Instant } from "../../shared/clock.ts";
-import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { Change } from "../store/types.ts";
+import {
+  AT_ONCE,
+  type FailoverContext,
+  failsOverAt,
+  isOutOfTouch,
+  NEVER,
+  neverFailsOver,
+} from "./failover.ts";
 import { ANY_NODE, newTask } from "./new-task.ts";
 import type { ActionGroup } from "./orchestrator-actions.ts";
-import { isPerNode } from "./policy.ts";
+import { isOnNode, isPerNode, isUnreachable } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 
 /** The state that a service's tasks are to reach. */
 export type Goal = "running" | "complete";
 
-export interface PlanContext {
-  readonly nodes: ReadonlyMap<string, Node>;
-  readonly now: Instant;
+export interface PlanContext extends FailoverContext {
   readonly rng: Rng;
   readonly historyLimit: number | undefined;
 }
@@ -48,7 +55,32 @@ export class Plan {
   }
 
   wake(at: Instant, key?: string): void {
-    this.wakes.push({ at, key });
+    if (at !== NEVER) this.wakes.push({ at, key });
+  }
+
+  isOutOfTouch(task: Task): boolean {
+    return isOutOfTouch(task, this.context.nodes.get(task.nodeId));
+  }
+
+  /** Whether the task's node is down, and the service has waited long enough for it. */
+  isGivenUp({ spec }: Service, task: Task): boolean {
+    return this.isOutOfTouch(task) && this.context.now >= failsOverAt(spec, task, this.context);
+  }
+
+  /**
+   * Until when no task of the slot may start, because an earlier one may still run where the
+   * managers can't stop it.
+   */
+  blockedUntil(slotKey: string): Instant {
+    const spec = this.view.service?.spec ?? {};
+    let until = AT_ONCE;
+    for (const task of this.view.slots.get(slotKey)?.tasks ?? []) {
+      if (!isOnNode(task) || task.desiredState === "ready") continue;
+      if (isUnreachable(this.context.nodes.get(task.nodeId))) {
+        until = Math.max(until, failsOverAt(spec, task, this.context));
+      } else if (!isWanted(task) && neverFailsOver(spec)) return NEVER;
+    }
+    return until;
   }
 
   /** @param startAfterMs until then, the task is prepared but not started */
@@ -56,8 +88,11 @@ export class Plan {
     const place = isPerNode(this.view.mode)
       ? { slot: 0, nodeId: slotKey as NodeId }
       : { slot: Number(slotKey), nodeId: ANY_NODE };
-    if (startAfterMs === undefined) return newTask(service, place, goal, this.context);
-    return { ...newTask(service, place, "ready", this.context), startAfterMs };
+    const { now } = this.context;
+    const isBlocked = now < this.blockedUntil(slotKey);
+    if (startAfterMs === undefined && !isBlocked)
+      return newTask(service, place, goal, this.context);
+    return { ...newTask(service, place, "ready", this.context), startAfterMs: startAfterMs ?? now };
   }
 
   fill(service: Service, slotKey: string, goal: Goal): void {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { NodeId, ServiceId } from "../../shared/ids.ts";
 import { seededRng } from "../../shared/rng.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { isHeldBack } from "./canary.ts";
@@ -159,6 +159,9 @@ interface Checks {
 }
 
 function watchSafety(model: ModelCluster, checks: Checks): void {
+  const wasAway = new Set<string>();
+  const isDown = (id: NodeId) =>
+    model.store.view((tx) => tx.get("node", id))?.status.state === "down";
   model.store.watch(
     () => {},
     ({ changes }) => {
@@ -170,6 +173,11 @@ function watchSafety(model: ModelCluster, checks: Checks): void {
       const wanted = new Map<number, number>();
       for (const task of model.tasks("s")) {
         if (task.desiredState !== "running" && task.desiredState !== "ready") continue;
+        // It stays wanted beside its replacement.
+        if (wasAway.has(task.id) || isDown(task.nodeId)) {
+          wasAway.add(task.id);
+          continue;
+        }
         wanted.set(task.slot, (wanted.get(task.slot) ?? 0) + 1);
       }
       checks.most = Math.max(checks.most, ...wanted.values());

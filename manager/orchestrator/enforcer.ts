@@ -4,6 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
+import { NO_LONGER_FITS } from "../../shared/domain/interrupted.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
@@ -12,8 +13,6 @@ import { isFinished } from "./history.ts";
 import { changeTask } from "./orchestrator-actions.ts";
 import { isJob } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
-
-const REASON = "assigned node no longer meets constraints";
 
 /**
  * The spec that the task's node must fit: the service's, because a new placement alone replaces no
@@ -57,7 +56,7 @@ export function planEnforcement(
         ...task.status,
         state: "rejected",
         timestampMs: now,
-        message: REASON,
+        message: NO_LONGER_FITS,
       } as const;
       changes.push(changeTask(task, { status }));
     }

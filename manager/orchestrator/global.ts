@@ -1,23 +1,24 @@
 /** Plans global services: one task on each eligible node. */
 import { nodeMeets } from "../../shared/domain/constraint.ts";
+import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { desire } from "./orchestrator-actions.ts";
-import { isLost } from "./policy.ts";
 import { planSlot } from "./slot-plan.ts";
 
 export type Participation =
   | "full"
-  /** Keeps its tasks, but gets no new ones, updates or restarts. */
+  /** Paused or down: it keeps its tasks, but gets no new ones, updates or restarts. */
   | "paused"
   | "none";
 
 export function participation(node: Node | undefined, service: Service): Participation {
-  if (node === undefined || isLost(node)) return "none";
+  const absence = absenceOf(node);
+  if (node === undefined || absence === "gone" || node.spec.Availability === "drain") return "none";
   if (!nodeMeets(service.spec.TaskTemplate?.Placement?.Constraints, node)) return "none";
-  return node.spec.Availability === "pause" ? "paused" : "full";
+  return node.spec.Availability === "pause" || absence !== undefined ? "paused" : "full";
 }
 
 export function planGlobalNode(plan: Plan, service: Service, nodeId: string): void {

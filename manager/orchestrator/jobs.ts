@@ -7,7 +7,7 @@ import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
-import { isScheduled } from "./policy.ts";
+import { isScheduled, restartRulesOf } from "./policy.ts";
 import { currentRun, scheduleOf } from "./schedule.ts";
 import { isStopping, planSchedule } from "./scheduled-job.ts";
 import type { Touched } from "./service-view.ts";
@@ -37,6 +37,13 @@ function isAlive(task: Task): boolean {
   return isWanted(task) && !isTerminal(task.status.state);
 }
 
+/** A task that gets no replacement must not hold up the job's other tasks for ever. */
+function isLeftBehind(plan: Plan, service: Service, task: Task): boolean {
+  const runsOnce =
+    service.schedule !== undefined || restartRulesOf(service.spec).condition === "none";
+  return runsOnce && plan.isGivenUp(service, task);
+}
+
 /** A task that failed its last attempt keeps its slot, so that the job ends. */
 function planReplicatedJob(plan: Plan, service: Service, isCurrent: (task: Task) => boolean): void {
   const { slots, occupied } = plan.view;
@@ -44,7 +51,8 @@ function planReplicatedJob(plan: Plan, service: Service, isCurrent: (task: Task)
     service.spec.Mode?.ReplicatedJob ?? {};
   const all = [...slots.values()];
   if (all.some((slot) => isStopping(plan, service, slot))) return;
-  const isRunning = (task: Task): boolean => isAlive(task) && isCurrent(task);
+  const isRunning = (task: Task): boolean =>
+    isAlive(task) && isCurrent(task) && !isLeftBehind(plan, service, task);
   const running = all.filter(({ tasks }) => tasks.some(isRunning)).length;
   let missing = Math.min(concurrent - running, total - occupied);
   for (let slot = 0; slot < total && missing > 0; slot++) {

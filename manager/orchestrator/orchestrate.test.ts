@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import type { Node } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { isUpToDate } from "./up-to-date.ts";
@@ -157,23 +156,6 @@ describe("restarts", () => {
     expect(model.wanted("s")).toEqual(["1:pending@1", "2:pending@1"]);
     await model.run(7, 10);
     expect(model.wanted("s")).toEqual(running(1, 1, 2));
-  });
-
-  test("replaces a down node's tasks on another node at once", async () => {
-    const model = await cluster(2);
-    await model.createService("s", web(4));
-    await model.run(6);
-    await model.changeNode("n1", (n) => ({ status: { ...n.status, state: "down" } }));
-    await model.run(6, 1);
-    expect(model.wanted("s")).toEqual(running(1, 1, 2, 3, 4));
-    expect(
-      new Set(
-        model
-          .tasks("s")
-          .filter((t) => t.desiredState === "running")
-          .map((t) => t.nodeId),
-      ),
-    ).toEqual(new Set(["n2"]));
   });
 
   test("keeps a history of five tasks per slot", async () => {
@@ -423,14 +405,11 @@ describe("jobs", () => {
     expect(model.wanted("j").toSorted()).toEqual(["n1:complete@1", "n2:complete@1"]);
   });
 
-  test.each<[string, (node: Node) => Partial<Node>]>([
-    ["drained", ({ spec }) => ({ spec: { ...spec, Availability: "drain" } })],
-    ["down", ({ status }) => ({ status: { ...status, state: "down" } })],
-  ])("run globally again on a node that was %s, once it is back", async (_, lose) => {
+  test("run globally again on a node that was drained, once it is back", async () => {
     const model = await cluster(2);
     await model.createService("j", { Name: "job", Mode: { GlobalJob: {} } });
     await model.run(2);
-    await model.changeNode("n1", lose);
+    await model.changeNode("n1", () => ({ spec: { Availability: "drain" } }));
     await model.run(8);
     expect(model.tasks("j")).toHaveLength(2);
     expect(model.wanted("j")).toEqual(["n2:complete@1"]);

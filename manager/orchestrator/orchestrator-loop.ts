@@ -35,12 +35,14 @@ export class OrchestratorLoop {
   readonly #options: OrchestratorLoopOptions;
   readonly #wakeups: Wakeups = new Wakeups();
   #view: OrchestratorView = new OrchestratorView();
+  #leadingSince: Instant = 0;
 
   constructor(options: OrchestratorLoopOptions) {
     this.#options = options;
   }
 
   start(signal: AbortSignal): void {
+    this.#leadingSince = this.#options.clock.now();
     runDuty(this.#options, signal, {
       load: (tx) => {
         this.#view = new OrchestratorView();
@@ -57,6 +59,7 @@ export class OrchestratorLoop {
   }
 
   #plan(tx: ReadTx, clockWentBack: boolean): Round {
+    this.#leadingSince = Math.min(this.#leadingSince, this.#options.clock.now());
     // If the clock was set back, timers would fire late, so all fire now.
     const due = clockWentBack ? this.#wakeups.all() : this.#wakeups.due(this.#options.clock.now());
     for (const wake of due) this.#view.touch(wake.id, wake.key);
@@ -115,7 +118,14 @@ export class OrchestratorLoop {
     if (view === undefined) return [];
     const { nodes, historyLimit } = this.#view;
     const { clock, rng } = this.#options;
-    const plan = reconcileService(view, { nodes, historyLimit, now: clock.now(), rng });
+    const leadingSince = this.#leadingSince;
+    const plan = reconcileService(view, {
+      nodes,
+      historyLimit,
+      now: clock.now(),
+      leadingSince,
+      rng,
+    });
     for (const wake of plan.wakes) this.#wakeups.add(id, wake);
     this.#view.maybeForget(view);
     return plan.groups;

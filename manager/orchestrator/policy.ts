@@ -1,7 +1,8 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
+import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
-import { compareTaskStates, isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
 
 const NANOS_A_MS = 1e6;
@@ -62,17 +63,18 @@ export function restartRulesOf(spec: ServiceSpec): RestartRules {
   };
 }
 
-const ENDED_BY_ITSELF: ReadonlySet<TaskState> = new Set(["complete", "failed", "rejected"]);
-
-export function endedByItself(task: Task): boolean {
-  return ENDED_BY_ITSELF.has(task.status.state);
+export function endedByItself({ status }: Task): boolean {
+  return status.state === "complete" || isOwnFailure(status);
 }
 
-/** Counts the slot's earlier failures of the same spec version. A drained task is no failure. */
+/**
+ * Counts the slot's earlier failures of the same spec version. A drain, a lost node or a power cut
+ * is no failure, and needs no attempt.
+ */
 export function shouldRestart(task: Task, slot: readonly Task[], rules: RestartRules): boolean {
   if (rules.condition === "none") return false;
   if (rules.condition === "on-failure" && task.status.state === "complete") return false;
-  if (rules.maxAttempts === 0) return true;
+  if (rules.maxAttempts === 0 || !endedByItself(task)) return true;
   const since = rules.windowMs === 0 ? 0 : task.status.timestampMs - rules.windowMs;
   const attempts = slot.filter(
     (other) =>
@@ -134,11 +136,14 @@ export function isUnreachable(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "down";
 }
 
+/** Whether a node got the task and has not reported its end. */
+export function isOnNode({ status: { state } }: Task): boolean {
+  return !isTerminal(state) && compareTaskStates(state, "assigned") >= 0;
+}
+
 /** Whether the task's node has it and can still stop it. */
 export function mustStop(task: Task, nodes: ReadonlyMap<string, Node>): boolean {
-  const { state } = task.status;
-  const isOnNode = !isTerminal(state) && compareTaskStates(state, "assigned") >= 0;
-  return isOnNode && !isUnreachable(nodes.get(task.nodeId));
+  return isOnNode(task) && !isUnreachable(nodes.get(task.nodeId));
 }
 
 /** Returns the task whose state is the most advanced. */

@@ -9,6 +9,7 @@ import { tally } from "../../shared/tally.ts";
 import { type Movable, type Move, planMoves } from "../scheduler/rebalance.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { isOutOfTouch } from "./failover.ts";
 import { newTask } from "./new-task.ts";
 import { isUnreachable, modeOf, restartRulesOf } from "./policy.ts";
 import type { SlotMove } from "./slot-move.ts";
@@ -65,9 +66,12 @@ export function planRebalance(
     }
   }
   const movable = [...services].map((service): Movable => {
-    const tasks = tx.by("task", "service", service.id).filter((task) => {
+    const all = tx.by("task", "service", service.id);
+    const away = all.filter((task) => isOutOfTouch(task, tx.get("node", task.nodeId)));
+    const inGap = new Set(away.map(({ slot }) => slot));
+    const tasks = all.filter((task) => {
       const runs = task.status.state === "running" && isWanted(task);
-      return runs && !busy.has(task.id) && isUpToDate(tx, service, task);
+      return runs && !busy.has(task.id) && !inGap.has(task.slot) && isUpToDate(tx, service, task);
     });
     return { service, tasks };
   });

@@ -6,7 +6,7 @@ import { CHANGES_A_WRITE } from "../store/types.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
-import type { ServiceView, Slot } from "./service-view.ts";
+import type { Slot } from "./service-view.ts";
 
 /** Per plan; the next one does the rest. Many, because each plan sorts all slots. */
 const MAX_REMOVALS = 4_000;
@@ -46,13 +46,13 @@ interface Candidate {
  */
 function scaleDown(plan: Plan, replicas: number): void {
   const occupied = [...plan.view.slots.values()].filter((slot) => slot.occupied);
-  const candidates = occupied.map((slot) => candidateOf(plan.view, slot));
+  const candidates = occupied.map((slot) => candidateOf(plan, slot));
   candidates.sort(
     (a, b) => Number(b.running) - Number(a.running) || Number(a.slot.key) - Number(b.slot.key),
   );
   const copies = new Map<string, number>();
   for (const candidate of candidates) {
-    // Tasks without a node go first.
+    // Tasks without a node, or whose node is down, go first.
     if (candidate.nodeId === "") continue;
     candidate.copy = copies.get(candidate.nodeId) ?? 0;
     copies.set(candidate.nodeId, candidate.copy + 1);
@@ -63,8 +63,8 @@ function scaleDown(plan: Plan, replicas: number): void {
   }
 }
 
-function candidateOf(view: ServiceView, slot: Slot): Candidate {
-  const tasks = view.updatable(slot);
+function candidateOf(plan: Plan, slot: Slot): Candidate {
+  const tasks = plan.view.updatable(slot).filter((task) => !plan.isOutOfTouch(task));
   const running = tasks.some((task) => isWanted(task) && task.status.state === "running");
   const nodeId = tasks.find((task) => task.nodeId !== "")?.nodeId ?? "";
   return { slot, running, nodeId, copy: Number.MAX_SAFE_INTEGER };

@@ -104,7 +104,7 @@ export function startedJob(
 
 export function endedRun(
   schedule: JobSchedule,
-  result: "complete" | "failed" | "replaced",
+  result: "complete" | "failed" | "lost" | "replaced",
   endedMs: Instant,
 ): JobSchedule {
   const end = (run: JobRun): JobRun =>

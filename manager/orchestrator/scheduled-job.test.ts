@@ -78,15 +78,16 @@ test("a replaced run has stopped before the next one starts", async () => {
   expect(most).toBe(2);
 });
 
-test("a global job runs on every node, and fails where a node is lost", async () => {
+test("a global job runs on every node, and its run is lost with one of them", async () => {
   const model = await scheduled({ Mode: { GlobalJob: {} } });
   await model.run(TICK_STEPS);
   expect(model.tasks("j").map((task) => task.nodeId)).toEqual(["n1", "n2"]);
   model.fate = (task) => (task.nodeId === "n2" ? "running" : undefined);
   await model.run(TICK_STEPS);
   expect(resultsOf(model)).toEqual(["complete", "running"]);
-  await model.changeNode("n2", ({ status }) => ({ status: { ...status, state: "down" } }));
-  expect(resultsOf(model)).toEqual(["complete", "failed"]);
+  await model.nodeGoesDown("n2");
+  await model.run(2 * TICK_STEPS);
+  expect(resultsOf(model)).toEqual(["complete", "lost", "skipped", "complete"]);
 });
 
 test("a job that gets a schedule finishes its run first", async () => {

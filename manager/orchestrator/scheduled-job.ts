@@ -1,9 +1,10 @@
 /** Ends the runs of a scheduled job, and starts the next ones. */
 import type { Instant } from "../../shared/clock.ts";
-import type { JobSchedule, Service, Task } from "../../shared/domain/objects.ts";
+import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
+import type { JobRun, JobSchedule, Service, Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
-import { mustStop } from "./policy.ts";
+import { isOnNode, isUnreachable, mustStop } from "./policy.ts";
 import { currentRun, endedRun, planTick } from "./schedule.ts";
 import type { Slot } from "./service-view.ts";
 
@@ -22,13 +23,45 @@ export function planSchedule(plan: Plan, service: Service, schedule: JobSchedule
       return;
     }
   }
+  const found = foundRun(plan, service, schedule);
+  if (found !== undefined) {
+    change({ ...service, schedule: found });
+    return;
+  }
   const next = planTick(service, schedule, plan.context.now);
   if (next.kind === "write") change(next.service);
   else if (next.until !== undefined) plan.wake(next.until);
 }
 
+/**
+ * Whether the task of a scheduled run may have done its work when its machine was lost. It gets no
+ * replacement, because a run must not start twice.
+ */
+export function isLostRun({ context }: Plan, service: Service, task: Task): boolean {
+  if (service.schedule === undefined || task.desiredState === "ready") return false;
+  const { state, message } = task.status;
+  if (state === "orphaned" || message === INTERRUPTED) return true;
+  return isOnNode(task) && isUnreachable(context.nodes.get(task.nodeId));
+}
+
+/** A lost run goes on, or has its real result, if its node returns before the next run. */
+function foundRun(plan: Plan, service: Service, schedule: JobSchedule): JobSchedule | undefined {
+  const last = schedule.runs.findLast(({ startedMs }) => startedMs !== undefined);
+  if (last?.result !== "lost") return undefined;
+  const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
+  const tasks = [...plan.view.slots.values()].flatMap(
+    (slot) => slot.tasks.findLast(isCurrent) ?? [],
+  );
+  if (tasks.length === 0 || tasks.some((task) => isLostRun(plan, service, task))) return undefined;
+  const { endedMs: _, ...started } = last;
+  const runs = schedule.runs.map(
+    (run): JobRun => (run === last ? { ...started, result: "running" } : run),
+  );
+  return { ...schedule, runs };
+}
+
 interface End {
-  readonly result: "complete" | "failed";
+  readonly result: "complete" | "failed" | "lost";
   readonly atMs: Instant;
 }
 
@@ -37,19 +70,25 @@ function endOfRun(plan: Plan, service: Service): End | undefined {
   const { mode, slots } = plan.view;
   const { MaxConcurrent = 1, TotalCompletions } = service.spec.Mode?.ReplicatedJob ?? {};
   let [ended, completed, atMs] = [0, 0, service.jobLastExecutionMs ?? 0];
+  let isLost = false;
   for (const slot of slots.values()) {
     if (isStopping(plan, service, slot)) return undefined;
     const tasks = slot.tasks.filter((task) => task.jobIteration === service.jobIteration);
     const isComplete = ({ status }: Task): boolean => status.state === "complete";
-    if (tasks.some((task) => isWanted(task) && !isComplete(task))) return undefined;
-    if (tasks.length === 0) continue;
+    const goesOn = (task: Task): boolean =>
+      isWanted(task) && !isComplete(task) && !plan.isGivenUp(service, task);
+    if (tasks.some(goesOn)) return undefined;
+    const last = tasks.at(-1);
+    if (last === undefined) continue;
     ended += 1;
     if (tasks.some(isComplete)) completed += 1;
+    else if (isLostRun(plan, service, last)) isLost = true;
     atMs = Math.max(atMs, ...tasks.map(({ status }) => status.timestampMs));
   }
   const total = mode === "global-job" ? Math.max(1, ended) : (TotalCompletions ?? MaxConcurrent);
   if (mode === "replicated-job" && ended < total) return undefined;
   const now = Math.max(plan.context.now, service.jobLastExecutionMs ?? 0);
+  if (isLost) return { result: "lost", atMs: now };
   return { result: completed >= total ? "complete" : "failed", atMs: Math.min(atMs, now) };
 }
 

@@ -3,6 +3,7 @@
  * changed. A slot's key is its number, or its node for global services.
  */
 import { cached } from "../../shared/cached.ts";
+import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
@@ -131,6 +132,9 @@ export class ServiceView {
     const ended = tasks.filter((task) => task.desiredState !== "remove");
     const newest = ended.at(-1);
     if (newest === undefined) return [];
+    // A scheduled run must not start twice. Only a global one goes on after a drain.
+    const isLost = this.mode === "replicated-job" || newest.status.message === INTERRUPTED;
+    if (service.schedule !== undefined && isLost) return [newest];
     const spec = this.specOf(newest.specVersion) ?? service.spec;
     return shouldRestart(newest, ended, restartRulesOf(spec)) ? [] : [newest];
   }

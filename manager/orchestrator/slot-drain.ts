@@ -1,11 +1,11 @@
 /**
  * Moves the tasks of a drained node as a start-first update would: a new task runs elsewhere before
- * the old one stops, so that the service never has too few. A lost node's tasks can't wait.
+ * the old one stops, so that the service never has too few.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
-import type { Plan } from "./context.ts";
+import type { Goal, Plan } from "./context.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, isLost, isUnreachable, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
@@ -23,7 +23,7 @@ export function runsUntilReplaced({ view, context }: Plan, service: Service, tas
 
 export function planHandover(plan: Plan, service: Service, slot: Slot, task: Task): void {
   const others = slot.tasks.filter((other) => other.id !== task.id && isWanted(other));
-  if (others.some(({ status }) => status.state === "running")) {
+  if (others.some((other) => other.status.state === "running" && !plan.isOutOfTouch(other))) {
     plan.act(desire(task, "shutdown"));
     return;
   }
@@ -35,26 +35,39 @@ export function planHandover(plan: Plan, service: Service, slot: Slot, task: Tas
 }
 
 /** Whether another task of the slot will run instead. */
-export function hasSuccessor(plan: Plan, slot: Slot, task: Task): boolean {
-  return stayingTasks(plan, slot).some((other) => other.id !== task.id);
+export function hasSuccessor(plan: Plan, service: Service, slot: Slot, task: Task): boolean {
+  const isAwaited = (other: Task): boolean =>
+    plan.isOutOfTouch(other) && !plan.isGivenUp(service, other);
+  return slot.tasks.some((other) => other !== task && (stays(plan, other) || isAwaited(other)));
 }
 
-/** A node may be back before the new task runs. The slot then has two tasks of one spec. */
-export function planSurplus(plan: Plan, slot: Slot): void {
-  const staying = stayingTasks(plan, slot);
-  if (staying.length < 2) return;
+/**
+ * Ends a replacement whose slot has two tasks of one spec, because the first one's node is back.
+ * The older task stays, unless the newer one has come further.
+ * @returns whether a task goes
+ */
+export function planSurplus(plan: Plan, slot: Slot, goal: Goal): boolean {
+  if (slot.tasks.length < 2) return false;
+  const isDone = (task: Task): boolean =>
+    goal === "complete" && isWanted(task) && task.status.state === "complete";
+  const staying = slot.tasks.filter((task) => stays(plan, task) || isDone(task));
+  if (staying.length < 2) return false;
   const isDirty = (task: Task): boolean => plan.view.isDirty(task, plan.context.nodes);
-  for (const alike of [staying.filter(isDirty), staying.filter((task) => !isDirty(task))]) {
-    const kept = furthest(alike);
-    for (const task of alike) if (task !== kept) plan.act(desire(task, "shutdown"));
-  }
+  const surplus = [staying.filter(isDirty), staying.filter((task) => !isDirty(task))].flatMap(
+    (alike) => {
+      const kept = furthest(alike);
+      return alike.filter((task) => task !== kept);
+    },
+  );
+  // A task that no node has seen is no part of the slot's history.
+  for (const task of surplus) plan.act(desire(task, task.nodeId === "" ? "remove" : "shutdown"));
+  return surplus.length > 0;
 }
 
-function stayingTasks({ context }: Plan, slot: Slot): readonly Task[] {
-  return slot.tasks.filter(
-    (task) =>
-      isWanted(task) &&
-      !isTerminal(task.status.state) &&
-      (task.nodeId === "" || !isLost(context.nodes.get(task.nodeId))),
+function stays({ context }: Plan, task: Task): boolean {
+  return (
+    isWanted(task) &&
+    !isTerminal(task.status.state) &&
+    (task.nodeId === "" || !isLost(context.nodes.get(task.nodeId)))
   );
 }

@@ -42,7 +42,9 @@ export function planMove(plan: Plan, service: Service, slot: Slot): boolean {
   else if (failure !== undefined) giveUp(plan, service, next, failure);
   else if (
     isTerminal(old.status.state) ||
-    (isLost(nodes.get(old.nodeId)) && !runsUntilReplaced(plan, service, old))
+    (isLost(nodes.get(old.nodeId)) &&
+      !plan.isOutOfTouch(old) &&
+      !runsUntilReplaced(plan, service, old))
   ) {
     const rules = restartRulesOf(plan.view.specOf(old.specVersion) ?? service.spec);
     const isNeeded = shouldRestart(old, slot.tasks, rules);

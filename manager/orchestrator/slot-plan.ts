@@ -3,22 +3,28 @@
  * tasks, so that a new leader decides alike.
  */
 import type { Instant } from "../../shared/clock.ts";
+import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
-import type { Goal, Plan, PlanContext } from "./context.ts";
+import type { Goal, Plan } from "./context.ts";
+import { NEVER } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
   historyLimitOf,
   isJob,
   isLost,
+  isOnNode,
   isPerNode,
   mustStop,
+  type RestartRules,
   restartRulesOf,
   shouldRestart,
 } from "./policy.ts";
+import { isLostRun } from "./scheduled-job.ts";
 import type { Slot } from "./service-view.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
+import { planGap } from "./slot-gap.ts";
 import { planMove } from "./slot-move.ts";
 
 const MAX_STOP_WAIT_MS = 60_000;
@@ -26,16 +32,22 @@ const MAX_STOP_WAIT_MS = 60_000;
 export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): void {
   if (planMove(plan, service, slot)) return;
   const { nodes, now } = plan.context;
-  planSurplus(plan, slot);
+  // The next plan sees what is left.
+  if (planSurplus(plan, slot, goal)) return;
   for (const task of slot.tasks) {
     if (!isWanted(task) || (goal === "complete" && task.status.state === "complete")) continue;
-    const isStranded = task.nodeId !== "" && isLost(nodes.get(task.nodeId));
-    if (isStranded && runsUntilReplaced(plan, service, task)) {
+    const node = nodes.get(task.nodeId);
+    const isStranded = task.nodeId !== "" && isLost(node);
+    // A drain asks for the task's end, also on a node that is down.
+    const isDrained = node?.spec.Availability === "drain" && service.schedule === undefined;
+    if (plan.isOutOfTouch(task) && !isDrained) {
+      planGap(plan, service, slot, task, goal);
+    } else if (isStranded && runsUntilReplaced(plan, service, task)) {
       planHandover(plan, service, slot, task);
     } else if (isTerminal(task.status.state) || isStranded) {
       planRestart(plan, service, slot, task, isStranded, goal);
     } else if (task.desiredState === "ready") {
-      const startsAt = startOf(task, slot, plan.context);
+      const startsAt = startOf(plan, task, slot);
       if (startsAt <= now) plan.act(desire(task, goal));
       else plan.wake(startsAt, slot.key);
     }
@@ -63,17 +75,25 @@ function planRestart(
   const rules = restartRulesOf(plan.view.specOf(task.specVersion) ?? service.spec);
   // A global job's replacement would have the same node, and so be replaced at once, for ever.
   const mustWaitForNode = isStranded && isPerNode(plan.view.mode);
-  const isReplaced = mustWaitForNode || hasSuccessor(plan, slot, task);
-  if (isReplaced || !shouldRestart(task, slot.tasks, rules)) {
+  const isReplaced = mustWaitForNode || hasSuccessor(plan, service, slot, task);
+  if (isReplaced || isLostRun(plan, service, task) || !shouldRestart(task, slot.tasks, rules)) {
     plan.act(stop);
     return;
   }
-  // The delay is against crash loops, which a drained or lost node does not cause.
-  const delayMs = isStranded ? 0 : rules.delayMs;
+  const delayMs = isStranded ? 0 : restartDelayMs(task, rules, now);
   const startAfterMs = delayMs > 0 || mustStop(task, nodes) ? now + delayMs : undefined;
   const seen = serviceForTask(plan, service, task);
   const after = plan.newTask(seen, slot.key, goal, startAfterMs);
   plan.act(stop, { table: "task", kind: "create", after });
+}
+
+/**
+ * The delay is against crash loops, which a drained or lost node does not cause. It counts from an
+ * interrupted task's creation, so that a machine that keeps interrupting is slowed too.
+ */
+function restartDelayMs(task: Task, { delayMs }: RestartRules, now: Instant): number {
+  if (task.status.message !== INTERRUPTED) return delayMs;
+  return Math.max(0, delayMs - Math.max(0, now - task.meta.createdMs));
 }
 
 /**
@@ -85,9 +105,14 @@ function endOfDelay(task: Task, now: Instant): Instant {
 }
 
 /** When a held task may start: after its delay, and once the slot's other tasks have stopped. */
-function startOf(task: Task, slot: Slot, { nodes, now }: PlanContext): Instant {
+function startOf(plan: Plan, task: Task, slot: Slot): Instant {
+  const { nodes, now } = plan.context;
   const startAfter = endOfDelay(task, now);
   if (now < startAfter) return startAfter;
+  const blockedUntil = plan.blockedUntil(slot.key);
+  if (now < blockedUntil) return blockedUntil;
+  // Its placement leads to another plan. See planGap.
+  if (!isOnNode(task) && slot.tasks.some((other) => plan.isOutOfTouch(other))) return NEVER;
   const isStopping = slot.tasks.some((other) => !isWanted(other) && mustStop(other, nodes));
   if (!isStopping) return now;
   return Math.max(startAfter, Math.min(task.meta.createdMs, now)) + MAX_STOP_WAIT_MS;

@@ -8,7 +8,14 @@ import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { isFinished } from "./history.ts";
 import { desire } from "./orchestrator-actions.ts";
-import { endedByItself, furthest, mustStop, type UpdateRules, updateRulesOf } from "./policy.ts";
+import {
+  endedByItself,
+  furthest,
+  isUnreachable,
+  mustStop,
+  type UpdateRules,
+  updateRulesOf,
+} from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
@@ -75,18 +82,25 @@ export function planUpdate(
 }
 
 /** An earlier leader's workers wait for them. */
-function startingTasks({ view, context }: Plan): ReadonlyMap<string, TaskId> {
+function startingTasks(plan: Plan): ReadonlyMap<string, TaskId> {
+  const { view, context } = plan;
   const starting = new Map<string, TaskId>();
   for (const slot of view.slots.values()) {
     const task = slot.tasks.find(
       (one) =>
         isWanted(one) &&
         compareTaskStates(one.status.state, "running") < 0 &&
+        !isAway(plan, one) &&
         !view.isDirty(one, context.nodes),
     );
     if (task !== undefined) starting.set(slot.key, task.id);
   }
   return starting;
+}
+
+/** Whether the task is bound to a node that is down. */
+function isAway({ context }: Plan, { nodeId }: Task): boolean {
+  return nodeId !== "" && isUnreachable(context.nodes.get(nodeId));
 }
 
 function byKey(a: string, b: string): number {
@@ -173,11 +187,17 @@ function free(run: UpdateRun, key: string): void {
 }
 
 function settle({ plan, rules, run }: Input, slot: Slot, task: Task): void {
-  const gone = !isWanted(task) && !isTerminal(task.status.state);
+  const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);
   // Start-first: the old tasks may stop now.
-  if (task.status.state === "running") plan.act(...stopOthers(slot, task));
+  if (task.status.state === "running" && !gone) plan.act(...stopOutdated(plan, slot));
+}
+
+/** Other tasks of the new spec stand in for each other after a lost node: see planSurplus. */
+function stopOutdated({ view, context }: Plan, slot: Slot): readonly Change[] {
+  const outdated = slot.tasks.filter((task) => isWanted(task) && view.isDirty(task, context.nodes));
+  return outdated.map((task) => desire(task, "shutdown"));
 }
 
 function stopOthers(slot: Slot, kept: Task | undefined): readonly Change[] {
@@ -214,15 +234,18 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const { nodes, now } = plan.context;
   const live = slot.tasks.filter((task) => isWanted(task) && !isTerminal(task.status.state));
   const clean = live.filter((task) => !plan.view.isDirty(task, nodes));
-  const kept = clean.find((task) => task.status.state === "running") ?? clean[0];
+  const present = (tasks: readonly Task[]): Task | undefined =>
+    furthest(tasks.filter((task) => !isAway(plan, task)));
+  const kept = present(clean) ?? clean[0];
   if (kept !== undefined) {
-    if (!rules.startFirst || kept.status.state === "running") plan.act(...stopOthers(slot, kept));
+    const runs = kept.status.state === "running" && !isAway(plan, kept);
+    if (!rules.startFirst || runs) plan.act(...stopOutdated(plan, slot));
     run.inFlight.set(slot.key, kept.id);
     plan.wake(now, slot.key);
     return;
   }
   // Start-first keeps one old task running.
-  const atWork = rules.startFirst ? furthest(live) : undefined;
+  const atWork = rules.startFirst ? (present(live) ?? furthest(live)) : undefined;
   const waits = !rules.startFirst && live.some((task) => mustStop(task, nodes));
   const after = plan.newTask(service, slot.key, "running", waits ? now : undefined);
   plan.act(...stopOthers(slot, atWork), { table: "task", kind: "create", after });

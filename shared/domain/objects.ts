@@ -67,8 +67,15 @@ export type CanaryPhase =
   | "waiting"
   /** The other tasks follow. */
   | "promoted";
-/** A run that was `skipped` or `missed` did not start. */
-export type RunResult = "running" | "complete" | "failed" | "replaced" | "skipped" | "missed";
+/** A run that was `skipped` or `missed` did not start. A `lost` one's machine went away. */
+export type RunResult =
+  | "running"
+  | "complete"
+  | "failed"
+  | "lost"
+  | "replaced"
+  | "skipped"
+  | "missed";
 /** What a login to the web page may do. The later ones may do more. */
 export const UI_ROLES = ["read-only", "operator"] as const;
 export type UiRole = (typeof UI_ROLES)[number];

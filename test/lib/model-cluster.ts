@@ -73,6 +73,16 @@ export class ModelCluster {
     await this.clock.advance(0);
   }
 
+  /** As the dispatcher writes it, after 3 s of silence. */
+  nodeGoesDown(id: string, message = "heartbeat failure"): Promise<void> {
+    const status = { state: "down", message, addr: "" } as const;
+    return this.changeNode(id, () => ({ status, downSinceMs: this.clock.now() }));
+  }
+
+  nodeReturns(id: string): Promise<void> {
+    return this.changeNode(id, () => ({ status: { state: "ready", message: "", addr: "" } }));
+  }
+
   async createService(id: string, spec: ServiceSpec): Promise<void> {
     const { service, revision } = newService(id as ServiceId, spec, undefined, this.clock.now());
     await this.store.update((tx) => {

@@ -243,16 +243,23 @@ function peerRow(
 
 function memberRows(
   task: Task,
-  { nodes, networks }: Objects,
+  { nodes, networks, tasks }: Objects,
   ourIds: ReadonlySet<string>,
 ): skep.v1.NetworkMember.$Properties[] {
-  const { status, desiredState, serviceId } = task;
+  const { status, serviceId } = task;
   const node = nodes.find(({ id }) => id === task.nodeId);
   const networkHost = node?.description?.networkHost;
   if (node === undefined || networkHost === undefined) return [];
   if (!PLACED.includes(status.state)) return [];
   const onHost = node.description?.runtime === "process";
-  const stays = ["running", "complete"].includes(desiredState) && status.withdrawn !== true;
+  const serves = (one: Task): boolean =>
+    one.status.state === "running" &&
+    one.status.withdrawn !== true &&
+    ["running", "complete"].includes(one.desiredState);
+  const isHeard = (one: Task): boolean =>
+    nodes.some(({ id, status }) => id === one.nodeId && status.state !== "down");
+  const siblings = tasks.filter((one) => serviceId !== "" && one.serviceId === serviceId);
+  const isLast = !siblings.some((one) => one.networks.length > 0 && serves(one) && isHeard(one));
   return task.networks
     .filter(({ networkId }) => ourIds.has(networkId))
     .map(({ networkId, addresses, aliases }) => ({
@@ -265,7 +272,7 @@ function memberRows(
       addresses: onHost ? [] : [...addresses],
       aliases: serviceId === "" ? [...aliases] : [],
       taskName: `${task.serviceName}.${task.slot}.${task.id}`,
-      ready: status.state === "running" && stays && node.status.state !== "down",
+      ready: serves(task) && (isHeard(task) || isLast),
       hostAddr: onHost ? reachedAt(node, networks) : "",
     }));
 }

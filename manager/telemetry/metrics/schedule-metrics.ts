@@ -11,6 +11,7 @@ type Ended = Exclude<RunResult, "running">;
 const NO_RUNS: Readonly<Record<Ended, number>> = {
   complete: 0,
   failed: 0,
+  lost: 0,
   replaced: 0,
   skipped: 0,
   missed: 0,

@@ -1,0 +1,45 @@
+/**
+ * Decides which running tasks get new connections. Tasks on a silent node leave names and
+ * balancing, unless they are their service's last ones: a node that only the managers can't reach
+ * still serves, and otherwise nothing is lost by trying.
+ */
+import { absenceOf } from "../../shared/domain/node-absence.ts";
+import type { Node, Task } from "../../shared/domain/objects.ts";
+import type { ServiceId, TaskId } from "../../shared/ids.ts";
+import { isLeaving } from "./network-wire.ts";
+import { SetMap } from "./set-map.ts";
+
+const NONE: readonly never[] = [];
+
+export class ServingTasks {
+  /** The tasks that serve on nodes that are not down. */
+  readonly #heard = new SetMap<ServiceId, TaskId>();
+  readonly #silent = new SetMap<ServiceId, TaskId>();
+
+  /**
+   * @param task undefined once it has left its node
+   * @returns the other tasks that get connections now, or no longer
+   */
+  put({ id, serviceId }: Task, task: Task | undefined, node: Node | undefined): readonly TaskId[] {
+    const had = this.#hasHeard(serviceId);
+    const serves = task?.status.state === "running" && !isLeaving(task);
+    const absence = serves ? absenceOf(node) : "gone";
+    if (absence === undefined) this.#heard.add(serviceId, id);
+    else this.#heard.remove(serviceId, id);
+    if (absence === "silent") this.#silent.add(serviceId, id);
+    else this.#silent.remove(serviceId, id);
+    if (had === this.#hasHeard(serviceId)) return NONE;
+    return [...this.#silent.get(serviceId)].filter((other) => other !== id);
+  }
+
+  /** RUNNING includes healthy. */
+  isReady({ id, serviceId }: Task): boolean {
+    if (this.#heard.has(serviceId, id)) return true;
+    return this.#silent.has(serviceId, id) && !this.#hasHeard(serviceId);
+  }
+
+  /** A container without a service is the last of its name. */
+  #hasHeard(serviceId: ServiceId): boolean {
+    return serviceId !== "" && this.#heard.has(serviceId);
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * Says how long a service waits for its tasks on a node that is down. The node may be cut off
+ * while its containers run, so the managers give it up in stages:
+ *
+ * | silence | what happens |
+ * |---|---|
+ * | 3 s | the node is down; services with several replicas and no data get replacements |
+ * | 15 s | the other services get replacements, unless `skep.failover` names another time |
+ * | beyond 15 s | a task ends once its replacement runs |
+ */
+import type { Instant } from "../../shared/clock.ts";
+import { absenceOf } from "../../shared/domain/node-absence.ts";
+import type { Node, Task } from "../../shared/domain/objects.ts";
+import { FAILOVER_LABEL } from "../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { parseDuration } from "../../shared/duration.ts";
+import type { FrozenTx } from "../store/types.ts";
+import { isJob, isOnNode, isPerNode, isScheduled, modeOf, replicasOf } from "./policy.ts";
+
+export interface FailoverContext {
+  readonly nodes: ReadonlyMap<string, Node>;
+  readonly now: Instant;
+  /** When this manager began to lead. */
+  readonly leadingSince: Instant;
+}
+
+export const AT_ONCE: Instant = Number.NEGATIVE_INFINITY;
+export const NEVER: number = Number.POSITIVE_INFINITY;
+/** As in Swarm. */
+const PATIENT_MS = 15_000;
+/** No failover is sooner, because it takes this long to notice silence. */
+const DETECTION_MS = 3_000;
+/** The least that a gap has lasted when its node is down: it may begin just before a heartbeat. */
+const GAP_BEFORE_DOWN_MS = 1_500;
+/** From down: the rest of a gap of 15 s, and time for the agent to connect again. */
+const KEEP_MS = 16_000;
+/** Without a leader no node can return, so each gets time to find the new one. */
+const NEW_LEADER_MS = 6_000;
+
+export function neverFailsOver(spec: ServiceSpec): boolean {
+  return spec.Labels?.[FAILOVER_LABEL] === "never";
+}
+
+/** How long the service's node may be silent before its task gets a replacement. */
+export function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
+  // To remove a node is the operator's word that the machine is off.
+  if (node === undefined) return 0;
+  if (neverFailsOver(spec)) return NEVER;
+  const absence = absenceOf(node);
+  if (absence === "gone") return 0;
+  const chosenMs = parseDuration(spec.Labels?.[FAILOVER_LABEL] ?? "");
+  if (chosenMs !== undefined) return chosenMs;
+  if (writesData(spec)) return PATIENT_MS;
+  const isPatient = isJob(modeOf(spec)) || replicasOf(spec, 1) < 2;
+  return isPatient && absence === "silent" ? PATIENT_MS : 0;
+}
+
+function writesData({ TaskTemplate: template }: ServiceSpec): boolean {
+  const mounts = template?.ContainerSpec?.Mounts ?? [];
+  return mounts.some(({ Type, ReadOnly }) => Type !== "tmpfs" && ReadOnly !== true);
+}
+
+/** Whether the task was told to run, and its node is down and may come back with it. */
+export function isOutOfTouch(task: Task, node: Node | undefined): boolean {
+  const absence = absenceOf(node);
+  if (absence === undefined || absence === "gone") return false;
+  return isWanted(task) && task.desiredState !== "ready" && isOnNode(task);
+}
+
+/** When the service stops waiting for a task whose node is down. */
+export function failsOverAt(spec: ServiceSpec, task: Task, context: FailoverContext): Instant {
+  const node = context.nodes.get(task.nodeId);
+  const failoverMs = failoverMsOf(spec, node);
+  return failoverMs <= DETECTION_MS
+    ? AT_ONCE
+    : afterDown(node, failoverMs - GAP_BEFORE_DOWN_MS, context);
+}
+
+/** Until then a task whose node is down keeps its place, even if its replacement runs. */
+export function keptUntil(task: Task, context: FailoverContext): Instant {
+  const node = context.nodes.get(task.nodeId);
+  return absenceOf(node) === "silent" ? afterDown(node, KEEP_MS, context) : AT_ONCE;
+}
+
+function afterDown(node: Node | undefined, ms: number, context: FailoverContext): Instant {
+  const { now, leadingSince } = context;
+  const stored = node?.downSinceMs ?? leadingSince;
+  // An earlier leader's clock may have been ahead.
+  const downSince = stored > now ? leadingSince : stored;
+  return Math.max(downSince + ms, leadingSince + Math.min(ms, NEW_LEADER_MS));
+}
+
+/**
+ * The task as users see it. If it may still run on a node that is down, its error says what happens
+ * next, because `docker service ps` shows no other text.
+ */
+export function withAbsence(tx: FrozenTx, task: Task): Task {
+  const node = isOnNode(task) ? tx.get("node", task.nodeId) : undefined;
+  const service = node?.status.state === "down" ? tx.get("service", task.serviceId) : undefined;
+  const err = node && service && describeAbsence(service.spec, task, node);
+  return err === undefined ? task : { ...task, status: { ...task.status, err } };
+}
+
+function describeAbsence(spec: ServiceSpec, task: Task, node: Node): string | undefined {
+  const name = node.description?.hostname ?? node.id;
+  const down = `node ${name} is down`;
+  if (neverFailsOver(spec)) {
+    const remedy = `if the machine is off: docker node rm ${name}`;
+    return `${down}, and with ${FAILOVER_LABEL}=never nothing replaces the task; ${remedy}`;
+  }
+  if (!isOutOfTouch(task, node)) return undefined;
+  const failoverMs = failoverMsOf(spec, node);
+  if (isScheduled(spec)) return `${down}; the run is not started again`;
+  const runsOnce = spec.TaskTemplate?.RestartPolicy?.Condition === "none";
+  if (isPerNode(modeOf(spec)) || runsOnce) return `${down}; the task waits for it`;
+  const when = failoverMs <= DETECTION_MS ? "" : ` after ${Math.round(failoverMs / 1000)} s`;
+  return `${down}; unless it returns, another task takes over${when}`;
+}

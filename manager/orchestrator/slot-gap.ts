@@ -1,0 +1,50 @@
+/**
+ * Plans a task whose node is down. The task stays wanted, because the desired state never goes
+ * back: its replacement stands beside it, and goes if the node returns in time (`planSurplus`).
+ */
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { serviceForTask } from "./canary-plan.ts";
+import type { Goal, Plan } from "./context.ts";
+import { AT_ONCE, failsOverAt, keptUntil } from "./failover.ts";
+import { desire } from "./orchestrator-actions.ts";
+import { endedByItself, isPerNode, restartRulesOf, shouldRestart } from "./policy.ts";
+import type { Slot } from "./service-view.ts";
+
+export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
+  const { context, view } = plan;
+  const others = slot.tasks.filter((other) => other !== task && isWanted(other));
+  const failsAt = failsOverAt(service.spec, task, context);
+  const endsAt = keptUntil(task, context);
+  const hasTakenOver = (other: Task): boolean =>
+    other.status.state === goal || other.status.state === "running";
+  if (others.some((other) => hasTakenOver(other) && !plan.isOutOfTouch(other))) {
+    if (context.now < endsAt) plan.wake(endsAt, slot.key);
+    else plan.act(desire(task, "shutdown"));
+    return;
+  }
+  if (context.now < failsAt) {
+    plan.wake(failsAt, slot.key);
+    return;
+  }
+  // Of several tasks on lost nodes the newest decides, so that the slot gets one replacement.
+  const isNewest = slot.tasks.findLast(isWanted) === task;
+  const isAlone = isNewest && others.every((other) => plan.isGivenUp(service, other));
+  // A task of one node has no other place, and a scheduled run must not start twice.
+  if (!isAlone || isPerNode(view.mode) || service.schedule !== undefined) return;
+  if (!mayReplace(plan, service, slot, task)) return;
+  const seen = serviceForTask(plan, service, task);
+  // Held until it has another node. Otherwise it could start beside this task when that returns.
+  const heldFrom = failsAt === AT_ONCE ? undefined : context.now;
+  const after = plan.newTask(seen, slot.key, goal, heldFrom);
+  plan.act({ table: "task", kind: "create", after });
+}
+
+/** Replacements that fail use up the restart policy's attempts. */
+function mayReplace({ view, context }: Plan, service: Service, slot: Slot, task: Task): boolean {
+  const rules = restartRulesOf(view.specOf(task.specVersion) ?? service.spec);
+  const downSince = context.nodes.get(task.nodeId)?.downSinceMs ?? 0;
+  const newest = slot.tasks.at(-1) ?? task;
+  const hasFailed = endedByItself(newest) && newest.meta.createdMs >= downSince;
+  return shouldRestart(hasFailed ? newest : task, slot.tasks, rules);
+}
