@@ -27,7 +27,12 @@ export function progressOf(
   nodes: readonly ApiNode[],
 ): ConvergeProgress {
   const update = service.UpdateStatus;
-  const current = tasks.filter((task) => ["running", "complete"].includes(task.DesiredState));
+  const down = new Set(nodes.filter(({ Status }) => Status.State === "down").map(({ ID }) => ID));
+  const isAway = (task: ApiTask): boolean =>
+    down.has(task.NodeID ?? "") && task.Status.State !== "complete";
+  const current = tasks.filter(
+    (task) => ["running", "complete"].includes(task.DesiredState) && !isAway(task),
+  );
   const job = service.Spec.Mode?.ReplicatedJob;
   const goal =
     job === undefined && service.Spec.Mode?.GlobalJob === undefined ? "running" : "complete";

@@ -115,7 +115,8 @@ async function findTask(context: CliContext, name: string): Promise<string> {
   const filters = filtersQuery([`service=${service.ID}`, "desired-state=running"]);
   const tasks = await api.call<readonly ApiTask[]>("/tasks", { query: { filters } });
   const [first] = tasks
-    .filter(({ Status }) => Status.State === "running")
+    // A running task has an error while its node is down.
+    .filter(({ Status }) => Status.State === "running" && !Status.Err)
     .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
   if (first === undefined) {
     throw new CliError(EXIT.unavailable, `service ${name} has no running task`);

@@ -132,7 +132,7 @@ describe("hostile RPCs (safety)", () => {
         }),
     };
     serveControl(server as unknown as GrpcServer, gateway.control, gateway.consensus);
-    expect(handlers).toHaveLength(8);
+    expect(handlers).toHaveLength(9);
     const bytes = body.map((text) => new TextEncoder().encode(text));
     const caller = fc.constantFrom(
       { kind: "anonymous" },

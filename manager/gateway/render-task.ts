@@ -3,6 +3,7 @@ import { cached } from "../../shared/cached.ts";
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { withAbsence } from "../orchestrator/failover.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { renderMeta, timestamp } from "./json.ts";
 import { vniOptions } from "./render-network.ts";
@@ -31,7 +32,8 @@ export function taskRenderer(tx: FrozenTx): (task: Task) => string {
   const specText = (task: Task): string => text(renderTaskSpec(specOf(tx, task)));
   const networkText = (id: NetworkId): string =>
     cached(networks, id, () => text(renderNetworkOf(tx, id)));
-  return (task) => {
+  return (stored) => {
+    const task = withAbsence(tx, stored);
     if (task.ownSpec !== undefined) return taskText(task, specText(task), networkText);
     const versions = cached(specs, task.serviceId, () => new Map<number, string>());
     const spec = cached(versions, task.specVersion, () => specText(task));

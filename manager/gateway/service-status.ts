@@ -1,7 +1,6 @@
 /** Counts tasks for `docker service ls`. Pure. */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { ServiceStatus } from "./render-service.ts";
 
@@ -17,8 +16,10 @@ export function serviceStatus(
   let completed = 0;
   for (const task of tasks) {
     if (job && task.jobIteration !== service.jobIteration) continue;
-    if (task.status.state === "running" && !isReplaced(task, isDown)) running++;
     if (task.status.state === "complete") completed++;
+    // A dead node's tasks stay "running". Swarm counts them and their replacements: 4/3 replicas.
+    if (isDown(task.nodeId)) continue;
+    if (task.status.state === "running") running++;
     // The CLI adds the completed ones.
     const counts = job
       ? task.desiredState === "complete" && task.status.state !== "complete"
@@ -30,11 +31,6 @@ export function serviceStatus(
     DesiredTasks: desired(service, wanted),
     CompletedTasks: completed,
   };
-}
-
-/** A dead node's tasks stay "running". Swarm counts them and their replacements: 4/3 replicas. */
-function isReplaced(task: Task, isDown: (node: NodeId) => boolean): boolean {
-  return !isWanted(task) && isDown(task.nodeId);
 }
 
 function desired(service: Service, wanted: number): number {

@@ -15,6 +15,7 @@ import type {
 } from "../../shared/live/protocol.ts";
 import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";
+import { onItsNode } from "./task-marks.ts";
 
 export const nodes: LiveTable<LiveNode> = new LiveTable();
 export const services: LiveTable<LiveService> = new LiveTable(["name"]);
@@ -76,10 +77,21 @@ export function showAll(from: LiveMaps): void {
 }
 
 export function showObjects(from: LiveMaps, changed: ChangedIds): void {
+  const isDown = (node: LiveNode | undefined): boolean => node?.state === "down";
+  const turned = new Set(
+    [...changed.nodes].filter((id) => isDown(nodes.peek(id)) !== isDown(from.nodes.get(id))),
+  );
+  const ids = new Set(changed.tasks);
+  if (turned.size > 0) {
+    for (const { id, node } of from.tasks.values()) if (turned.has(node)) ids.add(id);
+  }
+  const shown = [...chosen(from.tasks, ids)].map(
+    ([id, task]) => [id, task && onItsNode(task, from.nodes.get(task.node))] as const,
+  );
   batch(() => {
     nodes.change(chosen(from.nodes, changed.nodes));
     services.change(chosen(from.services, changed.services));
-    tasks.change(chosen(from.tasks, changed.tasks));
+    tasks.change(new Map(shown));
   });
 }
 

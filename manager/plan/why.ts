@@ -8,6 +8,7 @@ import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
 import { timestamp } from "../gateway/json.ts";
 import { lookUp } from "../gateway/lookup.ts";
+import { isOutOfTouch, withAbsence } from "../orchestrator/failover.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
@@ -22,8 +23,11 @@ export function explainName(tx: ReadTx, name: string, now: Instant): WhyReport {
   const { service, slot, tasks } = find(tx, name);
   const view = SchedulerView.of(tx, now);
   const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
-  const wanted = tasks.filter((task) => isWanted(task) && isCurrent(task));
+  const wanted = tasks
+    .filter((task) => isWanted(task) && isCurrent(task))
+    .map((task) => withAbsence(tx, task));
   const goal = (task: Task): boolean =>
+    !isOutOfTouch(task, tx.get("node", task.nodeId)) &&
     task.status.state === (task.desiredState === "complete" ? "complete" : "running");
   const current = slot === undefined ? undefined : (wanted.find(goal) ?? wanted[0]);
   const status = service.updateStatus;

@@ -84,7 +84,7 @@ function taskTargets(tx: ReadTx, service: Service): readonly TargetGroup[] {
   return tx.by("task", "service", service.id).flatMap((task): TargetGroup[] => {
     if (task.status.state !== "running" || task.desiredState !== "running") return [];
     const node = tx.get("node", task.nodeId);
-    if (node === undefined) return [];
+    if (node === undefined || node.status.state === "down") return [];
     const network = labels["prometheus.network"] ?? "";
     const target = addressOf(tx, task, node, Number(portLabel), network);
     if (target === "") return [];

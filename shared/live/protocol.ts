@@ -78,6 +78,8 @@ export interface LiveTask {
   readonly message?: string;
   readonly exitCode?: number;
   readonly unhealthy?: true;
+  /** The task may still run on a node that is down. Not sent: the page derives it. */
+  readonly outOfTouch?: true;
 }
 
 export interface LiveTables {

@@ -2,7 +2,9 @@
  * Counts the cluster's objects with each change, so that a scrape never walks a million tasks. No
  * I/O.
  */
+import { cached } from "../../../shared/cached.ts";
 import type { Instant } from "../../../shared/clock.ts";
+import { isOwnFailure } from "../../../shared/domain/interrupted.ts";
 import { NODE_STATES, type Service, type Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import { isTerminal, TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
@@ -44,7 +46,7 @@ interface SlotNumbers {
 }
 
 function isFailed(task: Task | undefined): boolean {
-  return task?.status.state === "failed" || task?.status.state === "rejected";
+  return task !== undefined && isOwnFailure(task.status);
 }
 
 function isWanted(task: Task | undefined): boolean {
@@ -101,7 +103,7 @@ export class ClusterMetrics {
     delays.sum += seconds;
   }
 
-  families(leader: boolean): readonly MetricFamily[] {
+  families(tx: ReadTx, leader: boolean): readonly MetricFamily[] {
     const byState = (
       states: readonly string[],
       counts: ReadonlyMap<string, number>,
@@ -115,15 +117,18 @@ export class ClusterMetrics {
         "Number of tasks by state.",
         byState(TASK_STATE_NAMES, this.#tasks),
       ),
-      ...this.#serviceFamilies(),
+      ...this.#serviceFamilies(tx),
     ];
   }
 
-  #serviceFamilies(): readonly MetricFamily[] {
+  #serviceFamilies(tx: ReadTx): readonly MetricFamily[] {
+    const away = tasksOfDownNodes(tx);
     const known = [...this.#services.values()].flatMap(({ service, ...numbers }) => {
       if (service === undefined) return [];
       const labels = { service_id: service.id, service: service.spec.Name ?? "" };
-      return [{ ...numbers, service, labels }];
+      const { wanted = 0, running = 0 } = away.get(service.id) ?? {};
+      const present = { wanted: numbers.wanted - wanted, running: numbers.running - running };
+      return [{ ...numbers, ...present, service, labels }];
     });
     const samples = (value: (numbers: (typeof known)[number]) => number): readonly Sample[] =>
       known.map((numbers) => ({ labels: numbers.labels, value: value(numbers) }));
@@ -225,6 +230,22 @@ export class ClusterMetrics {
     const { service, wanted, running, failed } = numbers;
     if (service === undefined && wanted + running + failed === 0) this.#services.delete(id);
   }
+}
+
+/** `docker service ls` leaves them out as well. */
+function tasksOfDownNodes(
+  tx: ReadTx,
+): ReadonlyMap<ServiceId, Pick<ServiceNumbers, "wanted" | "running">> {
+  const counts = new Map<ServiceId, { wanted: number; running: number }>();
+  tx.each("node", ({ id, status }) => {
+    if (status.state !== "down") return;
+    for (const task of tx.by("task", "node", id)) {
+      const count = cached(counts, task.serviceId, () => ({ wanted: 0, running: 0 }));
+      count.wanted += Number(isWanted(task));
+      count.running += Number(isRunning(task));
+    }
+  });
+  return counts;
 }
 
 /** Returns whether the slot had a task of this spec. */

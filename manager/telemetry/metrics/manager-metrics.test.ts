@@ -109,6 +109,25 @@ describe("a manager's metrics", () => {
     expect(text).toContain(`skep_job_since_success_seconds{${labels}} 60\n`);
   });
 
+  test("count no task of a node that is down, as `docker service ls` does", async () => {
+    const { store, metrics } = managed();
+    await store.update((tx) => {
+      tx.create("node", node("n1", { state: "down" }));
+      tx.create("node", node("n2"));
+      tx.create("service", service("db"));
+      tx.create("service", service("log", { Mode: { Global: {} } }));
+      tx.create("task", task("t1", "db", { nodeId: "n1", state: "running" }));
+      tx.create("task", task("t2", "log", { nodeId: "n1", slot: 0, state: "running" }));
+      tx.create("task", task("t3", "log", { nodeId: "n2", slot: 0, state: "running" }));
+    });
+    expect(linesOf(await metrics.text(), "skep_service_replicas_")).toEqual([
+      'skep_service_replicas_desired{service_id="db",service="db"} 1',
+      'skep_service_replicas_desired{service_id="log",service="log"} 1',
+      'skep_service_replicas_running{service_id="db",service="db"} 0',
+      'skep_service_replicas_running{service_id="log",service="log"} 1',
+    ]);
+  });
+
   test("measure calls and writes", async () => {
     const { metrics } = managed();
     metrics.onCall("/skep.v1.Control/Create", 0, 3);
@@ -156,7 +175,9 @@ test("incremental counts equal a full recount", async () => {
       const reloaded = new ClusterMetrics();
       store.view((tx) => reloaded.load(tx));
       const gauges = (metrics: ClusterMetrics) =>
-        renderFamilies(metrics.families(true).filter(({ type }) => type === "gauge"));
+        renderFamilies(
+          store.view((tx) => metrics.families(tx, true)).filter(({ type }) => type === "gauge"),
+        );
       expect(gauges(counted)).toBe(gauges(reloaded));
     }),
     { numRuns: 50 },

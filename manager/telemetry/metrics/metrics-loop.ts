@@ -94,7 +94,7 @@ export class ManagerMetrics {
     const details = consensus.details?.();
     const counters = scheduler?.();
     const families: readonly MetricFamily[] = [
-      ...this.#cluster.families(this.#leads()),
+      ...this.#options.store.view((tx) => this.#cluster.families(tx, this.#leads())),
       ...this.#objectFamilies(),
       ...this.#scheduleFamilies(),
       ...statusFamilies(consensus.status()),

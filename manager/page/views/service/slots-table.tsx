@@ -121,6 +121,7 @@ function Task({ task, withVersion = false }: TaskProps): JSX.Element {
   return (
     <>
       <i class={`mark ${markOf(task)}`} /> {withVersion && `version ${version}, `}
+      {task.outOfTouch && "was "}
       {isStopping ? "stopping" : unhealthy ? "unhealthy" : state}{" "}
       {isTerminal(state) ? `${age} ago` : `for ${age}`}
       {node !== "" && ` on ${nodes.get(node)?.name ?? node}`}
