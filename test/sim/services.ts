@@ -5,6 +5,7 @@ import type { Cluster } from "../../shared/domain/objects.ts";
 import type { ClusterId } from "../../shared/ids.ts";
 import { META, node } from "../lib/objects.ts";
 import { AgentHost, NODE_CPUS, NODE_MEMORY } from "./agents.ts";
+import { checkEntrusted } from "./checkers/entrusted.ts";
 import { checkChanges, specOf, unsettled } from "./checkers/orchestration.ts";
 import type { Report } from "./checkers/violation.ts";
 import type { ManagerProcess } from "./manager-process.ts";
@@ -120,7 +121,9 @@ export class Services {
 
 export function watchChanges(report: Report) {
   return (process: ManagerProcess, batch: ChangeBatch): void => {
-    const violation = process.store.view((tx) => checkChanges(batch.changes, tx));
+    const violation = process.store.view(
+      (tx) => checkChanges(batch.changes, tx) ?? checkEntrusted(batch, tx),
+    );
     if (violation !== undefined) report(violation);
   };
 }

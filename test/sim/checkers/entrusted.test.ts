@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { State } from "../../../manager/store/state.ts";
+import type { Node, Task } from "../../../shared/domain/objects.ts";
+import { node, revision, service, task } from "../../lib/objects.ts";
+import { checkEntrusted } from "./entrusted.ts";
+
+const OLD = task("old", "web", { nodeId: "n1", state: "running" });
+const NEXT = task("next", "web", { nodeId: "n2", state: "running" });
+const NOW = 60_000;
+const down = (forMs: number): Node => ({
+  ...node("n1", { state: "down" }),
+  downSinceMs: NOW - forMs,
+});
+
+function check(own: Node, others: readonly Task[], version = 1, isNew = false) {
+  const state = new State();
+  const after: Task = isNew ? OLD : { ...OLD, desiredState: "shutdown" };
+  state.put("node", own);
+  state.put("service", service("web", {}, version));
+  state.put("specRevision", revision(service("web")));
+  for (const one of [after, ...others]) state.put("task", one);
+  const change = isNew
+    ? ({ table: "task", kind: "create", after } as const)
+    : ({ table: "task", kind: "update", before: OLD, after } as const);
+  return checkEntrusted({ changes: [change], origin: { writtenMs: NOW, raftId: 1 } }, state);
+}
+
+test.each<[string, Node, Task[]]>([
+  ["on a healthy node", node("n1"), []],
+  ["after a short gap", down(5_000), [NEXT]],
+  ["that nothing has replaced", down(50_000), []],
+])("rejects the end of a task %s", (_, own, others) => {
+  expect(check(own, others)?.message).toContain("no healthy container ends unasked");
+});
+
+test.each<[string, Node, Task[]]>([
+  ["by a drain", node("n1", { availability: "drain" }), []],
+  ["after a long gap", down(50_000), [NEXT]],
+])("accepts the end of a task %s", (_, own, others) => {
+  expect(check(own, others)).toBeUndefined();
+});
+
+test("rejects a new task of an older spec", () => {
+  expect(check(node("n1"), [], 2, true)?.message).toContain("no older spec unasked");
+});

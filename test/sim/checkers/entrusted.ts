@@ -1,0 +1,73 @@
+/**
+ * Skep never ends a healthy container or runs an older spec unless somebody asked for it. The
+ * managers' decisions are checked here; entrusted.test.ts checks the engines too.
+ */
+import type { ChangeBatch, ReadTx } from "../../../manager/store/types.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import { specOf } from "./orchestration.ts";
+import { Violation } from "./violation.ts";
+
+/** A node is down 3 s into a gap, so this is a gap of 15 s. */
+const KEPT_MS = 12_000;
+
+type Tx = Pick<ReadTx, "get" | "by">;
+
+export function checkEntrusted(
+  { changes, origin }: Pick<ChangeBatch, "changes" | "origin">,
+  tx: Tx,
+): Violation | undefined {
+  // The entry may also undo the reason, after the decision.
+  const isChanged = (table: string, id: string): boolean =>
+    changes.some((change) => change.table === table && change.before?.id === id);
+  for (const change of changes) {
+    if (change.table !== "task" || change.kind === "remove") continue;
+    const { before, after } = change;
+    if (isChanged("service", after.serviceId) || isChanged("node", after.nodeId)) continue;
+    if (before === undefined && isOlder(tx, after)) {
+      return new Violation("no older spec unasked", `${after.id} has version ${after.specVersion}`);
+    }
+    const ends = before?.status.state === "running" && isWanted(before) && !isWanted(after);
+    if (ends && !isAsked(tx, after) && !isReplaced(tx, changes, after, origin.writtenMs)) {
+      const what = `${after.id} of ${after.serviceName} on ${after.nodeId}`;
+      return new Violation("no healthy container ends unasked", what);
+    }
+  }
+  return undefined;
+}
+
+function isOlder(tx: Tx, { serviceId, specVersion }: Task): boolean {
+  const service = tx.get("service", serviceId);
+  return service !== undefined && service.canary === undefined && specVersion < service.specVersion;
+}
+
+/** By a removal, scaling, a drain, an update, or a job's next run. */
+function isAsked(tx: Tx, task: Task): boolean {
+  const service = tx.get("service", task.serviceId);
+  const node = tx.get("node", task.nodeId);
+  if (service === undefined || node === undefined || task.desiredState === "remove") return true;
+  if (node.spec.Availability === "drain" || task.jobIteration !== service.jobIteration) return true;
+  const templates = [specOf(tx, task), service.spec].map((spec) =>
+    JSON.stringify(spec?.TaskTemplate),
+  );
+  return templates[0] !== templates[1];
+}
+
+/** Another task runs in its place: the one that it stood in for, or after a long gap its own. */
+function isReplaced(tx: Tx, changes: ChangeBatch["changes"], task: Task, now: number): boolean {
+  const { status, downSinceMs = now } = tx.get("node", task.nodeId) ?? {};
+  // A leader whose clock is behind can't tell.
+  if (status?.state === "down" && downSinceMs <= now && now - downSinceMs < KEPT_MS) return false;
+  const earlier = changes.flatMap(({ table, before }) =>
+    table === "task" && before ? [before] : [],
+  );
+  return [...tx.by("task", "service", task.serviceId), ...earlier].some(
+    (other) =>
+      other.id !== task.id &&
+      other.serviceId === task.serviceId &&
+      other.slot === task.slot &&
+      (task.slot > 0 || task.jobIteration !== undefined || other.nodeId === task.nodeId) &&
+      isWanted(other) &&
+      ["running", "complete"].includes(other.status.state),
+  );
+}

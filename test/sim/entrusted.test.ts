@@ -1,0 +1,215 @@
+/**
+ * The rule of what was entrusted, as the engines see it: gaps of 1 to 30 s, power cuts, killed
+ * agents and leaders, drains and updates end no container that a gap of 15 s found running, and
+ * never run two of a service that must have one.
+ */
+import { expect, test } from "vitest";
+import type { Control } from "../../manager/control/control-server.ts";
+import { updateRequest } from "../../manager/control/requests.ts";
+import type { Store } from "../../manager/store/types.ts";
+import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { TaskId } from "../../shared/ids.ts";
+import type { AgentHost } from "./agents.ts";
+import { type Simulation, simulate } from "./simulation.ts";
+
+const FAULTS_MS = 400_000;
+const SHORT_GAP_MS = 15_000;
+const SAMPLE_MS = 20;
+/** For replacements to go, and for slow stops. */
+const QUIET_MS = 12_000;
+
+const spec = (Name: string, more: ServiceSpec): ServiceSpec => ({
+  Name,
+  ...more,
+  TaskTemplate: {
+    RestartPolicy: { MaxAttempts: 1, Delay: 5e8 },
+    ...more.TaskTemplate,
+    ContainerSpec: {
+      Image: "fake/slow-stop",
+      StopGracePeriod: 2e9,
+      ...more.TaskTemplate?.ContainerSpec,
+    },
+  },
+});
+const SERVICES = [
+  spec("web", { Mode: { Replicated: { Replicas: 4 } } }),
+  spec("single", {}),
+  spec("everywhere", { Mode: { Global: {} } }),
+  spec("pinned", { TaskTemplate: { Placement: { Constraints: ["node.id==w1"] } } }),
+  spec("once", { Labels: { "skep.failover": "never" } }),
+];
+const ONLY_ONE = ["pinned", "once"];
+
+class Scenario {
+  readonly wrong: string[] = [];
+  readonly serviceOf = new Map<TaskId, string>();
+  shortGaps = 0;
+  readonly #simulation: Simulation;
+  readonly #agents: readonly AgentHost[];
+  readonly #until: number;
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+    this.#agents = simulation.services?.agents ?? [];
+    this.#until = simulation.world.now() + FAULTS_MS - 60_000;
+  }
+
+  async run(): Promise<void> {
+    const { world, services, clients } = this.#simulation;
+    services?.operator.stop();
+    await this.#pass(1_000);
+    clients.stop();
+    for (const one of SERVICES) {
+      const request = {
+        kind: "service",
+        specJson: jsonBytes(one),
+        registryAuth: new Uint8Array(),
+      } as const;
+      await this.#ask((control, signal) => control.createHere(request, signal));
+    }
+    this.#sample();
+    while (world.now() < this.#until) {
+      await this.#pass(QUIET_MS);
+      await this.#fault();
+    }
+  }
+
+  async #fault(): Promise<void> {
+    const { world, managers } = this.#simulation;
+    const agent = world.pick(this.#agents) as AgentHost;
+    const forMs = world.between(1_000, world.chance(0.6) ? SHORT_GAP_MS : 30_000);
+    const dice = world.rng.below(10);
+    if (dice < 4) await this.#gap(forMs, () => this.#cut(agent.name, forMs));
+    else if (dice < 6) await this.#gap(forMs, () => this.#cut(managers.leader?.name ?? "", forMs));
+    else if (dice < 7) await this.#gap(forMs, () => agent.kill(forMs));
+    else {
+      // These may end containers. A second fault falls into them.
+      if (dice < 8) agent.crash(forMs);
+      else if (dice < 9) await this.#setAvailability(agent.name, "drain");
+      else this.#cut(agent.name, forMs);
+      await this.#pass(world.between(0, forMs));
+      await this.#update(world.pick(SERVICES)?.Name ?? "");
+      if (world.chance(0.3)) managers.leader?.kill(world.between(0, 3_000));
+      await this.#pass(forMs + 5_000);
+      await this.#setAvailability(agent.name, "active");
+      await this.#pass(2 * QUIET_MS);
+    }
+  }
+
+  async #gap(forMs: number, begin: () => void): Promise<void> {
+    const before = this.#running().sort();
+    begin();
+    await this.#pass(forMs + QUIET_MS);
+    if (forMs > SHORT_GAP_MS) return;
+    this.shortGaps++;
+    const after = this.#running().sort();
+    if (after.join() !== before.join()) {
+      this.#report(`a gap of ${Math.round(forMs)} ms turned [${before}] into [${after}]`);
+    }
+  }
+
+  #cut(name: string, forMs: number): void {
+    const { world, network, managers } = this.#simulation;
+    world.note(`${name} is cut for ${Math.round(forMs)} ms`);
+    const others = [...managers.hosts, ...this.#agents].filter((one) => one.name !== name);
+    world.after(
+      forMs,
+      network.cut(others.flatMap((one) => [`${name}>${one.name}`, `${one.name}>${name}`])),
+    );
+  }
+
+  async #update(name: string): Promise<void> {
+    await this.#ask((control, signal, store) => {
+      const [service] = store.view((tx) => tx.by("service", "name", name));
+      if (service === undefined) throw new Error(`no service ${name}`);
+      const template = service.spec.TaskTemplate;
+      const TaskTemplate = { ...template, ForceUpdate: (template?.ForceUpdate ?? 0) + 1 };
+      const { id, meta } = service;
+      const specJson = jsonBytes({ ...service.spec, TaskTemplate });
+      const request = { kind: "service", id, versionIndex: meta.versionIndex, specJson } as const;
+      return control.updateHere(updateRequest(request), signal);
+    });
+  }
+
+  async #setAvailability(name: string, Availability: "active" | "drain"): Promise<void> {
+    await this.#ask((control, signal, store) => {
+      const node = store.view((tx) => tx.get("node", name as never));
+      const specJson = jsonBytes({ ...node?.spec, Availability });
+      const versionIndex = node?.meta.versionIndex ?? 0;
+      return control.updateHere(
+        updateRequest({ kind: "node", id: name, versionIndex, specJson }),
+        signal,
+      );
+    });
+  }
+
+  /** Asks the leader until it has answered. */
+  async #ask(
+    call: (control: Control, signal: AbortSignal, store: Store) => Promise<unknown>,
+  ): Promise<void> {
+    const { world, managers } = this.#simulation;
+    for (let isDone = false; !isDone; await this.#pass(500)) {
+      const leader = managers.leader?.process;
+      leader?.life.enter(() => {
+        if (leader.duties === undefined) return;
+        call(leader.duties.control, new AbortController().signal, leader.store).then(
+          () => {
+            isDone = true;
+          },
+          (error: Error) => world.note(`the scenario's call failed: ${error.message}`),
+        );
+      });
+    }
+  }
+
+  #sample(): void {
+    const running = this.#running();
+    for (const name of ONLY_ONE) {
+      const own = running.filter((id) => this.serviceOf.get(id) === name);
+      if (own.length > 1) this.#report(`${name} runs twice: ${own}`);
+    }
+    if (this.wrong.length === 0) this.#simulation.world.after(SAMPLE_MS, () => this.#sample());
+  }
+
+  #running(): TaskId[] {
+    return this.#agents.flatMap(({ runtime }) => runtime.running());
+  }
+
+  #report(what: string): void {
+    this.#simulation.world.note(`WRONG ${what}`);
+    this.wrong.push(`${Math.round(this.#simulation.world.now())} ms: ${what}`);
+  }
+
+  #pass(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.#simulation.world.after(ms, resolve));
+  }
+}
+
+const SEEDS = (process.env["ENTRUSTED_SEEDS"] ?? "1,2,3,4").split(",").map(Number);
+
+test.each(SEEDS)("keeps what was entrusted, seed %i", async (seed) => {
+  let scenario: Scenario | undefined;
+  let played: Promise<void> | undefined;
+  const { violation, trace } = await simulate({
+    seed,
+    faults: [],
+    faultsMs: FAULTS_MS,
+    managers: seed % 2 === 0 ? 1 : 3,
+    workers: 3,
+    plant: (simulation) => {
+      scenario = new Scenario(simulation);
+      played = scenario.run();
+    },
+    onChanges: ({ changes }) => {
+      for (const { table, after } of changes) {
+        if (table === "task" && after) scenario?.serviceOf.set(after.id, after.serviceName);
+      }
+    },
+  });
+  played?.catch((error: Error) => scenario?.wrong.push(error.message));
+  await Promise.resolve();
+  const wrong = [...(scenario?.wrong ?? []), ...(violation ? [violation.message] : [])];
+  expect(wrong.length > 0 ? [...trace, ...wrong].join("\n") : undefined).toBeUndefined();
+  expect(scenario?.shortGaps).toBeGreaterThan(0);
+});
