@@ -3,11 +3,11 @@
 import protobuf from "protobufjs";
 
 const TAG = /(?:^|\s+)@(\w+)(?:\(([^)]*)\))?/g;
-const TAGS = "type name optional default intern in if skip unread copy".split(" ");
+const TAGS = "type name optional default intern in if skip unread copy level".split(" ");
 const HELPERS = "copyBytes, decodeList, intern";
 const JSON_HELPERS = "jsonBytes, parseJsonBytes, utf8Bytes, utf8Text";
 
-function tagsOf({ comment, fullName }) {
+export function tagsOf({ comment, fullName }) {
   const tags = [...(comment ?? "").matchAll(TAG)].map(([, tag, value]) => [tag, value ?? true]);
   const [unknown] = tags.find(([tag]) => !TAGS.includes(tag)) ?? [];
   if (unknown !== undefined) {
@@ -63,7 +63,7 @@ function planValue(field, tags) {
   return { type: isTime ? "Instant" : "number", empty: "0", encode: same, decode: same };
 }
 
-function propertyOf(field) {
+export function propertyOf(field) {
   const tags = tagsOf(field);
   const name = field.name.replace(/Json$/, "").slice(tags.in?.length ?? 0);
   return tags.name ?? name[0].toLowerCase() + name.slice(1);

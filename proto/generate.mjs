@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
+import { levelsSource } from "./generate-levels.mjs";
 import { objectsSource } from "./generate-objects.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
@@ -23,6 +24,7 @@ const FOLDERS = {
   "skep.d.ts": "gen",
   "services.ts": "gen",
   "objects.ts": "../shared/domain/gen",
+  "levels.ts": "../shared/domain/gen",
 };
 const files = readdirSync(here)
   .filter((name) => name.endsWith(".proto"))
@@ -77,9 +79,11 @@ function writeServices(root) {
 
 /** Skep's own types of what the store holds, and of a request for logs. */
 function writeObjects(root) {
-  const stored = root.lookupType("StoreObject").fieldsArray.map((field) => field.resolvedType);
+  const kinds = root.lookupType("StoreObject").oneofs.object.fieldsArray;
+  const stored = kinds.map((field) => field.resolvedType);
   const source = objectsSource([...stored, root.lookupType("ReadLogsRequest")]);
   writeFileSync(join(out, "objects.ts"), source);
+  writeFileSync(join(out, "levels.ts"), levelsSource(kinds));
 }
 
 const root = new protobuf.Root();

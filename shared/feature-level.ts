@@ -2,6 +2,7 @@
  * A feature level names what a build of Skep understands: stored kinds, their fields, and labels.
  * Each release that adds one of those raises the level.
  */
+import type { Shape } from "./document.ts";
 import type { Node } from "./domain/objects.ts";
 
 /** The level of this build. */
@@ -12,14 +13,65 @@ export const BASE_LEVEL = 2;
 /** The first release of each level above the base, oldest first. */
 const RELEASES = [{ major: 0, minor: 3, level: 3 }] as const;
 
+/** A kind, a field or a label that came after the base level. */
+export interface Feature {
+  /** For messages, like "the label skep.volume". */
+  readonly name: string;
+  readonly level: number;
+  /** The properties that lead to its value. A list on the way stands for each of its items. */
+  readonly path: readonly string[];
+}
+
 /**
  * Reads the level from the node's version, because managers of 0.2.0 store that field and would
  * drop a new one.
  */
 export function levelOf({ description }: Pick<Node, "description">): number {
-  const [major = 0, minor = 0] = (description?.skepVersion ?? "").split(".").map(Number);
+  return levelOfVersion(description?.skepVersion ?? "");
+}
+
+/** A later release understands all that this build does, so it counts as this build's level. */
+export function levelOfVersion(version: string): number {
+  const [, major = 0, minor = 0] = (/^(\d+)\.(\d+)\./.exec(version) ?? []).map(Number);
   const reached = RELEASES.filter(
     (one) => major > one.major || (major === one.major && minor >= one.minor),
   );
   return reached.at(-1)?.level ?? BASE_LEVEL;
+}
+
+/** The releases that have a level, like "Skep 0.3.0 or later". */
+export function releasesWith(level: number): string {
+  const first = RELEASES.find((one) => one.level >= level);
+  return first ? `Skep ${first.major}.${first.minor}.0 or later` : "a later release of Skep";
+}
+
+/** Continues a node's name, like "runs Skep 0.2.0 (level 2)". */
+export function runsVersion(version: string | undefined): string {
+  if (!version) return `has not reported its version (level ${BASE_LEVEL})`;
+  return `runs Skep ${version} (level ${levelOfVersion(version)})`;
+}
+
+/** The fields of a document that have a level. `above` leads to the document. */
+export function featuresOfShape(shape: Shape, above: readonly string[] = []): readonly Feature[] {
+  const within = (one: Shape, path: readonly string[]): readonly Feature[] => {
+    if (one.kind === "list") return within(one.of, path);
+    if (one.kind !== "object") return [];
+    return Object.entries(one.fields).flatMap(([key, field]) => {
+      const at = [...path, key];
+      const inner = within(field, at);
+      if (field.level === undefined) return inner;
+      const name = `the field ${at.join(".")}`;
+      return [{ name, level: field.level, path: [...above, ...at] }, ...inner];
+    });
+  };
+  return within(shape, []);
+}
+
+/** The values that an object has for a feature. As in protobuf, an empty value counts as none. */
+export function valuesOf(object: unknown, { path }: Feature): readonly unknown[] {
+  let values: readonly unknown[] = [object];
+  for (const key of path) {
+    values = values.flatMap((value) => (value as Record<string, unknown> | undefined)?.[key]);
+  }
+  return values.filter((value) => value && !(value instanceof Uint8Array && value.length === 0));
 }

@@ -16,6 +16,8 @@ const COLUMNS = {
   Availability: "AVAILABILITY",
   ManagerStatus: "MANAGER STATUS",
   EngineVersion: "ENGINE VERSION",
+  SkepVersion: "SKEP VERSION",
+  Level: "LEVEL",
 };
 
 export function registerNode(program: Command, context: CliContext): void {
@@ -101,6 +103,8 @@ function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions)
     Availability: capital(node.Spec.Availability ?? ""),
     ManagerStatus: managerStatus(node),
     EngineVersion: node.Description?.Engine?.EngineVersion ?? "",
+    SkepVersion: node.SkepVersion ?? "",
+    Level: node.FeatureLevel ?? "",
     Self: isSelf,
   };
 }

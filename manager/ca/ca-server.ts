@@ -8,7 +8,7 @@ import { Allowances } from "../../shared/allowance.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { refuse } from "../../shared/document.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
-import type { Cluster } from "../../shared/domain/objects.ts";
+import type { Cluster, NodeDescription } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { newId } from "../../shared/ids.ts";
@@ -19,10 +19,11 @@ import {
   type IssueRequest,
   issueCertificate,
 } from "../../shared/node/pki.ts";
-import { parseHostname } from "../../shared/plain-text.ts";
+import { parseHostname, plainLine } from "../../shared/plain-text.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import type { Consensus } from "../raft/consensus.ts";
+import { checkMayManage } from "../store/managers-level.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { AuthorizationFacts } from "./authorization.ts";
 import { decideIssuance, type Issuance, isRemoved, theCluster } from "./issuance.ts";
@@ -44,6 +45,7 @@ interface Issuer extends NodeCaOptions {
 }
 
 const MAX_CSR_BYTES = 8_192;
+const MAX_VERSION_CHARACTERS = 64;
 const RENEWALS_AT_ONCE = 20;
 const RENEWALS_PER_SECOND = 0.1;
 
@@ -95,6 +97,10 @@ async function issue(
   // Before any signing, so that callers without a token can't keep this manager busy.
   if (decided.kind === "refused") throw decided.error;
   if (decided.kind === "renewal") checkPace(options, decided.nodeId);
+  const skepVersion = plainLine(context.skepVersion, MAX_VERSION_CHARACTERS);
+  if (decided.kind === "new" && decided.role === "manager") {
+    options.store.view((tx) => checkMayManage(tx, "this node", skepVersion));
+  }
   const csrPem = parseCsr(request.csrPem);
   const hostname = parseHostname(request.hostname ?? "");
   const { kind, nodeId, role, clusterId, lifeMs } = decided;
@@ -105,7 +111,7 @@ async function issue(
       const again = decide(tx);
       // The token was rotated, or the node removed, during the signing.
       if (again.kind === "refused") throw again.error;
-      write(tx, again, pem, hostname);
+      write(tx, again, pem, { hostname, skepVersion });
     },
   });
   options.logger.info({ nodeId, role, kind, peer: context.peer }, "issued a certificate");
@@ -148,12 +154,12 @@ function write(
   tx: WriteTx,
   issuance: Exclude<Issuance, { kind: "refused" }>,
   certificatePem: string,
-  hostname: string,
+  told: Pick<NodeDescription, "hostname" | "skepVersion">,
 ): void {
   if (issuance.kind === "new") {
     const node = { ...issuance.node, certificatePem, specSince: tx.index };
-    // `docker node ls` shows the name until the agent describes itself.
-    const description = hostname === "" ? undefined : decodeNodeDescription({ hostname });
+    // `docker node ls` shows the name, and the level counts, until the agent describes itself.
+    const description = told.hostname === "" ? undefined : decodeNodeDescription(told);
     tx.create("node", description === undefined ? node : { ...node, description });
     return;
   }

@@ -5,6 +5,7 @@
 import { skep } from "../../proto/messages.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
+import { batchOf, raisedLevel } from "./entry-level.ts";
 import type { Origin, StoreAction, WrittenEntry } from "./entry-writer.ts";
 import type { Row } from "./schema.ts";
 import { decodeStoreObject, encodeStoreObject, tableNamed } from "./schema.ts";
@@ -30,7 +31,11 @@ export interface AppliedEntry {
 }
 
 export function applyBatch(state: State, data: Uint8Array, index: number): AppliedEntry {
-  return allOrNothing(state, (changes) => applyBytes(state, data, index, changes));
+  const applied = allOrNothing(state, (changes) =>
+    applyBytes(state, batchOf(data), index, changes),
+  );
+  state.level = Math.max(state.level, raisedLevel(data));
+  return applied;
 }
 
 /**

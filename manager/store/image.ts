@@ -4,6 +4,8 @@
  */
 import { skep } from "../../proto/messages.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import { BASE_LEVEL, FEATURE_LEVEL } from "../../shared/feature-level.ts";
+import { needsLevel } from "./entry-form.ts";
 import { decodeStoreObject, encodeStoreObject, type Row, TABLE_NAMES } from "./schema.ts";
 import { State } from "./state.ts";
 import type { FrozenTx } from "./types.ts";
@@ -15,6 +17,7 @@ const MAX_FRAME_BYTES = 1 << 30;
 
 /** Equal states give equal bytes. */
 export function* imageChunks(frozen: FrozenTx): Iterable<Uint8Array> {
+  if (frozen.level > BASE_LEVEL) yield encodeFrame([{ level: frozen.level }]);
   let frame: skep.v1.StoreObject.$Properties[] = [];
   for (const table of TABLE_NAMES) {
     for (const object of frozen.all(table)) {
@@ -35,12 +38,13 @@ function encodeFrame(objects: skep.v1.StoreObject.$Properties[]): Uint8Array {
   return chunk;
 }
 
-/** Throws DATA_LOSS for a corrupt image. */
+/** Throws DATA_LOSS for a corrupt image, and FAILED_PRECONDITION for one of a later level. */
 export async function readImage(chunks: AsyncIterable<Uint8Array>): Promise<State> {
   const state = new State();
   const reader = new ImageReader((row) => state.putRow(row));
   for await (const chunk of chunks) reader.push(chunk);
   reader.end();
+  state.level = reader.level;
   return state;
 }
 
@@ -48,9 +52,15 @@ export async function readImage(chunks: AsyncIterable<Uint8Array>): Promise<Stat
 export class ImageReader {
   readonly #onRow: (row: Row) => void;
   #rest: Uint8Array = new Uint8Array();
+  #level: number = BASE_LEVEL;
 
   constructor(onRow: (row: Row) => void) {
     this.#onRow = onRow;
+  }
+
+  /** The level that the state uses; known after the first frame. */
+  get level(): number {
+    return this.#level;
   }
 
   push(chunk: Uint8Array): void {
@@ -73,14 +83,23 @@ export class ImageReader {
       const end = at + LENGTH_BYTES + length;
       if (bytes.length < end) break;
       const body = bytes.subarray(at + LENGTH_BYTES, end);
-      for (const wire of skep.v1.StoreSnapshotFrame.decode(body).objects) {
-        const row = decodeStoreObject(wire);
-        Object.freeze(row.object);
-        this.#onRow(row);
-      }
+      for (const wire of skep.v1.StoreSnapshotFrame.decode(body).objects) this.#take(wire);
       at = end;
     }
     return bytes.subarray(at);
+  }
+
+  #take(wire: skep.v1.StoreObject.$Properties): void {
+    if (wire.level) {
+      if (wire.level > FEATURE_LEVEL) {
+        throw new ClusterError("FAILED_PRECONDITION", `this state ${needsLevel(wire.level)}`);
+      }
+      this.#level = Math.max(this.#level, wire.level);
+      return;
+    }
+    const row = decodeStoreObject(wire);
+    Object.freeze(row.object);
+    this.#onRow(row);
   }
 }
 

@@ -1,8 +1,73 @@
-/** Tells which features the leader may store. */
-import { FEATURE_LEVEL, levelOf } from "../../shared/feature-level.ts";
+/** Tells which features the leader may store, and which nodes may manage what is stored. */
+import type { Node } from "../../shared/domain/objects.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import {
+  FEATURE_LEVEL,
+  type Feature,
+  levelOf,
+  levelOfVersion,
+  releasesWith,
+  runsVersion,
+} from "../../shared/feature-level.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import type { ReadTx } from "./types.ts";
 
-/** The highest feature level that every manager understands. */
+/**
+ * Also those that are down, since they get the log when they return. A promoted node counts at
+ * once, and a demoted one until it has left Raft.
+ */
+function managers(tx: ReadTx): readonly Node[] {
+  return tx.by("node", "certifiedRole", "manager");
+}
+
+/**
+ * The highest feature level that the leader may store. It never falls below the level in use,
+ * since no manager of a lower level gets the log.
+ */
 export function managersLevel(tx: ReadTx): number {
-  return Math.min(FEATURE_LEVEL, ...tx.by("node", "role", "manager").map(levelOf));
+  return Math.max(tx.level, Math.min(FEATURE_LEVEL, ...managers(tx).map(levelOf)));
+}
+
+/**
+ * Throws FAILED_PRECONDITION, naming each manager that does not know the feature.
+ * @param self this manager, whose stored version may still be that of the last release
+ */
+export function checkManagersKnow(
+  tx: ReadTx,
+  { name, level }: Pick<Feature, "name" | "level">,
+  self?: NodeId,
+): void {
+  const older = managers(tx).filter((node) => node.id !== self && levelOf(node) < level);
+  if (older.length === 0) return;
+  const said = older.map((node) => {
+    const down = node.status.state === "down" ? " and is down" : "";
+    return `the manager ${nameOf(node)} ${runsVersion(node.description?.skepVersion)}${down}`;
+  });
+  const them = older.length === 1 ? "it" : "them";
+  throw new ClusterError(
+    "FAILED_PRECONDITION",
+    `${name} needs feature level ${level} on every manager, but ${said.join(", and ")}: ` +
+      `upgrade ${them} to ${releasesWith(level)}, or demote ${them}`,
+  );
+}
+
+/**
+ * Refuses a future manager that would not understand what is stored.
+ * @param who names the node in the refusal
+ */
+export function checkMayManage(
+  { level }: Pick<ReadTx, "level">,
+  who: string,
+  version: string | undefined,
+): void {
+  if (levelOfVersion(version ?? "") >= level) return;
+  throw new ClusterError(
+    "FAILED_PRECONDITION",
+    `${who} ${runsVersion(version)} and cannot be a manager of this swarm, which uses feature ` +
+      `level ${level}: upgrade it to ${releasesWith(level)} first. It can be a worker as it is`,
+  );
+}
+
+export function nameOf({ id, description }: Node): string {
+  return description?.hostname || id;
 }

@@ -7,8 +7,11 @@
  */
 import type { Meta, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import { encodeUpdate } from "./actions.ts";
 import type { EntryWriter } from "./entry-writer.ts";
+import { newFeature } from "./features.ts";
+import { checkManagersKnow } from "./managers-level.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
 import type { State } from "./state.ts";
 import { TableIndexes } from "./table-indexes.ts";
@@ -44,9 +47,19 @@ export class OverlayTx implements WriteTx {
   readonly #nextPendingVersion: () => number;
   readonly #layers: Readonly<Record<TableName, Layer>>;
   readonly #entry: EntryWriter;
+  readonly #leader: () => NodeId | undefined;
   #undo: Undo[] = [];
+  #level: number;
 
-  constructor(base: State, entry: EntryWriter, nowMs: number, nextPendingVersion: () => number) {
+  constructor(
+    base: State,
+    entry: EntryWriter,
+    nowMs: number,
+    nextPendingVersion: () => number,
+    leader: () => NodeId | undefined,
+  ) {
+    this.#leader = leader;
+    this.#level = base.level;
     this.#base = base;
     this.#entry = entry;
     this.#nowMs = nowMs;
@@ -60,10 +73,15 @@ export class OverlayTx implements WriteTx {
     return this.#base.index;
   }
 
+  get level(): number {
+    return this.#level;
+  }
+
   /** Undoes the closure's changes if it throws. */
   run<R>(write: (tx: WriteTx) => R, maxBytes: number): R {
     this.#undo = [];
     const mark = this.#entry.mark();
+    const level = this.#level;
     try {
       const result = write(this);
       const bytes = this.#entry.bytes - mark.bytes;
@@ -73,6 +91,7 @@ export class OverlayTx implements WriteTx {
       return result;
     } catch (error) {
       this.#entry.rewind(mark);
+      this.#level = level;
       for (const { table, id, written, added } of this.#undo.reverse()) {
         this.#layers[table].added -= added;
         this.#set(table, id, written);
@@ -133,6 +152,7 @@ export class OverlayTx implements WriteTx {
     if (this.get(table, object.id as IdOf<T>) !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
+    this.#admit(table, undefined, object);
     const created = withMeta<T>(object, this.#meta(this.#nowMs));
     this.#entry.add({ create: encodeStoreObject(table, created) });
     this.#write(table, object.id, created, 1);
@@ -144,6 +164,7 @@ export class OverlayTx implements WriteTx {
     if (before.meta.versionIndex !== object.meta.versionIndex) {
       throw new ClusterError("UNKNOWN", "update out of sequence");
     }
+    this.#admit(table, before, object);
     const meta = this.#meta(before.meta.createdMs);
     // Other objects may differ from their decoded form.
     const task =
@@ -159,6 +180,14 @@ export class OverlayTx implements WriteTx {
     if (this.get(table, id as IdOf<typeof table>) === undefined) throw notFound(table, id);
     this.#entry.add({ remove: { table, id } });
     this.#write(table, id, null, -1);
+  }
+
+  /** Raises the level in use to what the write needs, or throws if a manager is below that. */
+  #admit(table: TableName, before: AnyObject | undefined, after: AnyObject): void {
+    const feature = newFeature(table, before, after, this.#level);
+    if (feature === undefined) return;
+    checkManagersKnow(this, feature, this.#leader());
+    this.#level = feature.level;
   }
 
   #meta(createdMs: number): Meta {

@@ -1,8 +1,10 @@
 /**
- * Defines the tables, their indexes and encodings. `same` is a cheap check that a change does not
- * affect an index.
+ * The table of stored kinds: each kind's level, codec, indexes and events. The store, its snapshots,
+ * plans and Docker's events all follow from it.
  */
 import type { skep } from "../../proto/messages.ts";
+import type { Shape } from "../../shared/document.ts";
+import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import {
   decodeCluster,
   decodeConfig,
@@ -27,19 +29,41 @@ import {
 } from "../../shared/domain/gen/objects.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { type LabelRule, SERVICE_LABELS } from "../../shared/domain/service-labels.ts";
+import {
+  NETWORK_SPEC,
+  NODE_SPEC,
+  SECRET_SPEC,
+  SERVICE_SPEC,
+  type ServiceSpec,
+  SWARM_SPEC,
+} from "../../shared/domain/spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { parseWireguardKey } from "../../shared/network/values.ts";
-import type { Indexes, TableName, Tables } from "./types.ts";
+import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
 
 export interface IndexRule<T> {
   readonly keys: (object: T) => readonly string[];
+  /** A cheap check that a change does not affect the index. */
   readonly same: (before: T, after: T) => boolean;
 }
 
-type Schema = {
-  readonly [T in TableName]: { readonly [I in Indexes[T]]: IndexRule<Tables[T]> };
-};
+type Messages = skep.v1.StoreObject.$Properties;
+
+interface Kind<T extends TableName> {
+  /** The feature level that brought the kind. Its later fields have a tag in types.proto. */
+  readonly level: number;
+  /** One object, for messages. */
+  readonly noun: string;
+  readonly encode: (value: Tables[T]) => NonNullable<Messages[T]>;
+  readonly decode: (wire: NonNullable<Messages[T]>) => Tables[T];
+  readonly indexes: { readonly [I in Indexes[T]]: IndexRule<Tables[T]> };
+  /** Whether `docker events` reports its changes. */
+  readonly events: T extends EventTable ? true : false;
+  /** The fields and labels of its `spec`, which have levels too. */
+  readonly spec?: Shape;
+  readonly labels?: Readonly<Record<string, LabelRule>>;
+}
 
 function single<T>(key: (object: T) => string): IndexRule<T> {
   return {
@@ -81,93 +105,154 @@ function ofSpec(keys: (spec: ServiceSpec) => readonly (string | undefined)[]): I
   };
 }
 
-export const SCHEMA: Schema = {
+/** In the order of an image. */
+export const KINDS: { readonly [T in TableName]: Kind<T> } = {
   node: {
-    name: {
-      keys: (node) => [nameKey(node.description?.hostname)],
-      same: (before, after) => before.description?.hostname === after.description?.hostname,
-    },
-    role: single((node) => node.role),
-    membership: single((node) => node.membership),
-    wireguardKey: {
-      keys: ({ description }) =>
-        distinct(
-          [description?.wireguardPublicKey, description?.wireguardNextPublicKey].map(
-            (key) => key && parseWireguardKey(key),
+    level: 2,
+    noun: "a node",
+    encode: encodeNode,
+    decode: decodeNode,
+    indexes: {
+      name: {
+        keys: (node) => [nameKey(node.description?.hostname)],
+        same: (before, after) => before.description?.hostname === after.description?.hostname,
+      },
+      role: single((node) => node.role),
+      certifiedRole: single(certifiedRole),
+      membership: single((node) => node.membership),
+      wireguardKey: {
+        keys: ({ description }) =>
+          distinct(
+            [description?.wireguardPublicKey, description?.wireguardNextPublicKey].map(
+              (key) => key && parseWireguardKey(key),
+            ),
           ),
-        ),
-      same: (before, after) => before.description === after.description,
+        same: (before, after) => before.description === after.description,
+      },
     },
+    events: true,
+    spec: NODE_SPEC,
   },
   service: {
-    name: named,
-    network: ofSpec((spec) =>
-      [...(spec.TaskTemplate?.Networks ?? []), ...(spec.Networks ?? [])].map((n) => n.Target),
-    ),
-    secret: ofSpec((spec) =>
-      (spec.TaskTemplate?.ContainerSpec?.Secrets ?? []).map((ref) => ref.SecretID),
-    ),
-    config: ofSpec((spec) =>
-      (spec.TaskTemplate?.ContainerSpec?.Configs ?? []).map((ref) => ref.ConfigID),
-    ),
-    port: {
-      keys: publishedPorts,
-      same: (before, after) => before.spec === after.spec && before.endpoint === after.endpoint,
+    level: 2,
+    noun: "a service",
+    encode: encodeService,
+    decode: decodeService,
+    indexes: {
+      name: named,
+      network: ofSpec((spec) =>
+        [...(spec.TaskTemplate?.Networks ?? []), ...(spec.Networks ?? [])].map((n) => n.Target),
+      ),
+      secret: ofSpec((spec) =>
+        (spec.TaskTemplate?.ContainerSpec?.Secrets ?? []).map((ref) => ref.SecretID),
+      ),
+      config: ofSpec((spec) =>
+        (spec.TaskTemplate?.ContainerSpec?.Configs ?? []).map((ref) => ref.ConfigID),
+      ),
+      port: {
+        keys: publishedPorts,
+        same: (before, after) => before.spec === after.spec && before.endpoint === after.endpoint,
+      },
     },
+    events: true,
+    spec: SERVICE_SPEC,
+    labels: SERVICE_LABELS,
   },
   task: {
-    service: single((task) => task.serviceId),
-    node: {
-      // Tasks without a node would share one huge key, and nothing looks them up.
-      keys: (task) => (task.nodeId === "" ? [] : [task.nodeId]),
-      same: (before, after) => before.nodeId === after.nodeId,
+    level: 2,
+    noun: "a task",
+    encode: encodeTask,
+    decode: decodeTask,
+    indexes: {
+      service: single((task) => task.serviceId),
+      node: {
+        // Tasks without a node would share one huge key, and nothing looks them up.
+        keys: (task) => (task.nodeId === "" ? [] : [task.nodeId]),
+        same: (before, after) => before.nodeId === after.nodeId,
+      },
     },
+    events: false,
   },
-  network: { name: named },
-  cluster: { name: named },
-  secret: { name: newestNamed },
-  config: { name: newestNamed },
-  specRevision: { service: single((revision) => revision.serviceId) },
-  volume: { name: volumeNamed },
-  volumeHome: { node: single((home) => home.nodeId) },
+  network: {
+    level: 2,
+    noun: "a network",
+    encode: encodeNetwork,
+    decode: decodeNetwork,
+    indexes: { name: named },
+    events: true,
+    spec: NETWORK_SPEC,
+  },
+  cluster: {
+    level: 2,
+    noun: "a swarm",
+    encode: encodeCluster,
+    decode: decodeCluster,
+    indexes: { name: named },
+    events: false,
+    spec: SWARM_SPEC,
+  },
+  secret: {
+    level: 2,
+    noun: "a secret",
+    encode: encodeSecret,
+    decode: decodeSecret,
+    indexes: { name: newestNamed },
+    events: true,
+    spec: SECRET_SPEC,
+  },
+  config: {
+    level: 2,
+    noun: "a config",
+    encode: encodeConfig,
+    decode: decodeConfig,
+    indexes: { name: newestNamed },
+    events: true,
+    spec: SECRET_SPEC,
+  },
+  specRevision: {
+    level: 2,
+    noun: "a version of a service",
+    encode: encodeSpecRevision,
+    decode: decodeSpecRevision,
+    indexes: { service: single((revision) => revision.serviceId) },
+    events: false,
+  },
+  volume: {
+    level: 2,
+    noun: "a cluster volume",
+    encode: encodeVolume,
+    decode: decodeVolume,
+    indexes: { name: volumeNamed },
+    events: false,
+  },
+  volumeHome: {
+    level: 3,
+    noun: "the home of a volume",
+    encode: encodeVolumeHome,
+    decode: decodeVolumeHome,
+    indexes: { node: single((home) => home.nodeId) },
+    events: false,
+  },
 };
 
 /** Pass only this table's objects. */
 export function rulesOf(table: TableName): readonly [string, IndexRule<Tables[TableName]>][] {
-  return Object.entries(SCHEMA[table] as Record<string, IndexRule<Tables[TableName]>>);
+  return Object.entries(KINDS[table].indexes as Record<string, IndexRule<Tables[TableName]>>);
 }
 
-export const TABLE_NAMES: readonly TableName[] = Object.freeze(Object.keys(SCHEMA) as TableName[]);
+export const TABLE_NAMES: readonly TableName[] = Object.freeze(Object.keys(KINDS) as TableName[]);
 
 export function tableNamed(name: string): TableName {
-  if (!Object.hasOwn(SCHEMA, name)) throw new ClusterError("DATA_LOSS", `table ${name}: unknown`);
+  if (!Object.hasOwn(KINDS, name)) throw new ClusterError("DATA_LOSS", `table ${name}: unknown`);
   return name as TableName;
 }
 
-type Messages = skep.v1.StoreObject.$Properties;
-
-interface Codec<Value, Message> {
-  readonly encode: (value: Value) => Message;
-  readonly decode: (wire: Message) => Value;
+export function hasEvents(table: TableName): table is EventTable {
+  return KINDS[table].events;
 }
 
-/** Largest tables first. */
-const CODECS: { readonly [T in TableName]: Codec<Tables[T], NonNullable<Messages[T]>> } = {
-  task: { encode: encodeTask, decode: decodeTask },
-  service: { encode: encodeService, decode: decodeService },
-  specRevision: { encode: encodeSpecRevision, decode: decodeSpecRevision },
-  node: { encode: encodeNode, decode: decodeNode },
-  network: { encode: encodeNetwork, decode: decodeNetwork },
-  cluster: { encode: encodeCluster, decode: decodeCluster },
-  secret: { encode: encodeSecret, decode: decodeSecret },
-  config: { encode: encodeConfig, decode: decodeConfig },
-  volume: { encode: encodeVolume, decode: decodeVolume },
-  volumeHome: { encode: encodeVolumeHome, decode: decodeVolumeHome },
-};
-const CODED = Object.keys(CODECS) as readonly TableName[];
-
 export function encodeStoreObject<T extends TableName>(table: T, object: Tables[T]): Messages {
-  return { [table]: CODECS[table].encode(object) };
+  return { [table]: KINDS[table].encode(object) };
 }
 
 /** Throws for an object that an index can't read. */
@@ -180,10 +265,9 @@ export type Row = {
 }[TableName];
 
 export function decodeStoreObject(wire: Messages): Row {
-  const table = CODED.find((name) => wire[name]);
+  const table = TABLE_NAMES.find((name) => wire[name]);
   if (table === undefined) {
     throw new ClusterError("DATA_LOSS", "store object: of a kind that this version does not know");
   }
-  const { decode } = CODECS[table] as Codec<unknown, unknown>;
-  return { table, object: decode(wire[table]) } as Row;
+  return { table, object: KINDS[table].decode(wire[table] as never) } as Row;
 }

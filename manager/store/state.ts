@@ -1,4 +1,5 @@
 /** The committed state at one Raft index. Only log entries change it. No I/O, no clock. */
+import { BASE_LEVEL } from "../../shared/feature-level.ts";
 import { BucketTable, type FrozenTable } from "./bucket-table.ts";
 import { type Row, TABLE_NAMES } from "./schema.ts";
 import { TableIndexes } from "./table-indexes.ts";
@@ -13,6 +14,7 @@ interface TableState {
 
 export class State implements ReadTx {
   index = 0;
+  level: number = BASE_LEVEL;
   readonly #tables: Readonly<Record<TableName, TableState>>;
 
   constructor() {
@@ -77,7 +79,11 @@ export class State implements ReadTx {
     const tables = Object.fromEntries(
       TABLE_NAMES.map((name) => [name, this.#tables[name].objects.freeze()]),
     ) as { readonly [T in TableName]: FrozenTable<Tables[T]> };
-    return { get: (table, id) => tables[table].get(id), all: (table) => tables[table].all() };
+    return {
+      level: this.level,
+      get: (table, id) => tables[table].get(id),
+      all: (table) => tables[table].all(),
+    };
   }
 
   /** For tests. */

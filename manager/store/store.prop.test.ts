@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES, type TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { SCHEMA } from "./schema.ts";
+import { KINDS } from "./schema.ts";
 import { State } from "./state.ts";
 import { RaftStore } from "./store.ts";
 import { storeForTest } from "./testing.ts";
@@ -123,11 +123,11 @@ function checkIndexes(tx: ReadTx): void {
   tx.each("task", (t) => each.push(t));
   expect(new Set(each)).toEqual(new Set(all));
   expect(each).toHaveLength(all.length);
-  for (const [index, rule] of Object.entries(SCHEMA.task)) {
+  for (const [index, rule] of Object.entries(KINDS.task.indexes)) {
     const keys = new Set(["n1", "s", "new", ...all.flatMap((t) => rule.keys(t))]);
     for (const key of keys) {
       const expected = all.filter((t) => rule.keys(t).includes(key)).map((t) => t.id);
-      expect(tx.by("task", index as keyof typeof SCHEMA.task, key).map((t) => t.id)).toEqual(
+      expect(tx.by("task", index as keyof typeof KINDS.task.indexes, key).map((t) => t.id)).toEqual(
         expected,
       );
     }

@@ -1,9 +1,11 @@
 /** One manager's store: Raft's state machine, and the API to read, write and watch it. */
 import type { Clock } from "../../shared/clock.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import type { LogIndex } from "../../shared/ids.ts";
+import type { LogIndex, NodeId } from "../../shared/ids.ts";
 import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raft/consensus.ts";
 import { type AppliedEntry, applyBatch, applyWritten } from "./actions.ts";
+import { whyLater } from "./entry-form.ts";
+import { raisingEntry } from "./entry-level.ts";
 import { EntryWriter, type Origin, type WrittenEntry } from "./entry-writer.ts";
 import { imageChunks, readImage } from "./image.ts";
 import { OverlayTx, WriteTooLarge } from "./overlay.ts";
@@ -101,15 +103,21 @@ export class RaftStore implements Store, StateMachine {
     }
   }
 
-  /** Undefined for an unreadable entry: an error would end every manager. */
+  /**
+   * Undefined for an unreadable entry: an error would end every manager. Throws for an entry of a
+   * later release, which other managers apply. Raft takes no such entry from a peer.
+   */
   #applyOne(entry: CommittedEntry): AppliedEntry | undefined {
     const { index, data } = entry;
     // After any other entry, the proposal's objects are outdated.
     const proposed = this.#proposed;
     this.#proposed = undefined;
+    // Equal bytes on an equal state have the same effect.
+    const own = proposed !== undefined && sameBytes(proposed.bytes, data);
+    const later = own ? undefined : whyLater(data);
+    if (later !== undefined)
+      throw new ClusterError("FAILED_PRECONDITION", `entry ${index} ${later}`);
     try {
-      // Equal bytes on an equal state have the same effect.
-      const own = proposed !== undefined && sameBytes(proposed.bytes, data);
       return own
         ? applyWritten(this.#state, proposed, index)
         : applyBatch(this.#state, data, index);
@@ -166,7 +174,8 @@ export class RaftStore implements Store, StateMachine {
     }
     const entry = new EntryWriter();
     const nextVersion = (): number => --this.#pendingVersion;
-    const overlay = new OverlayTx(this.#state, entry, this.#clock.now(), nextVersion);
+    const leader = (): NodeId | undefined => consensus.status().leader?.nodeId;
+    const overlay = new OverlayTx(this.#state, entry, this.#clock.now(), nextVersion, leader);
     const done: { readonly job: Job; readonly result: unknown }[] = [];
     let at = from;
     for (; at < queue.length && !isFull(entry); at++) {
@@ -180,13 +189,14 @@ export class RaftStore implements Store, StateMachine {
         job.reject(error);
       }
     }
-    await this.#propose(consensus, entry, done);
+    await this.#propose(consensus, entry, overlay.level, done);
     return at;
   }
 
   async #propose(
     consensus: Consensus,
     entry: EntryWriter,
+    level: number,
     done: readonly { readonly job: Job; readonly result: unknown }[],
   ): Promise<void> {
     try {
@@ -195,7 +205,8 @@ export class RaftStore implements Store, StateMachine {
         this.#raftId ||= consensus.status().raftId;
         const written = entry.finish({ writtenMs: start, raftId: this.#raftId });
         this.#proposed = written;
-        await consensus.propose(written.bytes);
+        const raises = level > this.#state.level;
+        await consensus.propose(raises ? raisingEntry(level, written.bytes) : written.bytes);
         this.#onCommit?.(this.#clock.now() - start);
       }
     } catch (error) {

@@ -30,12 +30,14 @@ export interface Tables {
 }
 
 export type TableName = keyof Tables;
+/** The kinds whose changes are Docker's events. */
+export type EventTable = "node" | "service" | "network" | "secret" | "config";
 export type IdOf<T extends TableName> = Tables[T]["id"];
 
 /** Lookups return objects ordered by id. */
 export interface Indexes {
   /** `wireguardKey`: base64, current or next key. */
-  readonly node: "name" | "role" | "membership" | "wireguardKey";
+  readonly node: "name" | "role" | "certifiedRole" | "membership" | "wireguardKey";
   /** `port`: PORT/PROTOCOL, from the spec or the allocator. */
   readonly service: "name" | "network" | "secret" | "config" | "port";
   readonly task: "service" | "node";
@@ -51,6 +53,8 @@ export interface Indexes {
 export interface ReadTx {
   /** The last Raft entry in this view. */
   readonly index: number;
+  /** The feature level in use: the highest of all that was ever stored. It never falls. */
+  readonly level: number;
   get<T extends TableName>(table: T, id: IdOf<T>): Tables[T] | undefined;
   /** Ordered by id. */
   all<T extends TableName>(table: T): Iterable<Tables[T]>;
@@ -64,8 +68,9 @@ export interface ReadTx {
 }
 
 /** One state, to read in several turns of the event loop. It has no indexes. */
-export type FrozenTx = Pick<ReadTx, "get" | "all">;
+export type FrozenTx = Pick<ReadTx, "get" | "all" | "level">;
 
+/** `create` and `update` throw FAILED_PRECONDITION for what a manager would not understand. */
 export interface WriteTx extends ReadTx {
   /** Throws ALREADY_EXISTS for a known id, and fills in the object's meta. */
   create<T extends TableName>(table: T, object: Tables[T]): void;

@@ -1978,6 +1978,8 @@ export namespace skep {
 
             volumeHome?: (skep.v1.VolumeHome.$Properties|null);
 
+            level: number;
+
             object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
@@ -2016,6 +2018,8 @@ export namespace skep {
 
                 volumeHome?: (skep.v1.VolumeHome.$Properties|null);
 
+                level?: (number|null);
+
                 object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome");
 
                 $unknowns?: Uint8Array[];
@@ -2032,6 +2036,7 @@ export namespace skep {
               specRevision?: skep.v1.SpecRevision.$Shape|null;
               volume?: skep.v1.Volume.$Shape|null;
               volumeHome?: skep.v1.VolumeHome.$Shape|null;
+              level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape })

@@ -6746,6 +6746,8 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.volumeHome = null;
 
+            StoreObject.prototype.level = 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -6785,6 +6787,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Volume.encode(message.volume, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.volumeHome != null && $Object.hasOwnProperty.call(message, "volumeHome"))
                     $root.skep.v1.VolumeHome.encode(message.volumeHome, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                    writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6798,7 +6802,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -6886,6 +6890,15 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.volumeHome = $root.skep.v1.VolumeHome.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeHome);
                             message.object = "volumeHome";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.level = value;
+                            else
+                                delete message.level;
                             continue;
                         }
                     }
@@ -7011,6 +7024,9 @@ export const skep = $root.skep = (() => {
                             return "volumeHome." + error;
                     }
                 }
+                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
+                    if (!$util.isInteger(message.level))
+                        return "level: integer expected";
                 return null;
             };
 

@@ -15,6 +15,8 @@ export function peerFault(
   if (to !== id) return `to is ${to}, this is raft member ${id}`;
   switch (type) {
     case MessageType.App: {
+      const later = laterEntry(entries, format);
+      if (later !== undefined) return later;
       const bad = entries.find((entry) => !isSound(entry, format));
       return bad && `entry ${bad.index} of term ${bad.term} can't be read`;
     }
@@ -35,6 +37,15 @@ export function peerFault(
     default:
       return undefined;
   }
+}
+
+/** Names the first entry that only a later release can apply, and says why. */
+export function laterEntry(entries: readonly Entry[], format: StateFormat): string | undefined {
+  for (const { type, index, term, data } of entries) {
+    const why = type === EntryType.Normal ? format.whyLater(data) : undefined;
+    if (why !== undefined) return `entry ${index} of term ${term} ${why}`;
+  }
+  return undefined;
 }
 
 export function isSound(entry: Entry, format: StateFormat): boolean {

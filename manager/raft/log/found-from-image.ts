@@ -1,6 +1,7 @@
 /** Writes the raft state of a new cluster from an older cluster's image. */
 import { EMPTY_CONF_STATE } from "raft-ts";
 import { ClusterError } from "../../../shared/errors.ts";
+import { BASE_LEVEL } from "../../../shared/feature-level.ts";
 import type { Rng } from "../../../shared/rng.ts";
 import { applyMemberChange, NO_MEMBERS } from "../membership.ts";
 import type { SealingKey } from "../options.ts";
@@ -23,11 +24,13 @@ export interface ImageFoundation {
   readonly index: number;
   readonly term: number;
   readonly chunks: Iterable<Uint8Array>;
+  /** The feature level that the image uses. */
+  readonly level: number;
 }
 
 /** The identity is written last, so that an interrupted attempt does not count. */
 export async function foundFromImage(options: ImageFoundation): Promise<void> {
-  const { disk, clock, rng, nodeId, clusterId, index, term } = options;
+  const { disk, clock, rng, nodeId, clusterId, index, term, level } = options;
   await disk.makeDir(RAFT_DIR);
   const known = await readIdentity(disk, RAFT_DIR);
   if (known !== undefined) {
@@ -50,5 +53,6 @@ export async function foundFromImage(options: ImageFoundation): Promise<void> {
     { kind: "snapshot-restored", index, term },
   ]);
   await wal.close();
-  await writeIdentity(disk, RAFT_DIR, { clusterId, nodeId, raftId, peers: [] });
+  const marked = level > BASE_LEVEL ? { level } : {};
+  await writeIdentity(disk, RAFT_DIR, { clusterId, nodeId, raftId, peers: [], ...marked });
 }

@@ -1,18 +1,21 @@
 /** Makes raft-ts's StorageAppend messages durable, in order and with few syncs. */
 import type { HardState, Message } from "raft-ts";
+import type { LevelMark } from "./level-mark.ts";
 import type { Wal } from "./wal.ts";
 import type { WalRecord } from "./wal-record.ts";
 
 export class LogWriter {
   readonly #wal: Wal;
+  readonly #levelMark: LevelMark | undefined;
   #vote: { readonly term: number; readonly vote: number };
   #lazyCommit = 0;
   #keptCommit = 0;
   #writes: Promise<void> = Promise.resolve();
   #restoring = 0;
 
-  constructor(wal: Wal, hardState: HardState) {
+  constructor(wal: Wal, hardState: HardState, levelMark?: LevelMark) {
     this.#wal = wal;
+    this.#levelMark = levelMark;
     this.#vote = { term: hardState.term, vote: hardState.vote };
     this.#lazyCommit = hardState.commit;
     this.#keptCommit = hardState.commit;
@@ -36,7 +39,8 @@ export class LogWriter {
     // A commit index may be lost, so it needs no sync.
     const needed = mustSync || message.snapshot !== undefined;
     const before = this.#writes;
-    const written = needed ? this.#wal.append(this.#records(message)) : before;
+    const mark = this.#levelMark?.before(message.entries);
+    const written = needed ? this.#wal.append(this.#records(message), mark) : before;
     // `before` keeps the order, since one sync may complete several writes.
     this.#writes = written.then(() => before).then(done, failed);
   }

@@ -3,6 +3,7 @@
  */
 import { type Entry, EntryType, isConfChange, MemoryStorage } from "raft-ts";
 import { ClusterError } from "../../../shared/errors.ts";
+import { releasesWith } from "../../../shared/feature-level.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import {
   applyMemberChange,
@@ -16,7 +17,7 @@ import {
 } from "../membership.ts";
 import { crc32 } from "./adapters/crc32.ts";
 import { type Disk, join, replaceFile } from "./disk.ts";
-import { isSound } from "./entry-fault.ts";
+import { isSound, laterEntry } from "./entry-fault.ts";
 import type { StoredLog } from "./log-replay.ts";
 import { changeEntry, decideChange } from "./member-entry.ts";
 import type { SnapshotMeta } from "./snapshot-file.ts";
@@ -34,6 +35,8 @@ export interface Identity {
   readonly raftId: number;
   /** The leader named them at the join. */
   readonly peers: readonly MemberAddress[];
+  /** The highest feature level in the log and the snapshots. Absent: the base level. */
+  readonly level?: number;
 }
 
 export async function readIdentity(disk: Disk, dir: string): Promise<Identity | undefined> {
@@ -51,7 +54,7 @@ export async function readIdentity(disk: Disk, dir: string): Promise<Identity | 
     if (version === 1 && Number.isSafeInteger(identity.raftId) && intact) {
       // Version 0.1.0 stored no Raft port.
       const peers = identity.peers.map(parseMember).filter((peer) => peer !== undefined);
-      return { ...identity, peers };
+      return { ...identity, clusterId: identity.clusterId.replace(LEVEL_NOTE, ""), peers };
     }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
@@ -63,9 +66,23 @@ export async function readIdentity(disk: Disk, dir: string): Promise<Identity | 
 }
 
 export async function writeIdentity(disk: Disk, dir: string, identity: Identity): Promise<void> {
-  const document = { version: 1, ...identity, crc: checksum(identity) };
+  const noted = withLevelNote(identity);
+  const document = { version: 1, ...noted, crc: checksum(noted) };
   const text = `${JSON.stringify(document, undefined, 2)}\n`;
   await replaceFile(disk, dir, IDENTITY_FILE, new TextEncoder().encode(text));
+}
+
+const LEVEL_NOTE = / \(which uses feature level .*\)$/;
+
+/**
+ * 0.2.0 knows no levels. But it compares the cluster's id before it opens the log, and prints both
+ * ids if they differ. So a note in the id stops it, and tells the operator why.
+ */
+function withLevelNote(identity: Identity): Identity {
+  const { clusterId, level } = identity;
+  if (level === undefined) return identity;
+  const note = `which uses feature level ${level}: this manager needs ${releasesWith(level)}`;
+  return { ...identity, clusterId: `${clusterId} (${note})` };
 }
 
 /** A flipped digit could give this manager another member's id. */
@@ -112,6 +129,8 @@ export async function loadState(
   if (first !== undefined && first.index !== at + 1) {
     throw lost(`the log begins at entry ${first.index}, the newest snapshot is at ${at}`);
   }
+  const later = laterEntry(entries, format);
+  if (later !== undefined) throw new ClusterError("FAILED_PRECONDITION", `the raft log's ${later}`);
   storage.append(entries.map((entry) => readable(entry, format, logger)));
   // Snapshots contain only committed entries.
   const commit = Math.max(log.hardState.commit, log.marks.at(-1)?.index ?? 0);

@@ -46,6 +46,7 @@ export interface WalObserver {
 interface Pending {
   readonly records: readonly WalRecord[];
   readonly payload: Uint8Array;
+  readonly prepare: (() => Promise<void>) | undefined;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
@@ -118,13 +119,16 @@ export class Wal {
     return ids;
   }
 
-  /** Resolves when durable, in the order of the calls. */
-  append(records: readonly WalRecord[]): Promise<void> {
+  /**
+   * Resolves when durable, in the order of the calls.
+   * @param prepare a write to another file that must be durable first; repeated on a full disk
+   */
+  append(records: readonly WalRecord[], prepare?: () => Promise<void>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#stopping) return Promise.reject(new Error("the write-ahead log is closed"));
     const payload = encodeRecords(records);
     return new Promise((resolve, reject) => {
-      this.#pending.push({ records, payload, resolve, reject });
+      this.#pending.push({ records, payload, prepare, resolve, reject });
       this.#kick();
     });
   }
@@ -226,6 +230,7 @@ export class Wal {
   }
 
   async #write(batch: readonly Pending[]): Promise<void> {
+    for (const { prepare } of batch) if (prepare !== undefined) await this.#retryWhileFull(prepare);
     const bytes = batch.reduce((sum, one) => sum + one.payload.length + 64, 0);
     const now = this.#tail;
     if (now !== undefined && now.position > HEADER_BYTES) {

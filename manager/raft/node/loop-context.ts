@@ -4,6 +4,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import type { Rng } from "../../../shared/rng.ts";
 import type { KeyRing } from "../log/keyring.ts";
+import type { LevelMark } from "../log/level-mark.ts";
 import type { SnapshotStore } from "../log/snapshot-store.ts";
 import type { StateFormat } from "../log/state-format.ts";
 import type { Identity, LoadedState } from "../log/stored-state.ts";
@@ -39,6 +40,7 @@ export interface LoopOptions extends LoopEnvironment, LoadedState {
   readonly wal: Wal;
   readonly snapshots: SnapshotStore;
   readonly keys: KeyRing;
+  readonly levelMark: LevelMark;
 }
 
 /** Only RaftLoop changes it. */

@@ -78,7 +78,7 @@ export class RaftLoop {
       removed: () => this.#onRemoved(),
     };
     this.#loop = loop;
-    this.#writer = new LogWriter(wal, storage.initialState().hardState);
+    this.#writer = new LogWriter(wal, storage.initialState().hardState, options.levelMark);
     this.#sendQueue = new SendQueue(clock, transport);
     this.#members = new MembershipDriver(loop);
     this.#proposals = new ProposalDriver(loop);

@@ -47,7 +47,7 @@ export class SnapshotSender {
 
   /** Durable when it resolves, but it counts only once Raft has restored it. */
   async receive(message: Message, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { snapshots, format } = this.#loop;
+    const { snapshots, format, levelMark } = this.#loop;
     const { meta, data } = message.snapshot ?? {};
     const membership = data && decodeMembership(data);
     if (meta === undefined || membership === undefined) throw new Error("it has no members");
@@ -60,6 +60,7 @@ export class SnapshotSender {
         await writer.write(chunk);
       }
       check.end();
+      await levelMark.raise(check.level);
       await writer.finish();
     } catch (error) {
       await writer.abort().catch(() => {});

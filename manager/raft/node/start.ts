@@ -1,8 +1,10 @@
 /** Starts a loop that founds a cluster, joins one, or restarts. Simulations run it too. */
 import { ClusterError } from "../../../shared/errors.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import { SKEP_VERSION } from "../../../shared/version.ts";
 import type { Disk } from "../log/disk.ts";
 import { KeyRing } from "../log/keyring.ts";
+import { LevelMark } from "../log/level-mark.ts";
 import { newRaftId, RAFT_DIR, SNAPSHOT_DIR, WAL_DIR } from "../log/raft-folders.ts";
 import { SnapshotStore } from "../log/snapshot-store.ts";
 import {
@@ -77,19 +79,35 @@ export async function startLoop(options: StartOptions): Promise<RaftLoop> {
     known: membershipAt(state, state.hardState.commit),
     told: identity.peers,
   });
-  const loop = new RaftLoop({ ...options, ...state, identity, admission, wal, snapshots, keys });
+  const levelMark = new LevelMark(disk, identity, format);
+  const loop = new RaftLoop({
+    ...options,
+    ...state,
+    identity,
+    admission,
+    wal,
+    snapshots,
+    keys,
+    levelMark,
+  });
   await loop.run();
   return loop;
 }
 
 function checkMode(options: StartOptions, known: Identity | undefined): void {
-  const { mode, nodeId, clusterId } = options;
+  const { mode, nodeId, clusterId, format } = options;
   if (known === undefined) {
     if (mode.kind !== "restart") return;
     throw new ClusterError("FAILED_PRECONDITION", "there is no raft state to recover from");
   }
   if (mode.kind === "bootstrap") {
     const message = `there is raft state of cluster ${known.clusterId} already`;
+    throw new ClusterError("FAILED_PRECONDITION", message);
+  }
+  if ((known.level ?? 0) > format.level) {
+    const message =
+      `the raft state uses feature level ${known.level}, and this is Skep ${SKEP_VERSION} ` +
+      `(level ${format.level}): install the release that this manager ran before`;
     throw new ClusterError("FAILED_PRECONDITION", message);
   }
   if (known.nodeId !== nodeId || known.clusterId !== clusterId) {

@@ -8,11 +8,13 @@ import type { GrpcServer } from "../../../../shared/node/grpc/server.ts";
 import { checkProtocol } from "../../../../shared/version.ts";
 import type { RunningConsensus } from "../../options.ts";
 
+/** @param checkVersion throws for a release that may not manage this cluster */
 export function serveJoin(
   server: GrpcServer,
   consensus: Pick<RunningConsensus, "join" | "leadership" | "status">,
+  checkVersion: (skepVersion: string) => void = () => {},
 ): void {
-  server.unary(raftService.join, async (request, { caller }) => {
+  server.unary(raftService.join, async (request, { caller, skepVersion }) => {
     checkProtocol(request.protocolVersion);
     if (caller.kind !== "node") {
       throw new ClusterError("PERMISSION_DENIED", "joining raft needs a manager's certificate");
@@ -22,6 +24,7 @@ export function serveJoin(
       const leaderAddr = consensus.status().leader?.addr;
       throw new ClusterError("UNAVAILABLE", "this manager does not lead", { leaderAddr });
     }
+    checkVersion(skepVersion);
     const addr = request.addr ?? "";
     const raftPort = request.raftPort ?? 0;
     const raftId = request.raftId ?? 0;

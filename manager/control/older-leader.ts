@@ -1,0 +1,63 @@
+/**
+ * Protects a request that a manager forwards to a leader of an older release. That leader would
+ * store a field without acting on it, and cannot say that its version is the reason for a refusal.
+ */
+import { conform, parseJson } from "../../shared/document.ts";
+import type { Node } from "../../shared/domain/objects.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/feature-level.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
+import { newFeature } from "../store/features.ts";
+import { checkManagersKnow, nameOf } from "../store/managers-level.ts";
+import { KINDS, TABLE_NAMES } from "../store/schema.ts";
+import type { ReadTx } from "../store/types.ts";
+
+/** What the requests that create and update an object have in common. */
+interface Forwarded {
+  readonly kind?: string;
+  readonly id?: string;
+  readonly specJson?: Uint8Array;
+}
+
+/** Undefined unless the leader is below this build's level. */
+function olderLeader(tx: ReadTx, leaderId: NodeId): Node | undefined {
+  const leader = tx.get("node", leaderId);
+  return leader && Math.max(levelOf(leader), tx.level) < FEATURE_LEVEL ? leader : undefined;
+}
+
+/**
+ * Throws if the request's spec has a field or a label that the leader does not know.
+ * @param self this manager
+ */
+export function checkLeaderKnows(
+  tx: ReadTx,
+  leaderId: NodeId,
+  self: NodeId | undefined,
+  { kind, id = "", specJson }: Forwarded,
+): void {
+  const leader = olderLeader(tx, leaderId);
+  const table = TABLE_NAMES.find((name) => name === kind);
+  const shape = table && KINDS[table].spec;
+  if (leader === undefined || table === undefined || !shape || specJson === undefined) return;
+  const spec = conform(parseJson(specJson), shape, "");
+  const feature = newFeature(table, tx.get(table, id), { spec }, levelOf(leader));
+  if (feature !== undefined) checkManagersKnow(tx, feature, self);
+}
+
+/** Rewords the refusal of a call that the leader lacks. Returns other errors as they are. */
+export function explainRefusal(tx: ReadTx, leaderId: NodeId, error: unknown): unknown {
+  const isUnknownCall =
+    error instanceof ClusterError &&
+    error.code === "UNIMPLEMENTED" &&
+    error.message.endsWith("is not known here");
+  const leader = olderLeader(tx, leaderId);
+  if (!isUnknownCall || leader === undefined) return error;
+  const runs = runsVersion(leader.description?.skepVersion);
+  return new ClusterError(
+    "FAILED_PRECONDITION",
+    `the leading manager ${nameOf(leader)} ${runs} and does not know this command: ` +
+      `upgrade it to Skep ${SKEP_VERSION}, or demote it`,
+    { cause: error },
+  );
+}

@@ -1,0 +1,191 @@
+import { describe, expect, test } from "vitest";
+import { skep } from "../../proto/messages.ts";
+import type { Node, NodeRole, NodeState } from "../../shared/domain/objects.ts";
+import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/ids.ts";
+import { META, node, service, task } from "../../test/lib/objects.ts";
+import { clusterForTest } from "../gateway/testing/gateway.ts";
+import { isStoreBatch, whyLater } from "./entry-form.ts";
+import { raisedLevel, raisingEntry } from "./entry-level.ts";
+import { imageChunks, readImage } from "./image.ts";
+import { managersLevel } from "./managers-level.ts";
+import { encodeStoreObject } from "./schema.ts";
+import { State } from "./state.ts";
+import { type StoreForTest, storeForTest } from "./testing.ts";
+import type { WriteTx } from "./types.ts";
+
+interface Traits {
+  readonly role?: NodeRole;
+  readonly wanted?: NodeRole;
+  readonly state?: NodeState;
+}
+
+function running(id: string, skepVersion: string | undefined, traits: Traits = {}): Node {
+  const { role = "manager", wanted = role, state = "ready" } = traits;
+  const { description, ...bare } = node(id, { state });
+  const described = description && skepVersion && { description: { ...description, skepVersion } };
+  return { ...bare, ...described, role, spec: { Role: wanted } };
+}
+
+async function clusterOf(...nodes: readonly Node[]): Promise<StoreForTest> {
+  const made = storeForTest();
+  await made.store.update((tx) => {
+    for (const one of nodes) tx.create("node", one);
+  });
+  return made;
+}
+
+const HOME = { id: "data", meta: META, nodeId: "w" as NodeId };
+const labelled = (Labels: Record<string, string>) => service("db", { Labels });
+
+const WRITES: readonly (readonly [string, (tx: WriteTx) => void])[] = [
+  ["the home of a volume", (tx) => tx.create("volumeHome", HOME)],
+  ["the label skep.failover", (tx) => tx.create("service", labelled({ "skep.failover": "5m" }))],
+  ["the label skep.volume", (tx) => tx.create("service", labelled({ "skep.volume": "home" }))],
+  [
+    "the field Cluster.maxTasks",
+    (tx) => tx.create("cluster", { ...clusterForTest(), maxTasks: 9 }),
+  ],
+  [
+    "the field Cluster.waitsForVolumes",
+    (tx) => tx.create("cluster", { ...clusterForTest(), waitsForVolumes: true }),
+  ],
+];
+const addHome = (tx: WriteTx): void => tx.create("volumeHome", HOME);
+
+describe.each(WRITES)("%s", (name, write) => {
+  test("is refused beside an older manager, and the rest of its batch is stored", async () => {
+    const { store, entries } = await clusterOf(running("a", "0.3.0"), running("b", "0.2.0"));
+    const [before, refused, after] = await Promise.allSettled([
+      store.update((tx) => tx.create("task", task("t1", "web"))),
+      store.update(write),
+      store.update((tx) => tx.create("task", task("t2", "web"))),
+    ]);
+    expect([before.status, after.status]).toEqual(["fulfilled", "fulfilled"]);
+    expect(refused).toMatchObject({
+      reason: {
+        code: "FAILED_PRECONDITION",
+        message:
+          `${name} needs feature level 3 on every manager, but the manager host-b runs ` +
+          "Skep 0.2.0 (level 2): upgrade it to Skep 0.3.0 or later, or demote it",
+      },
+    });
+    expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([2, 2]);
+    expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toEqual([]);
+  });
+
+  test("raises the level in use, on followers and in snapshots too", async () => {
+    const { store, entries } = await clusterOf(running("a", "0.3.0"));
+    await store.update(write);
+    const follower = storeForTest().store;
+    follower.apply(entries);
+    expect([...follower.image().chunks()]).toEqual([...store.image().chunks()]);
+    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(3);
+  });
+});
+
+test.each([
+  [
+    "a manager that is down",
+    running("b", "0.2.0", { state: "down" }),
+    "0.2.0 (level 2) and is down",
+  ],
+  ["a manager without a description", running("b", undefined), "b has not reported its version"],
+  ["a manager with any text for a version", running("b", "next"), "runs Skep next (level 2)"],
+  ["a promoted worker", running("b", "0.2.0", { role: "worker", wanted: "manager" }), "host-b"],
+  ["a demoted manager in Raft", running("b", "0.2.0", { wanted: "worker" }), "host-b"],
+])("%s holds the level back", async (_what, other, words) => {
+  const { store } = await clusterOf(running("a", "0.3.0"), other);
+  expect(store.view(managersLevel)).toBe(2);
+  await expect(store.update(addHome)).rejects.toThrow(words);
+});
+
+test.each([
+  ["an older worker", running("b", "0.2.0", { role: "worker" })],
+  ["a manager of a later release", running("b", "1.0.0")],
+  ["a manager of a release candidate", running("b", "0.10.0-rc.1")],
+])("%s does not hold the level back", async (_what, other) => {
+  const { store } = await clusterOf(running("a", "0.3.0"), other);
+  expect(store.view(managersLevel)).toBe(3);
+  await store.update(addHome);
+});
+
+test("the leader's own outdated description refuses nothing", async () => {
+  const { store } = await clusterOf(running("loopback", "0.2.0"));
+  await store.update(addHome);
+  expect(store.view(managersLevel)).toBe(3);
+});
+
+test("the level stays in use after the last such object has gone", async () => {
+  const { store, entries } = await clusterOf(running("a", "0.3.0"));
+  await store.update(addHome);
+  await store.update((tx) => tx.remove("volumeHome", HOME.id));
+  await store.update((tx) => tx.create("node", running("joining", undefined)));
+  expect(store.view(managersLevel)).toBe(3);
+  await store.update(addHome);
+  expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toHaveLength(1);
+});
+
+test("a closure that throws raises no level", async () => {
+  const { store } = await clusterOf(running("a", "0.3.0"));
+  const failing = store.update((tx) => {
+    addHome(tx);
+    throw new Error("changed its mind");
+  });
+  await Promise.allSettled([failing, store.update((tx) => tx.create("task", task("t", "web")))]);
+  expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([1, 2]);
+});
+
+test("fields without a value need no level", async () => {
+  const { store } = await clusterOf(running("b", "0.2.0"));
+  const cluster = { ...clusterForTest(), waitsForVolumes: false, maxTasks: 0 };
+  await store.update((tx) => tx.create("cluster", cluster));
+  expect(store.view((tx) => tx.level)).toBe(2);
+});
+
+test("a label that 0.1.0 stored keeps its service changeable, but gets no new value", async () => {
+  const state = new State();
+  state.put("node", running("b", "0.2.0"));
+  state.put("service", labelled({ "skep.volume": "ssd" }));
+  const { store } = storeForTest();
+  await store.restore(0 as LogIndex, streamOf(imageChunks(state.freeze())));
+  const relabel = (Labels: Record<string, string>): Promise<void> =>
+    store.update((tx) => {
+      const db = tx.get("service", "db" as ServiceId) ?? expect.unreachable();
+      tx.update("service", { ...db, spec: { ...db.spec, Labels } });
+    });
+  await relabel({ "skep.volume": "ssd", tier: "1" });
+  await expect(relabel({ "skep.volume": "home" })).rejects.toThrow("the label skep.volume needs");
+});
+
+describe("what a later release wrote", () => {
+  const known = skep.v1.StoreBatch.encode({
+    actions: [{ create: encodeStoreObject("task", task("t", "web")) }],
+  }).finish();
+
+  test.each([
+    ["a level", raisingEntry(4, known), "needs feature level 4, and this is Skep"],
+    // StoreBatch.actions { create { 15: "" } }
+    ["a kind", Uint8Array.of(...known, 0x0a, 4, 0x0a, 2, 0x7a, 0), "has an object of kind 15"],
+    // StoreBatch.actions { 5: "" }
+    ["an action", Uint8Array.of(...known, 0x0a, 2, 0x2a, 0), "has an action of kind 5"],
+  ])("an entry with such %s is neither applied nor skipped", (_what, data, words) => {
+    expect(isStoreBatch(data)).toBe(true);
+    expect(whyLater(data)).toContain(words);
+    const { store } = storeForTest();
+    const entry = { index: 2 as LogIndex, term: 1 as Term, data };
+    expect(() => store.apply([entry])).toThrow(`entry 2 ${words}`);
+    expect(store.view((tx) => [tx.index, tx.count("task")])).toEqual([1, 0]);
+  });
+
+  test("an image of such a level is refused", async () => {
+    const state = new State();
+    state.level = 4;
+    await expect(readImage(streamOf(imageChunks(state.freeze())))).rejects.toThrow(
+      "this state needs feature level 4",
+    );
+  });
+});
+
+async function* streamOf(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}
