@@ -56,6 +56,7 @@ import type {
 } from "./raft/options.ts";
 import { serveJoin } from "./raft/peers/adapters/join-server.ts";
 import type { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
+import { checkMayManage } from "./store/managers-level.ts";
 import { onChange } from "./store/on-change.ts";
 import { RaftStore } from "./store/store.ts";
 import { createStreamGateway } from "./task-streams/stream-gateway-server.ts";
@@ -250,7 +251,9 @@ class Manager implements RunningManager {
     taskStreams.register(server);
     serveControl(server, control, consensus);
     serveAttachments(server, common);
-    serveJoin(server, consensus);
+    serveJoin(server, consensus, (version) =>
+      this.#store.view((tx) => checkMayManage(tx, "this node", version)),
+    );
     port.serve(server);
     const plans = new PlanThreads({
       ...common,

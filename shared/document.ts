@@ -31,6 +31,8 @@ export type Fields = Readonly<Record<string, Shape>>;
 export type Shape<Value = unknown> = Form & {
   /** The first API version with this field. */
   readonly since?: string;
+  /** The feature level that brought the field. Absent: every node of a cluster knows it. */
+  readonly level?: number;
   /** What an absent field means. `conform` does not insert it. */
   readonly default?: unknown;
   /** Only carries the type. */
@@ -72,6 +74,10 @@ export const withDefault = <Value>(
 export const since = <Value>(version: string, shape: Shape<Value>): Shape<Value> => ({
   ...shape,
   since: version,
+});
+export const atLevel = <Value>(level: number, shape: Shape<Value>): Shape<Value> => ({
+  ...shape,
+  level,
 });
 
 type Defaults<Of extends Fields> = {

@@ -9,6 +9,9 @@ export interface ApiNode {
     readonly Hostname?: string;
     readonly Engine?: { readonly EngineVersion?: string };
   };
+  /** Managers of 0.2.0 send neither. */
+  readonly SkepVersion?: string;
+  readonly FeatureLevel?: number;
   readonly Status: { readonly State: string; readonly Addr?: string; readonly Message?: string };
   readonly ManagerStatus?: {
     readonly Leader?: boolean;

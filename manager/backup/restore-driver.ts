@@ -60,6 +60,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<FirstClus
     // Higher than any term that agents remember.
     term: facts.term + TERM_GAP,
     chunks: imageChunks(state.freeze()),
+    level: state.level,
   });
   return first;
 }

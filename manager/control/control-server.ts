@@ -38,6 +38,7 @@ import {
   removeNode,
   updateNode,
 } from "./node-writes.ts";
+import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
 import type {
   CreateRequest,
   DecodedRequest,
@@ -356,7 +357,7 @@ export class Control {
       try {
         const leader = await this.#findLeader(bounded);
         if (leader === "here") return await here(bounded);
-        const response = await this.#ports.leader.call(leader, method, request, bounded);
+        const response = await this.#forward(leader, method, request, bounded);
         return response as DecodedRequest<Response>;
       } catch (error) {
         if (!(error instanceof ClusterError) || error.code !== "ABORTED") throw error;
@@ -364,6 +365,21 @@ export class Control {
         if (bounded.aborted) throw new ClusterError("UNAVAILABLE", error.message, { cause: error });
       }
     }
+  }
+
+  async #forward<Request extends object, Response extends object>(
+    to: RaftMember,
+    method: Method<Request, Response>,
+    request: Request,
+    signal: AbortSignal,
+  ): Promise<Response> {
+    const { store, consensus, leader } = this.#ports;
+    const { members, raftId } = consensus.status();
+    const self = members.find((member) => member.raftId === raftId)?.nodeId;
+    store.view((tx) => checkLeaderKnows(tx, to.nodeId, self, request));
+    return await leader.call(to, method, request, signal).catch((error: unknown) => {
+      throw store.view((tx) => explainRefusal(tx, to.nodeId, error));
+    });
   }
 
   async #findLeader(signal: AbortSignal): Promise<RaftMember | "here"> {

@@ -7,6 +7,7 @@ import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
+import { checkMayManage, nameOf } from "../store/managers-level.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
@@ -40,6 +41,9 @@ export function updateNode(
 ): void {
   const node = find(tx, "node", id);
   if (node.spec.Role === "manager" && spec.Role === "worker") checkDemotion(tx, node, raft);
+  if (node.spec.Role !== "manager" && spec.Role === "manager") {
+    checkMayManage(tx, `node ${nameOf(node)}`, node.description?.skepVersion);
+  }
   tx.update("node", { ...node, ...decidedOn(tx, node, versionIndex), spec });
 }
 

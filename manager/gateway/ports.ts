@@ -5,7 +5,7 @@ import type { Control } from "../control/control-server.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
-import type { Store } from "../store/types.ts";
+import type { EventTable, Store } from "../store/types.ts";
 import type { IssuerInfo } from "./render-swarm.ts";
 import type { ApiAnswer } from "./route.ts";
 
@@ -35,7 +35,7 @@ export interface LogReader {
 }
 
 export interface SwarmEvent {
-  readonly type: "node" | "service" | "network" | "secret" | "config";
+  readonly type: EventTable;
   readonly action: "create" | "update" | "remove";
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;

@@ -1,5 +1,6 @@
 /** Renders a node for the API. */
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
+import { levelOf } from "../../shared/feature-level.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import { bareAddress, renderMeta, toBase64 } from "./json.ts";
 import { renderGeneric } from "./render-task.ts";
@@ -15,6 +16,8 @@ export function renderNode(node: Node, raft: RaftStatus): object {
       Availability: node.spec.Availability ?? "active",
     },
     Description: renderDescription(node.description),
+    SkepVersion: node.description?.skepVersion ?? "",
+    FeatureLevel: levelOf(node),
     Status: {
       State: node.status.state,
       ...(node.status.message !== "" && { Message: node.status.message }),

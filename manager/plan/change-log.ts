@@ -1,21 +1,11 @@
 /** Remembers what changed objects were like when the log began. */
+import { TABLE_NAMES } from "../store/schema.ts";
 import type { Change, TableName, Tables } from "../store/types.ts";
 
 type Known = { readonly [T in TableName]: Map<string, Tables[T] | undefined> };
 
 export class ChangeLog {
-  readonly #before: Known = {
-    node: new Map(),
-    service: new Map(),
-    task: new Map(),
-    network: new Map(),
-    cluster: new Map(),
-    secret: new Map(),
-    config: new Map(),
-    specRevision: new Map(),
-    volume: new Map(),
-    volumeHome: new Map(),
-  };
+  readonly #before = Object.fromEntries(TABLE_NAMES.map((name) => [name, new Map()])) as Known;
 
   note({ table, before, after }: Change): void {
     const id = (before ?? after)?.id ?? "";

@@ -4,12 +4,11 @@ import type { Node, Service } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { isSame } from "../is-same.ts";
 import { changedRuns } from "../orchestrator/schedule.ts";
-import type { Change } from "../store/types.ts";
-
-const TYPES = ["node", "service", "network", "secret", "config"] as const;
+import { hasEvents } from "../store/schema.ts";
+import type { Change, EventTable } from "../store/types.ts";
 
 export interface SwarmEvent {
-  readonly type: (typeof TYPES)[number];
+  readonly type: EventTable;
   readonly action: "create" | "update" | "remove";
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -93,8 +92,8 @@ function attributesOf(change: Named): Attributes {
   return { name: (change.after ?? change.before).spec.Name ?? "" };
 }
 
-function hasEvents(change: Change): change is Named {
-  return TYPES.some((type) => type === change.table);
+function isNamed(change: Change): change is Named {
+  return hasEvents(change.table);
 }
 
 /** Changes by the allocator alone cause no event. */
@@ -118,7 +117,7 @@ export interface ChangePlace {
 
 /** All managers derive the same events, except for the time of a removal, which is `now`. */
 export function eventsOf(change: Change, place: ChangePlace, now: Instant): readonly SwarmEvent[] {
-  if (!hasEvents(change) || isAllocation(change)) return [];
+  if (!isNamed(change) || isAllocation(change)) return [];
   const { table: type, kind: action } = change;
   const object = change.after ?? change.before;
   return [

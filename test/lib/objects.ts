@@ -14,6 +14,7 @@ import type { Labels, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { specRevisionId } from "../../shared/ids.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
 
 export const META: Meta = { versionIndex: 0, createdMs: 0, updatedMs: 0 };
 
@@ -59,7 +60,7 @@ export function node(id: string, options: NodeOptions = {}): Node {
         certIssuerPublicKey: new Uint8Array(),
       },
       runtime: options.runtime ?? "fake",
-      skepVersion: "test",
+      skepVersion: SKEP_VERSION,
       engineId: id,
     },
     status: { state: options.state ?? "ready", message: "", addr: options.addr ?? "127.0.0.1" },

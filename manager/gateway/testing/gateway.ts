@@ -4,6 +4,7 @@ import type { Cluster, Node, RootRotation } from "../../../shared/domain/objects
 import type { ClusterId, NodeId } from "../../../shared/ids.ts";
 import { silentLogger } from "../../../shared/logger.ts";
 import { seededRng } from "../../../shared/rng.ts";
+import { SKEP_VERSION } from "../../../shared/version.ts";
 import { rotationBasis } from "../../ca/wanted-root.ts";
 import { Control, type LeaderControl } from "../../control/control-server.ts";
 import type { LogLine } from "../../dispatcher/log-broker/log-types.ts";
@@ -85,7 +86,7 @@ export function nodeForTest(id: NodeId, given: Partial<Node> = {}): Node {
         certIssuerPublicKey: new Uint8Array([2]),
       },
       runtime: "docker",
-      skepVersion: "0.1.0",
+      skepVersion: SKEP_VERSION,
       engineId: "engine",
       metricsAddr: "",
     },

@@ -77,6 +77,9 @@ export class MeteredStore implements Store {
       get index() {
         return tx.index;
       },
+      get level() {
+        return tx.level;
+      },
       get: <T extends TableName>(table: T, id: IdOf<T>) => time(() => tx.get(table, id)),
       all: (table) => tx.all(table),
       each: (table, visit) => tx.each(table, visit),

@@ -12,6 +12,8 @@ export interface CallContext {
   readonly caller: Caller;
   readonly peer: string;
   readonly from: PeerAddress;
+  /** As the caller claims: any text. */
+  readonly skepVersion: string;
   readonly signal: AbortSignal;
 }
 

@@ -156,7 +156,7 @@ export class GrpcServer extends ServedMethods {
     const { from } = client;
     const peer = formatPeer(from);
     try {
-      checkCaller(headers);
+      const skepVersion = checkCaller(headers);
       this.#authorize(path, client);
       const { method, begin } = this.methodAt(path);
       const { maxRequestBytes = () => MAX_MESSAGE_BYTES } = this.#options;
@@ -171,7 +171,7 @@ export class GrpcServer extends ServedMethods {
       if (!unary) track(call, path);
       begin(call, () => {
         this.#authorize(path, client);
-        return { caller: this.#identify(client), peer, from };
+        return { caller: this.#identify(client), peer, from, skepVersion };
       });
     } catch (error) {
       const why = this.explain(path, error);

@@ -49,6 +49,9 @@ export function requestMetadata(): Metadata {
   return metadata;
 }
 
-export function checkCaller(headers: IncomingHttpHeaders): void {
-  checkProtocol(Number(headers[PROTOCOL_HEADER]), String(headers[VERSION_HEADER] ?? ""));
+/** @returns the release that the caller claims to run */
+export function checkCaller(headers: IncomingHttpHeaders): string {
+  const skepVersion = String(headers[VERSION_HEADER] ?? "");
+  checkProtocol(Number(headers[PROTOCOL_HEADER]), skepVersion);
+  return skepVersion;
 }
