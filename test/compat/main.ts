@@ -1,5 +1,5 @@
 /**
- * Runs a kept release on loopback, and keeps its log, its snapshot and a backup in
+ * Runs a release on loopback, and keeps its log, its snapshot and a backup in
  * testdata/VERSION.tar.gz, for golden.test.ts. The keys in them belong to that cluster alone.
  *
  *     node --import tsx test/compat/main.ts VERSION
@@ -9,7 +9,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { formSwarm, TestCluster, type TestNode } from "../lib/cluster.ts";
-import { unpackRelease } from "../lib/release.ts";
+import { RELEASES, releaseProgram } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 30_000;
@@ -40,10 +40,10 @@ async function setSnapshotInterval(manager: TestNode, entries: number): Promise<
   await manager.dockerOk("swarm", "update", "--snapshot-interval", String(entries));
 }
 
-const [version] = process.argv.slice(2);
-if (version === undefined) throw new Error("expected the version of a kept release");
+const version = RELEASES.find((release) => release === process.argv[2]);
+if (version === undefined) throw new Error(`expected one of ${RELEASES.join(", ")}`);
 const target = fileURLToPath(new URL(`./testdata/${version}.tar.gz`, import.meta.url));
-const program = unpackRelease(version);
+const program = await releaseProgram(version);
 const cluster = await TestCluster.start({ managers: 1, workers: 1, apart: true, program });
 try {
   const manager = cluster.first;

@@ -4,7 +4,7 @@ import { SKEPD } from "../lib/cluster.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../lib/http-image/image.ts";
 import { unavailable } from "../lib/machine.ts";
-import { unpackRelease } from "../lib/release.ts";
+import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -13,23 +13,17 @@ const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
 const LONGEST_MS = 1_000;
-/**
- * On newer kernels 0.2.0 drops its own VXLAN packets from port 1024. Without this rule, about one
- * request in 10,000 hangs for seconds before any upgrade has begun.
- */
-const AVOID_PORT_1024 = `add table inet test
-  add chain inet test out { type filter hook output priority -10; }
-  add rule inet test out udp dport 4789 udp sport 1024 udp sport set 1023`;
 
-describe.skipIf(unavailable(...HOSTS_NEED))("rolling upgrade", { timeout: 400_000 }, () => {
+const skipped = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
+
+describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
   let hosts: Hosts;
   let release: string;
 
   beforeAll(async () => {
-    release = unpackRelease(RELEASE);
+    release = await releaseProgram(RELEASE);
     hosts = await startHosts({ count: 4, managers: 3, program: release });
     buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
-    for (const host of hosts.nodes) await host.runOk("nft", AVOID_PORT_1024);
     await hosts.init();
     const create = ["service", "create", "--quiet", "--no-resolve-image", "--name", "web"];
     const rest = ["--replicas", String(REPLICAS), "-p", "8000:8080", "--update-monitor", "500ms"];

@@ -81,7 +81,11 @@ export function missing(...names: readonly ToolName[]): string | undefined {
 
 /** Prints the reason, or throws it under CI=true. */
 export function unavailable(...names: readonly ToolName[]): boolean {
-  const reason = missing(...names);
+  return skipBecause(missing(...names));
+}
+
+/** Returns false without a reason. Prints a reason, or throws it under CI=true. */
+export function skipBecause(reason: string | undefined): boolean {
   if (reason === undefined) return false;
   if (process.env["CI"] === "true") throw new Error(`under CI nothing may be skipped: ${reason}`);
   console.warn(`skipped: ${reason}`);

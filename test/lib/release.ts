@@ -1,17 +1,89 @@
-/** Earlier releases, stored by test/compat/keep-release.sh. */
-import { execFileSync } from "node:child_process";
-import { mkdirSync, rmSync } from "node:fs";
+/** Builds the released commits from git history, and keeps the builds in the tests' cache. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runCommand } from "./cluster.ts";
+import { CACHE } from "./hosts/debian.ts";
+import { skipBecause } from "./machine.ts";
 
-/** Visible to hosts, and below node_modules for dependencies. */
-const UNPACKED = fileURLToPath(new URL("../../node_modules/.cache/releases", import.meta.url));
+const COMMITS = {
+  "0.1.0": "8257067f78ad36d713cdb038d92557a67d3e412e",
+  "0.2.0": "93f5690d1b68f35c40a037babb4f3956427445f6",
+} as const;
 
-export function unpackRelease(version: string): string {
-  const archive = new URL(`../compat/releases/${version}.tar.gz`, import.meta.url);
-  const folder = join(UNPACKED, version);
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  execFileSync("tar", ["-xzf", fileURLToPath(archive), "-C", folder]);
-  return join(folder, "dist/agent/main.js");
+export type Release = keyof typeof COMMITS;
+
+/** Oldest first. */
+export const RELEASES: readonly Release[] = Object.keys(COMMITS) as Release[];
+
+/** Test hosts see this folder under the same path. */
+export const RELEASES_FOLDER: string = join(CACHE, "releases");
+
+const CHECKOUT = fileURLToPath(new URL("../..", import.meta.url));
+const BUILD_TIMEOUT_MS = 900_000;
+
+/**
+ * Arguments: the build's folder, the checkout and the commit. A release is built by its own script
+ * with the packages of its own lock file. A complete build gets its final name last, so an
+ * interrupted one does not count.
+ */
+const BUILD = `
+# debian.ts removes the cache's folders after a week without use.
+touch "\${1%/*}"
+[ ! -d "$1" ] || exit 0
+rm -rf "$1.partial"
+mkdir "$1.partial"
+cd "$1.partial"
+git -C "$2" archive --output="$PWD/source.tar" "$3"
+tar -xf source.tar
+rm source.tar
+npm ci --include=dev --ignore-scripts --no-audit --no-fund --no-update-notifier
+npm run --no-update-notifier build
+npm prune --omit=dev --ignore-scripts --no-audit --no-fund --no-update-notifier
+mv "$1.partial" "$1"
+`;
+
+const folderOf = (release: Release): string =>
+  join(RELEASES_FOLDER, `${release}-${COMMITS[release].slice(0, 8)}`);
+
+/** Returns undefined if the release is built already, or if git has its commit. */
+function whyMissing(release: Release): string | undefined {
+  if (existsSync(folderOf(release))) return undefined;
+  const commit = COMMITS[release];
+  if (spawnSync("git", ["-C", CHECKOUT, "cat-file", "-e", commit]).status === 0) return undefined;
+  return `release ${release} is built from commit ${commit}, which is not in this checkout's git history (a shallow clone needs \`git fetch --unshallow\`)`;
+}
+
+/** For `skipIf`. Prints the reason, or throws it under CI=true. */
+export function releaseUnavailable(...releases: readonly Release[]): boolean {
+  return skipBecause(releases.map(whyMissing).find((reason) => reason !== undefined));
+}
+
+/** Returns the folder of the release's sources and build. The first call takes about a minute. */
+export async function buildRelease(release: Release): Promise<string> {
+  const reason = whyMissing(release);
+  if (reason !== undefined) throw new Error(reason);
+  const folder = folderOf(release);
+  mkdirSync(RELEASES_FOLDER, { recursive: true });
+  const script = ["sh", "-euc", BUILD, "sh", folder, CHECKOUT, COMMITS[release]];
+  const { code, stdout, stderr } = await runCommand("flock", [`${folder}.lock`, ...script], {
+    timeoutMs: BUILD_TIMEOUT_MS,
+  });
+  if (code !== 0) {
+    throw new Error(`release ${release} was not built: ${(stdout + stderr).slice(-2000)}`);
+  }
+  return folder;
+}
+
+/** Returns the release's skepd, for the `program` of a test's node. */
+export async function releaseProgram(release: Release): Promise<string> {
+  return join(await buildRelease(release), "dist/agent/main.js");
+}
+
+/** Builds every release that git has. Tests that need another one say so themselves. */
+export async function prepareReleases(): Promise<void> {
+  for (const release of RELEASES) {
+    if (whyMissing(release) === undefined) await buildRelease(release);
+  }
 }

@@ -6,6 +6,7 @@ import { type LocalNode, METRICS_PORT } from "../../../cli/local/plan.ts";
 import { type CommandResult, runCommand, TestNode } from "../cluster.ts";
 import { commandPid } from "../command-pid.ts";
 import { launchDaemon, terminate } from "../engine.ts";
+import { RELEASES_FOLDER } from "../release.ts";
 import { CACHE, debianRoot } from "./debian.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
@@ -81,12 +82,13 @@ export class Host extends TestNode {
 
   async powerOn(): Promise<void> {
     const base = await debianRoot(ENGINES[this.#engine].release);
+    mkdirSync(RELEASES_FOLDER, { recursive: true }); // a release may be built after the boot
     this.#lan.attach(this.station);
     this.#system = await System.boot({
       name: this.name,
       base,
       disk: join(this.folder, "disk"),
-      shared: [dirname(this.folder), ...this.#programs],
+      shared: [dirname(this.folder), ...this.#programs, RELEASES_FOLDER],
       network: this.station.enter,
       resolver: `nameserver ${ROUTER_ADDRESS}\n`, // refuses at once
     });

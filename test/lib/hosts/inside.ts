@@ -8,19 +8,23 @@ import { existsSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { cannotInstall, findCommand, install } from "../machine.ts";
+import { prepareReleases } from "../release.ts";
 import { CACHE, debianRoot } from "./debian.ts";
 import { ENGINES, FORKY, TRIXIE } from "./engines.ts";
 import { ensureNewestCli } from "./newest-cli.ts";
 import { Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
-/** Builds root file systems in advance. @returns why that is impossible here */
+/**
+ * Builds root file systems in advance, and Skep's releases, because git's history may not be
+ * visible inside. @returns why that is impossible here
+ */
 export async function prepareInside(): Promise<string | undefined> {
   const reason = cannotInstall();
   if (reason !== undefined) return reason;
   install("mmdebstrap");
   const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE];
-  await Promise.all([...releases.map(debianRoot), ensureNewestCli()]);
+  await Promise.all([...releases.map(debianRoot), ensureNewestCli(), prepareReleases()]);
   return undefined;
 }
 
