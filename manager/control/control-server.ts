@@ -69,6 +69,10 @@ type CreateResult = DecodedRequest<skep.v1.CreateResponse.$Properties>;
 type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
 type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 
+/** May return warnings for the client. */
+// biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
+type Write = (tx: WriteTx) => readonly string[] | void;
+
 export interface ControlPorts {
   readonly store: Store;
   readonly consensus: Consensus;
@@ -167,11 +171,11 @@ export class Control {
     const document = parseDocument(request);
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
-    await this.#ports.store.update(this.#planCreate(request, document, id), signal);
-    return { id, warnings: [] };
+    const plan = this.#planCreate(request, document, id);
+    return { id, warnings: [...((await this.#ports.store.update(plan, signal)) ?? [])] };
   }
 
-  #planCreate(request: CreateRequest, document: unknown, id: string): (tx: WriteTx) => void {
+  #planCreate(request: CreateRequest, document: unknown, id: string): Write {
     switch (request.kind) {
       case "service": {
         const spec = parseServiceSpec(named(document, this.#ports.rng));
@@ -201,8 +205,7 @@ export class Control {
 
   async updateHere(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
     const plan = await this.#planUpdate(request);
-    await this.#ports.store.update(plan, signal);
-    return { warnings: [] };
+    return { warnings: [...((await this.#ports.store.update(plan, signal)) ?? [])] };
   }
 
   async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<(tx: WriteTx) => void> {
@@ -215,7 +218,7 @@ export class Control {
     return (tx) => updateCluster(tx, change, fresh, prepared);
   }
 
-  async #planUpdate(request: UpdateRequest): Promise<(tx: WriteTx) => void> {
+  async #planUpdate(request: UpdateRequest): Promise<Write> {
     const document = parseDocument(request);
     const { now } = this.#ports;
     switch (request.kind) {

@@ -19,27 +19,23 @@ import { decidedOn } from "./decided-on.ts";
 import { keepVersions } from "./file-writes.ts";
 import { find } from "./find.ts";
 import type { UpdateRequest } from "./requests.ts";
-import {
-  checkNameIsFree,
-  checkPorts,
-  checkReferences,
-  resolveNetworks,
-} from "./service-references.ts";
+import { checkService } from "./service-checks.ts";
+import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 
 /** Characters. */
 const MAX_CLIENT = 100;
 
+/** @returns warnings for the client */
 export function createService(
   tx: WriteTx,
   id: ServiceId,
   given: ServiceSpec,
   auth: Uint8Array,
   now: Instant,
-): void {
+): readonly string[] {
   checkNameIsFree(tx, given.Name ?? "");
   const spec = resolveNetworks(tx, given);
-  checkReferences(tx, spec);
-  checkPorts(tx, spec, undefined);
+  const warnings = checkService(tx, spec, undefined);
   checkStartOrder(tx, spec);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
   checkNextRun(write.service, undefined);
@@ -47,14 +43,16 @@ export function createService(
   const held = waitsFor === undefined ? {} : { waitsFor };
   tx.create("service", { ...write.service, ...held, specSince: tx.index });
   keepRevision(tx, write.revision);
+  return warnings;
 }
 
+/** @returns warnings for the client */
 export function updateService(
   tx: WriteTx,
   request: UpdateRequest,
   spec: ServiceSpec,
   now: Instant,
-): void {
+): readonly string[] {
   const service = find(tx, "service", request.id as ServiceId);
   const auth = authOf(service, request);
   const rollback = request.rollback === "previous";
@@ -73,8 +71,7 @@ export function updateService(
     refuse("", "service mode change is not allowed", "UNIMPLEMENTED");
   }
   const wanted = resolveNetworks(tx, asked);
-  checkReferences(tx, wanted);
-  checkPorts(tx, wanted, service.id);
+  const warnings = checkService(tx, wanted, service);
   checkStartOrder(tx, wanted);
   const write = rollback
     ? rolledBackService(service, auth, now)
@@ -82,6 +79,7 @@ export function updateService(
   checkNextRun(write.service, service);
   tx.update("service", { ...write.service, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
+  return warnings;
 }
 
 export function removeService(tx: WriteTx, id: ServiceId): void {

@@ -8,7 +8,7 @@ import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
 import type { WriteTx } from "../store/types.ts";
-import { checkPorts, checkReferences } from "./service-references.ts";
+import { checkService } from "./service-checks.ts";
 import { writeSpec } from "./service-writes.ts";
 
 export function promoteUpdate(tx: WriteTx, service: Service, now: Instant): void {
@@ -62,8 +62,7 @@ export function abortUpdate(
     returnToVersion(tx, service, now, { To: before }, client);
     return;
   }
-  checkReferences(tx, service.previousSpec);
-  checkPorts(tx, service.previousSpec, service.id);
+  checkService(tx, service.previousSpec, service);
   writeSpec(tx, rolledBackService(service, service.previousRegistryAuth, now), client);
 }
 
@@ -86,8 +85,7 @@ export function returnToVersion(
     refuse("To", `${version ?? "nothing"}: ${expected}`);
   }
   const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
-  checkReferences(tx, spec);
-  checkPorts(tx, spec, service.id);
+  checkService(tx, spec, service);
   const message = `manually requested rollback to version ${version}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);

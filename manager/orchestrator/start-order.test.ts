@@ -22,7 +22,7 @@ class Cluster {
   readonly store = storeForTest().store;
   readonly #rng = seededRng(1);
 
-  create(spec: ServiceSpec): Promise<void> {
+  create(spec: ServiceSpec): Promise<unknown> {
     const id = newId<ServiceId>(this.#rng);
     return this.store.update((tx) => createService(tx, id, spec, NO_AUTH, 0));
   }

@@ -1,0 +1,26 @@
+/** The checks of a service against the cluster's state, for every request that gives it a spec. */
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ReadTx } from "../store/types.ts";
+import { checkPorts, checkReferences } from "./service-references.ts";
+
+/**
+ * Throws a ClusterError to refuse. A rule that is newer than a release must accept what `stored`
+ * has already, or that service could not be changed any more.
+ *
+ * @param stored the service before the request; undefined for a new one
+ * @returns warnings, which the docker CLI and `skep` print after a create or an update
+ */
+export type ServiceCheck = (
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+) => readonly string[];
+
+const CHECKS: readonly ServiceCheck[] = [];
+
+export const checkService: ServiceCheck = (tx, spec, stored) => {
+  checkReferences(tx, spec);
+  checkPorts(tx, spec, stored?.id);
+  return CHECKS.flatMap((check) => check(tx, spec, stored));
+};
