@@ -1,0 +1,103 @@
+/** How a simulated manager reads the log: as this build does, or as 0.2.0 did. */
+import type { StateFormat } from "../../manager/raft/log/state-format.ts";
+import { raisedLevel } from "../../manager/store/entry-level.ts";
+import { STORE_FORMAT } from "../../manager/store/format.ts";
+import { ImageReader, imageChunks, readImage } from "../../manager/store/image.ts";
+import {
+  decodeStoreObject,
+  encodeStoreObject,
+  KINDS,
+  type Row,
+  TABLE_NAMES,
+} from "../../manager/store/schema.ts";
+import { skep } from "../../proto/messages.ts";
+import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
+import { BASE_LEVEL } from "../../shared/feature-level.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
+
+export interface Build {
+  readonly version: string;
+  readonly format: StateFormat;
+  /** The part of an entry that reaches its store. */
+  readonly readEntry: (data: Uint8Array) => Uint8Array;
+  readonly readSnapshot: (chunks: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+}
+
+export const THIS_BUILD: Build = {
+  version: SKEP_VERSION,
+  format: STORE_FORMAT,
+  readEntry: (data) => data,
+  readSnapshot: (chunks) => chunks,
+};
+
+/**
+ * Drops the fields that it does not know, and skips a whole entry with an unknown kind. From a peer
+ * it refuses a snapshot with such a kind, and an entry that is no protobuf message.
+ */
+export const OLD_BUILD: Build = {
+  version: "0.2.0",
+  format: {
+    level: BASE_LEVEL,
+    isEntry: (data) => raisedLevel(data) === 0 && STORE_FORMAT.isEntry(data),
+    whyLater: () => undefined,
+    raisedLevel: () => 0,
+    checkImage: () => new OldImageCheck(),
+  },
+  readEntry(data) {
+    if (data.length === 0) return data;
+    const batch = skep.v1.StoreBatch.decode(data);
+    const actions: skep.v1.StoreAction.$Properties[] = [];
+    for (const action of batch.actions) {
+      const written = action.create ?? action.update;
+      const row = written ? decodeStoreObject(written) : undefined;
+      if (!isKnown(row?.table ?? action.remove?.table ?? "task")) return new Uint8Array(0);
+      // The store treats a creation and an update alike.
+      actions.push(row ? { update: encodeStoreObject(row.table, knownPart(row)) } : action);
+    }
+    const { writtenMs, raftId } = batch;
+    return skep.v1.StoreBatch.encode({ actions, writtenMs, raftId }).finish();
+  },
+  async *readSnapshot(chunks) {
+    const state = await readImage(chunks);
+    for (const table of TABLE_NAMES) {
+      for (const object of [...state.all(table)]) {
+        state.put(table, knownPart({ table, object } as Row));
+      }
+    }
+    yield* imageChunks(state.freeze());
+  },
+};
+
+class OldImageCheck extends ImageReader {
+  constructor() {
+    super(({ table }) => {
+      if (!isKnown(table)) throw unknownKind();
+    });
+  }
+
+  override end(): void {
+    super.end();
+    if (this.level > BASE_LEVEL) throw unknownKind();
+  }
+}
+
+function unknownKind(): Error {
+  return new Error("store object: of a kind that this version does not know");
+}
+
+function isKnown(table: string): boolean {
+  return TABLE_NAMES.some((name) => name === table && KINDS[name].level <= BASE_LEVEL);
+}
+
+function knownPart({ table, object }: Row): Row["object"] {
+  const paths = (FIELD_FEATURES[table] ?? []).map(({ path }) => path);
+  return paths.reduce(without, object) as Row["object"];
+}
+
+function without(value: unknown, path: readonly string[]): unknown {
+  const [key = "", ...rest] = path;
+  if (Array.isArray(value)) return value.map((item) => without(item, path));
+  const { [key]: inner, ...others } = value as Readonly<Record<string, unknown>>;
+  if (inner === undefined || rest.length === 0) return others;
+  return { ...others, [key]: without(inner, rest) };
+}
