@@ -1,7 +1,7 @@
 /**
  * The filters that decide whether a task may run on a node. Each is one entry of FILTERS: what a
  * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
- * `runtime` and `encryption` are Skep's own.
+ * `runtime`, `encryption` and `level` are Skep's own.
  */
 import {
   type Constraint,
@@ -10,8 +10,9 @@ import {
   parseConstraints,
 } from "../../shared/domain/constraint.ts";
 import { type Platform, platformFits } from "../../shared/domain/platform.ts";
-import type { Mount, TaskSpec } from "../../shared/domain/spec.ts";
+import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
+import { levelFilter } from "./level-filter.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 
 /** A filter's name, or `maxReplicas`: the service's own limit. */
@@ -36,7 +37,7 @@ export interface Context {
   readonly encrypted: boolean;
 }
 
-interface Filter<Demand> {
+export interface Filter<Demand> {
   readonly name: Rejection;
   /**
    * Undefined when every node meets the spec. Specs with equal demands, as JSON, share a pool of
@@ -148,6 +149,7 @@ const FILTERS: readonly AnyFilter[] = [
     phrase: (nodes) => `encrypted networks need WireGuard, missing on ${nodes}`,
     detail: () => "encrypted networks need WireGuard, which it lacks",
   }),
+  filter(levelFilter(TASK_SPEC)),
 ];
 
 /** What a spec demands: a value for each filter, undefined where every node meets it. */

@@ -310,6 +310,7 @@ export type SecretSpec = TypeOf<typeof SECRET>;
 export type ConfigSpec = TypeOf<typeof CONFIG>;
 
 export const SERVICE_SPEC: Shape<ServiceSpec> = SERVICE;
+export const TASK_SPEC: Shape<TaskSpec> = TASK;
 export const NODE_SPEC: Shape<NodeSpec> = NODE;
 export const SWARM_SPEC: Shape<SwarmSpec> = SWARM;
 export const NETWORK_SPEC: Shape<NetworkSpec> = NETWORK;

@@ -5,10 +5,10 @@ import type { FromLoop, ToLoop } from "../../manager/raft/loop-protocol.ts";
 import type { RaftLoop } from "../../manager/raft/node/raft-loop.ts";
 import { startLoop } from "../../manager/raft/node/start.ts";
 import { DEFAULT_TIMING, type LogPolicy, type StartMode } from "../../manager/raft/options.ts";
-import { STORE_FORMAT } from "../../manager/store/format.ts";
 import { RaftStore } from "../../manager/store/store.ts";
 import type { ChangeBatch } from "../../manager/store/types.ts";
 import { silentLogger } from "../../shared/logger.ts";
+import type { Build } from "./builds.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import type { Machine } from "./disk.ts";
 import { Life } from "./life.ts";
@@ -27,6 +27,7 @@ export interface ManagerOptions {
   readonly ports: RaftPorts;
   readonly witness: RaftWitness;
   readonly machine: Machine;
+  readonly build: Build;
   readonly mode: StartMode;
   readonly policy: LogPolicy;
   readonly maxMessageBytes: number | undefined;
@@ -89,7 +90,7 @@ export class ManagerProcess {
       transport: new RaftTransport(ports, this.life, this.name, (request) =>
         this.consensus.join(request),
       ),
-      format: STORE_FORMAT,
+      format: this.#options.build.format,
       emit: (message) => this.#fromLoop(message),
       logger: silentLogger,
       nodeId: this.name,
@@ -155,7 +156,7 @@ export class ManagerProcess {
 
   /** The witness sees every entry that the store applies. */
   #watched(): StateMachine {
-    const { witness } = this.#options;
+    const { witness, build } = this.#options;
     const apply = (entry: CommittedEntry): void => {
       witness.follows(
         this.name,
@@ -163,7 +164,7 @@ export class ManagerProcess {
         entry.index,
       );
       witness.applied(this.name, entry);
-      this.store.apply([entry]);
+      this.store.apply([{ ...entry, data: build.readEntry(entry.data) }]);
       if (entry.index % STATE_EVERY === 0) this.#compare(entry.index);
     };
     return {
@@ -172,7 +173,7 @@ export class ManagerProcess {
       },
       image: () => this.store.image(),
       restore: async (index, chunks) => {
-        await this.store.restore(index, chunks);
+        await this.store.restore(index, build.readSnapshot(chunks));
         this.#compare(index);
       },
     };

@@ -2,6 +2,7 @@
 import type { LogPolicy, StartMode, StopCause } from "../../manager/raft/options.ts";
 import type { ChangeBatch } from "../../manager/store/types.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import { type Build, THIS_BUILD } from "./builds.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import { type Report, Violation } from "./checkers/violation.ts";
 import { Machine } from "./disk.ts";
@@ -31,6 +32,8 @@ export interface ManagersOptions {
 export class ManagerHost {
   readonly name: string;
   machine: Machine;
+  /** For its next start. */
+  build: Build = THIS_BUILD;
   readonly #options: ManagersOptions;
   readonly #peers: () => readonly string[];
   #mode: StartMode;
@@ -86,6 +89,7 @@ export class ManagerHost {
       ports,
       witness,
       machine: this.machine,
+      build: this.build,
       mode,
       policy,
       maxMessageBytes: this.#options.maxMessageBytes,

@@ -16,6 +16,8 @@ interface Agreed {
 }
 
 export class RaftWitness {
+  /** Managers of an older release, which are right to refuse newer entries. */
+  readonly outdated: Set<string> = new Set();
   readonly #report: Report;
   readonly #leaders = new Map<number, number>();
   /** By term and voter. */
@@ -52,6 +54,7 @@ export class RaftWitness {
 
   /** Correct members never send such messages. */
   refused(by: string, reason: string): void {
+    if (this.outdated.has(by)) return;
     this.#report(new Violation("no invariant breaks", `${by} refuses a message: ${reason}`));
   }
 
