@@ -38,6 +38,7 @@ import {
   removeNode,
   updateNode,
 } from "./node-writes.ts";
+import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
 import type {
   CreateRequest,
   DecodedRequest,
@@ -68,6 +69,10 @@ type TaskStreamRequest = skep.v1.TaskStreamRequest.$Properties;
 type CreateResult = DecodedRequest<skep.v1.CreateResponse.$Properties>;
 type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
 type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
+
+/** May return warnings for the client. */
+// biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
+type Write = (tx: WriteTx) => readonly string[] | void;
 
 export interface ControlPorts {
   readonly store: Store;
@@ -167,11 +172,11 @@ export class Control {
     const document = parseDocument(request);
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
-    await this.#ports.store.update(this.#planCreate(request, document, id), signal);
-    return { id, warnings: [] };
+    const plan = this.#planCreate(request, document, id);
+    return { id, warnings: [...((await this.#ports.store.update(plan, signal)) ?? [])] };
   }
 
-  #planCreate(request: CreateRequest, document: unknown, id: string): (tx: WriteTx) => void {
+  #planCreate(request: CreateRequest, document: unknown, id: string): Write {
     switch (request.kind) {
       case "service": {
         const spec = parseServiceSpec(named(document, this.#ports.rng));
@@ -201,8 +206,7 @@ export class Control {
 
   async updateHere(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
     const plan = await this.#planUpdate(request);
-    await this.#ports.store.update(plan, signal);
-    return { warnings: [] };
+    return { warnings: [...((await this.#ports.store.update(plan, signal)) ?? [])] };
   }
 
   async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<(tx: WriteTx) => void> {
@@ -215,7 +219,7 @@ export class Control {
     return (tx) => updateCluster(tx, change, fresh, prepared);
   }
 
-  async #planUpdate(request: UpdateRequest): Promise<(tx: WriteTx) => void> {
+  async #planUpdate(request: UpdateRequest): Promise<Write> {
     const document = parseDocument(request);
     const { now } = this.#ports;
     switch (request.kind) {
@@ -356,7 +360,7 @@ export class Control {
       try {
         const leader = await this.#findLeader(bounded);
         if (leader === "here") return await here(bounded);
-        const response = await this.#ports.leader.call(leader, method, request, bounded);
+        const response = await this.#forward(leader, method, request, bounded);
         return response as DecodedRequest<Response>;
       } catch (error) {
         if (!(error instanceof ClusterError) || error.code !== "ABORTED") throw error;
@@ -364,6 +368,21 @@ export class Control {
         if (bounded.aborted) throw new ClusterError("UNAVAILABLE", error.message, { cause: error });
       }
     }
+  }
+
+  async #forward<Request extends object, Response extends object>(
+    to: RaftMember,
+    method: Method<Request, Response>,
+    request: Request,
+    signal: AbortSignal,
+  ): Promise<Response> {
+    const { store, consensus, leader } = this.#ports;
+    const { members, raftId } = consensus.status();
+    const self = members.find((member) => member.raftId === raftId)?.nodeId;
+    store.view((tx) => checkLeaderKnows(tx, to.nodeId, self, request));
+    return await leader.call(to, method, request, signal).catch((error: unknown) => {
+      throw store.view((tx) => explainRefusal(tx, to.nodeId, error));
+    });
   }
 
   async #findLeader(signal: AbortSignal): Promise<RaftMember | "here"> {
