@@ -89,7 +89,8 @@ export class Plan {
       ? { slot: 0, nodeId: slotKey as NodeId }
       : { slot: Number(slotKey), nodeId: ANY_NODE };
     const { now } = this.context;
-    const isBlocked = now < this.blockedUntil(slotKey);
+    // Also after the wait: the task may land on the very node, once that is back. See startOf.
+    const isBlocked = this.blockedUntil(slotKey) !== AT_ONCE;
     if (startAfterMs === undefined && !isBlocked)
       return newTask(service, place, goal, this.context);
     return { ...newTask(service, place, "ready", this.context), startAfterMs: startAfterMs ?? now };

@@ -72,9 +72,8 @@ export function isOutOfTouch(task: Task, node: Node | undefined): boolean {
 export function failsOverAt(spec: ServiceSpec, task: Task, context: FailoverContext): Instant {
   const node = context.nodes.get(task.nodeId);
   const failoverMs = failoverMsOf(spec, node);
-  return failoverMs <= DETECTION_MS
-    ? AT_ONCE
-    : afterDown(node, failoverMs - GAP_BEFORE_DOWN_MS, context);
+  if (failoverMs === 0) return AT_ONCE;
+  return afterDown(node, failoverMs <= DETECTION_MS ? 0 : failoverMs - GAP_BEFORE_DOWN_MS, context);
 }
 
 /** Until then a task whose node is down keeps its place, even if its replacement runs. */

@@ -184,6 +184,16 @@ describe("a node that returns", () => {
     expect(others().map(({ desiredState }) => desiredState)).toEqual(["ready"]);
   });
 
+  test("stops its task before an update's new one starts there", async () => {
+    const { model, others, silence } = await running(mount("bind"));
+    await model.changeNode("n2", () => ({ spec: { Availability: "drain" } }));
+    await silence(20);
+    await model.changeService("s", (spec) => ({ ...spec, TaskTemplate: { ForceUpdate: 1 } }));
+    await model.clock.advance(600_000);
+    await model.nodeReturns("n1");
+    expect(others().filter(isWanted)).toMatchObject([{ desiredState: "ready", specVersion: 2 }]);
+  });
+
   test("without its tasks leaves the replacements running", async () => {
     const { model, others, runningNodes, silence, back } = await running(replicas(2));
     await silence(8);

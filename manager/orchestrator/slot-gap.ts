@@ -6,7 +6,7 @@ import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
-import { AT_ONCE, failsOverAt, keptUntil } from "./failover.ts";
+import { failsOverAt, keptUntil } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, isPerNode, restartRulesOf, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
@@ -33,11 +33,7 @@ export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, go
   // A task of one node has no other place, and a scheduled run must not start twice.
   if (!isAlone || isPerNode(view.mode) || service.schedule !== undefined) return;
   if (!mayReplace(plan, service, slot, task)) return;
-  const seen = serviceForTask(plan, service, task);
-  // Held until it has another node. Otherwise it could start beside this task when that returns.
-  const heldFrom = failsAt === AT_ONCE ? undefined : context.now;
-  const after = plan.newTask(seen, slot.key, goal, heldFrom);
-  plan.act({ table: "task", kind: "create", after });
+  plan.fill(serviceForTask(plan, service, task), slot.key, goal);
 }
 
 /** Replacements that fail use up the restart policy's attempts. */

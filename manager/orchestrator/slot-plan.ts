@@ -8,7 +8,7 @@ import type { Service, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
-import { NEVER } from "./failover.ts";
+import { AT_ONCE, NEVER } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
   historyLimitOf,
@@ -111,11 +111,12 @@ function startOf(plan: Plan, task: Task, slot: Slot): Instant {
   if (now < startAfter) return startAfter;
   const blockedUntil = plan.blockedUntil(slot.key);
   if (now < blockedUntil) return blockedUntil;
-  // Its placement leads to another plan. See planGap.
-  if (!isOnNode(task) && slot.tasks.some((other) => plan.isOutOfTouch(other))) return NEVER;
   const isStopping = slot.tasks.some((other) => !isWanted(other) && mustStop(other, nodes));
+  if (!isStopping && blockedUntil === AT_ONCE) return now;
+  // It may yet land beside the earlier task. Its placement leads to another plan.
+  if (!isOnNode(task)) return NEVER;
   if (!isStopping) return now;
-  return Math.max(startAfter, Math.min(task.meta.createdMs, now)) + MAX_STOP_WAIT_MS;
+  return Math.max(startAfter, Math.min(task.meta.updatedMs, now)) + MAX_STOP_WAIT_MS;
 }
 
 /** Removes what a slot no longer needs: unwanted tasks, and those beyond the history limit. */

@@ -45,6 +45,7 @@ class Scenario {
   readonly wrong: string[] = [];
   readonly serviceOf = new Map<TaskId, string>();
   shortGaps = 0;
+  isOver = false;
   readonly #simulation: Simulation;
   readonly #agents: readonly AgentHost[];
   readonly #until: number;
@@ -52,13 +53,13 @@ class Scenario {
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
     this.#agents = simulation.services?.agents ?? [];
-    this.#until = simulation.world.now() + FAULTS_MS - 60_000;
+    this.#until = simulation.world.now() + FAULTS_MS - 110_000;
   }
 
   async run(): Promise<void> {
     const { world, services, clients } = this.#simulation;
     services?.operator.stop();
-    await this.#pass(1_000);
+    await world.sleep(1_000);
     clients.stop();
     for (const one of SERVICES) {
       const request = {
@@ -70,9 +71,10 @@ class Scenario {
     }
     this.#sample();
     while (world.now() < this.#until) {
-      await this.#pass(QUIET_MS);
+      await world.sleep(QUIET_MS);
       await this.#fault();
     }
+    this.isOver = true;
   }
 
   async #fault(): Promise<void> {
@@ -88,19 +90,20 @@ class Scenario {
       if (dice < 8) agent.crash(forMs);
       else if (dice < 9) await this.#setAvailability(agent.name, "drain");
       else this.#cut(agent.name, forMs);
-      await this.#pass(world.between(0, forMs));
+      await world.sleep(world.between(0, forMs));
       await this.#update(world.pick(SERVICES)?.Name ?? "");
       if (world.chance(0.3)) managers.leader?.kill(world.between(0, 3_000));
-      await this.#pass(forMs + 5_000);
+      await world.sleep(forMs + 5_000);
       await this.#setAvailability(agent.name, "active");
-      await this.#pass(2 * QUIET_MS);
+      await world.sleep(2 * QUIET_MS);
     }
   }
 
   async #gap(forMs: number, begin: () => void): Promise<void> {
+    const { world } = this.#simulation;
     const before = this.#running().sort();
     begin();
-    await this.#pass(forMs + QUIET_MS);
+    await world.sleep(forMs + QUIET_MS);
     if (forMs > SHORT_GAP_MS) return;
     this.shortGaps++;
     const after = this.#running().sort();
@@ -149,7 +152,8 @@ class Scenario {
     call: (control: Control, signal: AbortSignal, store: Store) => Promise<unknown>,
   ): Promise<void> {
     const { world, managers } = this.#simulation;
-    for (let isDone = false; !isDone; await this.#pass(500)) {
+    let isDone = false;
+    while (!isDone) {
       const leader = managers.leader?.process;
       leader?.life.enter(() => {
         if (leader.duties === undefined) return;
@@ -160,6 +164,7 @@ class Scenario {
           (error: Error) => world.note(`the scenario's call failed: ${error.message}`),
         );
       });
+      await world.sleep(500);
     }
   }
 
@@ -180,17 +185,12 @@ class Scenario {
     this.#simulation.world.note(`WRONG ${what}`);
     this.wrong.push(`${Math.round(this.#simulation.world.now())} ms: ${what}`);
   }
-
-  #pass(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#simulation.world.after(ms, resolve));
-  }
 }
 
 const SEEDS = (process.env["ENTRUSTED_SEEDS"] ?? "1,2,3,4").split(",").map(Number);
 
 test.each(SEEDS)("keeps what was entrusted, seed %i", async (seed) => {
   let scenario: Scenario | undefined;
-  let played: Promise<void> | undefined;
   const { violation, trace } = await simulate({
     seed,
     faults: [],
@@ -199,7 +199,7 @@ test.each(SEEDS)("keeps what was entrusted, seed %i", async (seed) => {
     workers: 3,
     plant: (simulation) => {
       scenario = new Scenario(simulation);
-      played = scenario.run();
+      scenario.run().catch((error: Error) => scenario?.wrong.push(error.message));
     },
     onChanges: ({ changes }) => {
       for (const { table, after } of changes) {
@@ -207,8 +207,7 @@ test.each(SEEDS)("keeps what was entrusted, seed %i", async (seed) => {
       }
     },
   });
-  played?.catch((error: Error) => scenario?.wrong.push(error.message));
-  await Promise.resolve();
+  if (scenario?.isOver !== true) scenario?.wrong.push("the scenario did not end");
   const wrong = [...(scenario?.wrong ?? []), ...(violation ? [violation.message] : [])];
   expect(wrong.length > 0 ? [...trace, ...wrong].join("\n") : undefined).toBeUndefined();
   expect(scenario?.shortGaps).toBeGreaterThan(0);
