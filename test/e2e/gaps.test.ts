@@ -97,11 +97,15 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
     await expect.poll(containers).toEqual(before);
   });
 
-  test("is nothing that a leader blames on the others, if it is the leader", async () => {
+  test("replaces nothing when it is the only manager", async () => {
     const before = await containers();
     const known = await tasks("web");
     await gap(manager, 8_000);
-    await manager.dockerOk("service", "logs", "all");
+    await eventually(
+      "every node has a session again",
+      WAIT_MS,
+      async () => (await manager.docker("service", "logs", "all")).code === 0,
+    );
     await isWhole();
     expect(await containers()).toEqual(before);
     expect(await tasks("web")).toEqual(known);

@@ -56,7 +56,7 @@ groups:
           description: "It waits for a person: skep update promote, resume or abort."
 
       - alert: SkepJobFailed
-        expr: sum by (service, result) (increase(skep_job_runs_total{result=~"failed|missed"}[1h])) > 0
+        expr: sum by (service, result) (increase(skep_job_runs_total{result=~"failed|lost|missed"}[1h])) > 0
         labels: { severity: warning }
         annotations:
           summary: "The job {{ $labels.service }} has {{ $labels.result }} a run."
