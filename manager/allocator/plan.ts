@@ -45,9 +45,10 @@ export function planAllocations(view: AllocatorView, now: Instant, limit: number
   const actions: AllocatorAction[] = [];
   const mayGoOn = (): boolean => actions.length < limit;
   for (const before of view.abandoned.values()) {
+    if (!mayGoOn()) break;
     actions.push({ table: "task", before, after: undefined, endpoint: undefined });
+    view.abandoned.delete(before.id);
   }
-  view.abandoned.clear();
   view.waitingServices.tryAll((id) => {
     const service = view.services.get(id);
     return service === undefined ? undefined : planService(view, service, actions);

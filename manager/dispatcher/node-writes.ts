@@ -141,7 +141,9 @@ export function planOrphans(tx: ReadTx, now: Instant): readonly NodeId[] {
   return nodes;
 }
 
-/** ASSIGNED to RUNNING becomes ORPHANED. Returns the number. */
+export const ORPHANS_A_WRITE = 2_000;
+
+/** ASSIGNED to RUNNING becomes ORPHANED. Returns the number, at most ORPHANS_A_WRITE. */
 export function orphanTasks(tx: WriteTx, nodeId: NodeId, now: Instant): number {
   let orphaned = 0;
   for (const task of tx.by("task", "node", nodeId)) {
@@ -149,7 +151,7 @@ export function orphanTasks(tx: WriteTx, nodeId: NodeId, now: Instant): number {
     if (compareTaskStates(state, "assigned") < 0 || compareTaskStates(state, "running") > 0)
       continue;
     tx.update("task", { ...task, status: { ...task.status, state: "orphaned", timestampMs: now } });
-    orphaned++;
+    if (++orphaned === ORPHANS_A_WRITE) break;
   }
   return orphaned;
 }

@@ -15,6 +15,7 @@ import {
   applyNodeUpdate,
   type NodeUpdate,
   NodeWrites,
+  ORPHANS_A_WRITE,
   orphanTasks,
   planOrphans,
 } from "./node-writes.ts";
@@ -143,6 +144,7 @@ export class ReportLoop {
     );
     for (const [node, tasks] of counts) {
       if (tasks > 0) logger.warn({ node, tasks }, "tasks of a lost node are orphaned");
+      if (tasks === ORPHANS_A_WRITE) this.orphans();
     }
   }
 

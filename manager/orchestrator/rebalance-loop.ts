@@ -8,6 +8,7 @@ import type { NodeId, ServiceId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
 import {
   beginMoves,
   endRebalance,
@@ -134,17 +135,15 @@ export class RebalanceLoop {
   async #execute(plan: RebalancePlan, signal: AbortSignal): Promise<Instant | null> {
     const { store, rng, logger } = this.#options;
     const { now, settled, starting, moves, ending } = plan;
-    if (starting.length + moves.length + ending.length > 0) {
-      await store.update((tx) => {
-        beginMoves(tx, moves, { now, rng });
-        for (const one of ending) endRebalance(tx, one.id, obstacleOf(one) ?? "");
-        for (const { id } of starting) {
-          const service = tx.get("service", id);
-          if (service === undefined || service.rebalance?.state === "moving") continue;
-          tx.update("service", { ...service, rebalance: newRebalance(now) });
-        }
-      }, signal);
-    }
+    await updateInParts(store, moves, signal, (tx, move) => beginMoves(tx, [move], { now, rng }));
+    await updateInParts(store, ending, signal, (tx, one) =>
+      endRebalance(tx, one.id, obstacleOf(one) ?? ""),
+    );
+    await updateInParts(store, starting, signal, (tx, { id }) => {
+      const service = tx.get("service", id);
+      if (service === undefined || service.rebalance?.state === "moving") return;
+      tx.update("service", { ...service, rebalance: newRebalance(now) });
+    });
     if (starting.length > 0) {
       const services = starting.map(({ spec }) => spec.Name);
       logger.info({ services }, "tasks move, because nodes joined or came back");

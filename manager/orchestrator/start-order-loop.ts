@@ -3,6 +3,7 @@ import type { ServiceId } from "../../shared/ids.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
 import { dependenciesOf, reasonToWait } from "./start-order.ts";
 
 export function startStartOrder(options: DutyOptions, signal: AbortSignal): void {
@@ -31,13 +32,10 @@ export function startStartOrder(options: DutyOptions, signal: AbortSignal): void
       return [...waiting.keys()].filter((id) => changeOf(tx, id) !== undefined);
     },
     execute: async (outdated) => {
-      if (outdated.length === 0) return null;
-      await store.update((tx) => {
-        for (const id of outdated) {
-          const change = changeOf(tx, id);
-          if (change !== undefined) tx.update("service", change);
-        }
-      }, signal);
+      await updateInParts(store, outdated, signal, (tx, id) => {
+        const change = changeOf(tx, id);
+        if (change !== undefined) tx.update("service", change);
+      });
       return null;
     },
     failure: "cannot release waiting services yet",

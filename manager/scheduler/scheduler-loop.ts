@@ -166,19 +166,26 @@ export class SchedulerLoop {
     const view = this.#view;
     const now = this.#options.clock.now();
     const { placements, exhausted } = this.#placer.place(group, limit, now);
-    if (exhausted) return [...placements, ...this.#explain(group)];
+    if (exhausted) return [...placements, ...this.#explain(group, limit - placements.length)];
     // To the end of the queue, so that a huge service does not delay small ones.
     if (placements.length === limit && group.tasks.size > 0) view.fresh.add(group);
     return placements;
   }
 
-  #explain(group: PendingGroup): readonly Decision[] {
+  /** Queues the group again if more than `limit` of its tasks need a new reason. */
+  #explain(group: PendingGroup, limit: number): readonly Decision[] {
     const text = this.#placer.whyNot(group);
     if (text === "" || (text === group.explained && !group.unexplained)) return [];
     const now = this.#options.clock.now();
     const decisions: Decision[] = [];
     let later = 0;
     for (const { task } of group.tasks.values()) {
+      if (task.status.err === text) continue;
+      if (decisions.length >= limit) {
+        group.unexplained = true;
+        this.#view.fresh.add(group);
+        return decisions;
+      }
       const due = (task.status.err ?? "") === "" || now - task.status.timestampMs >= RETELL_MS;
       if (!due) {
         later++;
