@@ -19,6 +19,7 @@ import { registerPlan } from "./commands/plan.ts";
 import { registerRebalance } from "./commands/rebalance.ts";
 import { registerService } from "./commands/service.ts";
 import { registerStack } from "./commands/stack.ts";
+import { registerTaskLimit } from "./commands/task-limit.ts";
 import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
@@ -46,7 +47,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerExec, registerFiles, registerImages],
   ],
   "Questions:": [registerPlan, registerTrace, registerObserve, registerUi],
-  "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup],
+  "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup, registerTaskLimit],
   "Other:": [registerLocal],
 };
 

@@ -17,6 +17,7 @@ import { hostNetworks } from "../shared/node/host-networks.ts";
 import { serveContent } from "../shared/node/images/content-server.ts";
 import { ContentStore, imagesIn } from "../shared/node/images/content-store.ts";
 import { issuerFacts } from "../shared/node/pki.ts";
+import { processMemory } from "../shared/node/process-memory.ts";
 import { SerialQueue } from "../shared/node/slots.ts";
 import { listenOnSocket } from "../shared/node/unix-socket.ts";
 import type { Rng } from "../shared/rng.ts";
@@ -58,6 +59,8 @@ import { serveJoin } from "./raft/peers/adapters/join-server.ts";
 import type { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
 import { onChange } from "./store/on-change.ts";
 import { RaftStore } from "./store/store.ts";
+import { dropSurplusTasks } from "./task-limit/limit-loop.ts";
+import { MemoryExchange } from "./task-limit/memory-driver.ts";
 import { createStreamGateway } from "./task-streams/stream-gateway-server.ts";
 import { TaskStreams } from "./task-streams/task-streams-server.ts";
 import { ManagerMetrics, type ManagerMetricsOptions } from "./telemetry/metrics/metrics-loop.ts";
@@ -208,7 +211,15 @@ class Manager implements RunningManager {
       openPlans: () => plans.count,
       taskStreams: () => taskStreams.counts,
     });
-    const common = { store: metrics.store, consensus, clock, rng, logger };
+    const memory = new MemoryExchange({
+      nodeId: this.nodeId,
+      own: () => processMemory(start.usualHeapBytes),
+      credentials: () => tls.channelCredentials(),
+      consensus,
+      clock,
+      logger,
+    });
+    const common = { store: metrics.store, consensus, clock, rng, logger, memory };
     const leader = createLeaderControl(() => tls.channelCredentials());
     this.#closers.push(() => leader.close());
     const control = new Control({
@@ -251,6 +262,7 @@ class Manager implements RunningManager {
     serveControl(server, control, consensus);
     serveAttachments(server, common);
     serveJoin(server, consensus);
+    memory.start(server, this.#life.signal);
     port.serve(server);
     const plans = new PlanThreads({
       ...common,
@@ -282,7 +294,7 @@ class Manager implements RunningManager {
     const keys = { store: this.#store, consensus: { changeKeys }, clock, logger };
     this.#sealed = followUnlockKey({ ...keys, onUnlockKey, unlockKey }, life);
     followLogPolicy(this.#store, consensus, life);
-    this.#lead([
+    this.#lead(memory, [
       (signal) => startRoleLoop(common, signal),
       (signal) => startRotationLoop(common, signal),
       (signal) => {
@@ -336,7 +348,7 @@ class Manager implements RunningManager {
     });
   }
 
-  #lead(duties: readonly LeaderDuty[]): void {
+  #lead(memory: MemoryExchange, duties: readonly LeaderDuty[]): void {
     const { clock, logger } = this.#options;
     const { first } = this.#identity;
     const ingressId = newId<NetworkId>(this.#options.rng);
@@ -345,6 +357,7 @@ class Manager implements RunningManager {
       clock,
       logger,
       before: async (signal) => {
+        await dropSurplusTasks({ store: this.#store, clock, logger, memory }, signal);
         if (first === undefined) return;
         await this.#store.update((tx) => {
           if (tx.count("cluster") > 0) return;

@@ -176,7 +176,8 @@ export function whyText(why: WhyReport, now: number): string {
   if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);
   if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
   for (const waiting of Waiting) text.push(waitingText("waits", waiting));
-  if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
+  if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
+  else if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
   if (Nodes !== undefined) {
     const { Node = "" } = Tasks.find(({ DesiredState }) => isWanted(DesiredState)) ?? {};
     text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);

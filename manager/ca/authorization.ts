@@ -57,6 +57,7 @@ export const RULES: Rules = {
     // The handler takes the node from the certificate.
     leave: node(1 * KB),
     reachTask: manager(1 * KB),
+    exchangeMemory: manager(1 * KB),
   },
   // Pieces of 256 KB. The handler accepts only the node of the task.
   taskStreamsService: { open: node(1 * MB) },

@@ -25,6 +25,8 @@ import type { Rng } from "../../shared/rng.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
+import { withinTaskLimit } from "../task-limit/limit-writes.ts";
 import { type ClusterActionRequest, parseClusterAction } from "./cluster-actions.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
@@ -73,7 +75,7 @@ type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 // biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
 type Write = (tx: WriteTx) => readonly string[] | void;
 
-export interface ControlPorts {
+export interface ControlPorts extends MemoryOption {
   readonly store: Store;
   readonly consensus: Consensus;
   readonly leader: LeaderControl;
@@ -180,7 +182,9 @@ export class Control {
       case "service": {
         const spec = parseServiceSpec(named(document, this.#ports.rng));
         const at = this.#ports.now();
-        return (tx) => createService(tx, id as ServiceId, spec, request.registryAuth, at);
+        return this.#limited(id, (tx) =>
+          createService(tx, id as ServiceId, spec, request.registryAuth, at),
+        );
       }
       case "secret":
       case "config": {
@@ -225,7 +229,7 @@ export class Control {
       case "service": {
         const spec = parseServiceSpec(document);
         const at = now();
-        return (tx) => updateService(tx, request, spec, at);
+        return this.#limited(request.id, (tx) => updateService(tx, request, spec, at));
       }
       case "node": {
         const spec = parseNodeSpec(document);
@@ -280,7 +284,8 @@ export class Control {
     const act = parseServiceAction(request);
     const now = this.#ports.now();
     const id = request.serviceId as ServiceId;
-    await this.#ports.store.update((tx) => act(tx, find(tx, "service", id), now), signal);
+    const write = this.#limited(id, (tx) => act(tx, find(tx, "service", id), now));
+    await this.#ports.store.update(write, signal);
     return {};
   }
 
@@ -334,6 +339,10 @@ export class Control {
     // After a change of leader, the node connects within a second. ABORTED makes the caller try again.
     await sleep(systemClock, RECONNECT_MS);
     throw new ClusterError("ABORTED", `${words} is not connected to the leader`);
+  }
+
+  #limited(serviceId: string, write: Write): Write {
+    return withinTaskLimit(serviceId as ServiceId, this.#ports.memory, write);
   }
 
   #membership(): RaftGroupView {

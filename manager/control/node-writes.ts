@@ -3,13 +3,13 @@ import type { Instant } from "../../shared/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/document.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
+import { orphanSomeTasks } from "./removed-nodes.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const DEFAULT_CERTIFICATE_MS = 90 * DAY_MS;
@@ -76,18 +76,7 @@ export function removeNode(
   if (!force && node.status.state === "ready") {
     refuse("", `node ${id} is not down and can't be removed`, "FAILED_PRECONDITION");
   }
-  for (const task of tx.by("task", "node", id)) {
-    if (compareTaskStates(task.status.state, "orphaned") >= 0) continue;
-    tx.update("task", {
-      ...task,
-      status: {
-        ...task.status,
-        state: "orphaned",
-        timestampMs: now,
-        message: "Task belonged to a node that has been deleted",
-      },
-    });
-  }
+  orphanSomeTasks(tx, id, now);
   rememberRemoval(tx, id, now);
   tx.remove("node", id);
 }

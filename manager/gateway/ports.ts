@@ -6,6 +6,7 @@ import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { Store } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
 import type { IssuerInfo } from "./render-swarm.ts";
 import type { ApiAnswer } from "./route.ts";
 
@@ -75,7 +76,7 @@ export interface Plans {
   close(id: string): Promise<void>;
 }
 
-export interface GatewayPorts {
+export interface GatewayPorts extends MemoryOption {
   readonly store: Store;
   readonly consensus: Consensus;
   readonly control: Control;

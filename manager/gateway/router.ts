@@ -14,6 +14,7 @@ import { SERVICE_ROUTES } from "./service-routes.ts";
 import { STREAM_ROUTES } from "./stream-routes.ts";
 import { SWARM_ROUTES } from "./swarm-routes.ts";
 import { SYSTEM_ROUTES } from "./system-routes.ts";
+import { TASK_LIMIT_ROUTES } from "./task-limit-routes.ts";
 import { UI_TOKEN_ROUTES } from "./ui-token-routes.ts";
 
 export const ROUTES: readonly Route[] = [
@@ -27,6 +28,7 @@ export const ROUTES: readonly Route[] = [
   ...OPERATIONS_ROUTES,
   ...PLAN_ROUTES,
   ...REBALANCE_ROUTES,
+  ...TASK_LIMIT_ROUTES,
   ...UI_TOKEN_ROUTES,
 ];
 

@@ -10,6 +10,7 @@ import { lookUpNode } from "./lookup.ts";
 import { renderNode } from "./render-node.ts";
 import { renderClusterInfo, renderSwarm, renderUnlockKey, signerOf } from "./render-swarm.ts";
 import { empty, type Handler, idOf, json, list, type Route, read, write } from "./route.ts";
+import { taskLimitWarnings } from "./task-limit-routes.ts";
 
 const inspectSwarm: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
@@ -85,11 +86,12 @@ const swarmInfo: Handler = (request, ports) =>
     const cluster = onlyCluster(tx);
     let managers = 0;
     for (const node of tx.all("node")) if (node.spec.Role === "manager") managers++;
+    const warnings = [...(managerWarning(managers) ?? []), ...taskLimitWarnings(tx, ports)];
     return json({
       Nodes: tx.count("node"),
       Managers: managers,
       Cluster: renderClusterInfo(cluster, ports.issuerOf(signerOf(cluster))),
-      Warnings: managerWarning(managers),
+      Warnings: warnings.length > 0 ? warnings : null,
     });
   });
 

@@ -17,6 +17,8 @@ export interface PlanContext {
   readonly now: Instant;
   readonly rng: Rng;
   readonly historyLimit: number | undefined;
+  /** The service's share of the limit on tasks, if it asks for more. */
+  readonly maxSlots?: number | undefined;
 }
 
 /** Checks one slot again, or the whole service without a key. */
@@ -33,6 +35,7 @@ export class Plan {
   readonly wakes: Wake[] = [];
   /** Slots whose tasks change. The update looks at them again in the next plan. */
   readonly changed: Set<string> = new Set();
+  #filled = 0;
 
   constructor(view: ServiceView, context: PlanContext) {
     this.view = view;
@@ -60,7 +63,11 @@ export class Plan {
     return { ...newTask(service, place, "ready", this.context), startAfterMs };
   }
 
+  /** Does nothing once the service has its share of the limit on tasks. */
   fill(service: Service, slotKey: string, goal: Goal): void {
+    const { maxSlots = Number.POSITIVE_INFINITY } = this.context;
+    if (this.view.occupied + this.#filled >= maxSlots) return;
+    this.#filled += 1;
     this.act({ table: "task", kind: "create", after: this.newTask(service, slotKey, goal) });
   }
 }

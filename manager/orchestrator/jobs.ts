@@ -13,6 +13,9 @@ import { isStopping, planSchedule } from "./scheduled-job.ts";
 import type { Touched } from "./service-view.ts";
 import { planSlot } from "./slot-plan.ts";
 
+/** Per plan; the next one does the rest. Many, because each plan looks at all slots. */
+const MAX_FILLS = 4_000;
+
 export function planJob(plan: Plan, service: Service, touched: Touched): void {
   // A manager of an older version may have written the service without its schedule.
   const schedule = isScheduled(service.spec)
@@ -46,7 +49,7 @@ function planReplicatedJob(plan: Plan, service: Service, isCurrent: (task: Task)
   if (all.some((slot) => isStopping(plan, service, slot))) return;
   const isRunning = (task: Task): boolean => isAlive(task) && isCurrent(task);
   const running = all.filter(({ tasks }) => tasks.some(isRunning)).length;
-  let missing = Math.min(concurrent - running, total - occupied);
+  let missing = Math.min(concurrent - running, total - occupied, MAX_FILLS);
   for (let slot = 0; slot < total && missing > 0; slot++) {
     if (slots.get(String(slot))?.occupied) continue;
     plan.fill(service, String(slot), "complete");

@@ -8,6 +8,7 @@ import type { ServiceId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
 import { planEnforcement, specToKeep } from "./enforcer.ts";
 import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
@@ -35,13 +36,15 @@ export class OrchestratorLoop {
   readonly #options: OrchestratorLoopOptions;
   readonly #wakeups: Wakeups = new Wakeups();
   #view: OrchestratorView = new OrchestratorView();
+  #shares: ReadonlyMap<ServiceId, number> = new Map();
+  #wake: () => void = () => {};
 
   constructor(options: OrchestratorLoopOptions) {
     this.#options = options;
   }
 
   start(signal: AbortSignal): void {
-    runDuty(this.#options, signal, {
+    this.#wake = runDuty(this.#options, signal, {
       load: (tx) => {
         this.#view = new OrchestratorView();
         this.#view.load(tx);
@@ -54,6 +57,13 @@ export class OrchestratorLoop {
       execute: (round) => this.#execute(round, signal),
       failure: "orchestrator write failed",
     });
+  }
+
+  /** The services in `shares` fill no more slots than their share of the limit on tasks. */
+  hold(shares: ReadonlyMap<ServiceId, number>): void {
+    for (const [id, share] of this.#shares) if (shares.get(id) !== share) this.#view.touchAll(id);
+    this.#shares = shares;
+    if (this.#view.hasWork) this.#wake();
   }
 
   #plan(tx: ReadTx, clockWentBack: boolean): Round {
@@ -78,9 +88,7 @@ export class OrchestratorLoop {
 
   async #execute({ planned, groups }: Round, signal: AbortSignal): Promise<Instant | null> {
     try {
-      for (let at = 0; at < groups.length; at += GROUPS_A_WRITE) {
-        await this.#write(groups.slice(at, at + GROUPS_A_WRITE), signal);
-      }
+      await this.#write(groups, signal);
     } catch (error) {
       // The write's outcome is unknown.
       for (const id of planned) this.#view.touchAll(id);
@@ -115,18 +123,17 @@ export class OrchestratorLoop {
     if (view === undefined) return [];
     const { nodes, historyLimit } = this.#view;
     const { clock, rng } = this.#options;
-    const plan = reconcileService(view, { nodes, historyLimit, now: clock.now(), rng });
+    const maxSlots = this.#shares.get(id);
+    const plan = reconcileService(view, { nodes, historyLimit, maxSlots, now: clock.now(), rng });
     for (const wake of plan.wakes) this.#wakeups.add(id, wake);
     this.#view.maybeForget(view);
     return plan.groups;
   }
 
   async #write(groups: readonly ActionGroup[], signal: AbortSignal): Promise<void> {
-    const refused = await this.#options.store.update(
-      (tx) => groups.filter((group) => !executeGroup(tx, group)),
-      signal,
-    );
-    for (const group of refused) this.#touchAgain(group);
+    const { store } = this.#options;
+    const written = await updateInParts(store, groups, signal, executeGroup, GROUPS_A_WRITE);
+    for (const [at, group] of groups.entries()) if (!written[at]) this.#touchAgain(group);
   }
 
   /** The view already contains the conflicting change. */

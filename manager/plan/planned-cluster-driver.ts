@@ -5,7 +5,7 @@
 import { setMaxListeners } from "node:events";
 import type { Instant } from "../../shared/clock.ts";
 import { splitTarget } from "../../shared/docker-api.ts";
-import type { UpdateStatus } from "../../shared/domain/objects.ts";
+import type { Service, UpdateStatus } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { LogIndex, NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
@@ -24,6 +24,8 @@ import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../raft/node/loop-counters.ts";
 import { RaftStore } from "../store/store.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
@@ -31,7 +33,7 @@ import { reportOn } from "./report.ts";
 import { explainName } from "./why.ts";
 
 /** Plain data: it may go to another thread. */
-export interface PlanOrigin {
+export interface PlanOrigin extends MemoryOption {
   readonly now: Instant;
   readonly index: number;
   readonly raftId: number;
@@ -53,6 +55,7 @@ const UNDER_WAY: ReadonlySet<UpdateStatus["state"]> = new Set(["updating", "roll
 export class PlannedCluster {
   readonly #store: RaftStore;
   readonly #clock: JumpingClock;
+  readonly #memory: PlanOrigin["memory"];
   readonly #answer: (question: PlanQuestion & { readonly kind: "request" }) => Promise<ApiAnswer>;
   readonly #life = new AbortController();
   readonly #log = new ChangeLog();
@@ -72,6 +75,7 @@ export class PlannedCluster {
     store.attach(consensus);
     this.#store = store;
     this.#clock = clock;
+    this.#memory = origin.memory;
     const find = createRouter(portsOf(origin, clock, store, consensus));
     this.#answer = async ({ method, url, registryAuth, body }) => {
       const header = (name: string): string | undefined =>
@@ -91,7 +95,7 @@ export class PlannedCluster {
   async #ask(question: PlanQuestion): Promise<ApiAnswer> {
     const now = this.#clock.now();
     if (question.kind === "why") {
-      return json(this.#store.view((tx) => explainName(tx, question.name, now)));
+      return json(this.#store.view((tx) => explainName(tx, question.name, now, this.#memory)));
     }
     this.#begun ??= this.#begin();
     await this.#begun;
@@ -119,6 +123,7 @@ export class PlannedCluster {
       clock: this.#clock,
       rng: systemRng(),
       logger: silentLogger,
+      memory: this.#memory,
     };
     startDeciding(common, signal);
     startPlannedAgents(this.#store, this.#clock, signal);
@@ -134,7 +139,9 @@ export class PlannedCluster {
   /** Lets time pass until nothing changes any more. */
   async #settle(): Promise<void> {
     const startedAt = performance.now();
-    await this.#store.update(pauseSchedules);
+    const services = this.#store.view((tx) => [...tx.all("service")]);
+    const scheduled = services.filter(({ schedule }) => schedule !== undefined && !schedule.paused);
+    await updateInParts(this.#store, scheduled, undefined, pauseSchedule);
     const end = this.#clock.now() + MAX_UPDATE_MS;
     let index = -1;
     let quietAt = 0;
@@ -157,12 +164,10 @@ export class PlannedCluster {
 }
 
 /** Runs of jobs have nothing to do with the plan, and would never end. */
-function pauseSchedules(tx: WriteTx): void {
-  for (const service of [...tx.all("service")]) {
-    const { schedule } = service;
-    if (schedule === undefined || schedule.paused) continue;
-    tx.update("service", { ...service, schedule: { ...schedule, paused: true } });
-  }
+function pauseSchedule(tx: WriteTx, { id }: Service): void {
+  const service = tx.get("service", id);
+  if (service?.schedule === undefined) return;
+  tx.update("service", { ...service, schedule: { ...service.schedule, paused: true } });
 }
 
 /** Clients wait until a service's update is over, also if it can't go on or its canary waits. */
@@ -200,6 +205,7 @@ function portsOf(
   };
   const control = new Control({
     ...{ store, consensus, rng: systemRng(), now },
+    memory: origin.memory,
     leader: { call: unable("leads itself") },
     freshSecrets: () => ({ workerSecret: "", managerSecret: "", unlockKey: new Uint8Array() }),
     prepareRotation: unable("cannot rotate the root certificate"),
@@ -210,6 +216,7 @@ function portsOf(
   });
   return {
     ...{ store, consensus, control, now, logger: silentLogger },
+    memory: origin.memory,
     logs: { read: unable("has no logs") },
     events: { events: unable("has no events") },
     details: () => NO_DETAILS,

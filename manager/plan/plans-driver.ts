@@ -14,10 +14,11 @@ import { REQUEST_TIMEOUT_MS } from "../control/control-server.ts";
 import type { PlanQuestion, Plans } from "../gateway/ports.ts";
 import type { ApiAnswer } from "../gateway/route.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
 import type { FromPlan, ToPlan } from "./plan-thread-main.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 
-export interface PlansOptions {
+export interface PlansOptions extends MemoryOption {
   readonly image: () => StateImage;
   readonly consensus: Consensus;
   readonly nodeId: NodeId;
@@ -109,7 +110,8 @@ export class PlanThreads implements Plans {
     const { consensus, nodeId, clock } = this.#options;
     const { members, raftId } = consensus.status();
     const now = clock.now();
-    return { now, index, raftId, nodeId, members, hostNetworks: hostNetworks() };
+    const memory = { reported: new Map(this.#options.memory?.reported) };
+    return { now, index, raftId, nodeId, members, memory, hostNetworks: hostNetworks() };
   }
 }
 

@@ -12,13 +12,20 @@ import { modeOf } from "../orchestrator/policy.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
+import { heldServices, heldText } from "../task-limit/demand.ts";
+import { type ManagersMemory, taskLimitOf } from "../task-limit/limit.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { waitingTasks } from "./waiting.ts";
 
 const MAX_PAST = 20;
 
 /** @param name a service, `web.3`, `web.HOSTNAME` or `web.NODE` of a global one, or a task's id */
-export function explainName(tx: ReadTx, name: string, now: Instant): WhyReport {
+export function explainName(
+  tx: ReadTx,
+  name: string,
+  now: Instant,
+  memory?: ManagersMemory,
+): WhyReport {
   const { service, slot, tasks } = find(tx, name);
   const view = SchedulerView.of(tx, now);
   const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
@@ -28,10 +35,13 @@ export function explainName(tx: ReadTx, name: string, now: Instant): WhyReport {
   const current = slot === undefined ? undefined : (wanted.find(goal) ?? wanted[0]);
   const status = service.updateStatus;
   const waiting = wanted.filter((task) => !goal(task));
+  const limit = taskLimitOf(tx, memory);
+  const held = heldServices(tx, limit.max).get(service.id);
   const report = {
     Name: slot ?? service.spec.Name ?? service.id,
     Kind: slot === undefined ? "service" : "task",
     ...(status !== undefined && { Update: `${status.state}: ${status.message}` }),
+    ...(held !== undefined && { Limit: heldText(held, limit) }),
     Running: wanted.length - waiting.length,
     Wanted: slot === undefined ? wantedOf(service, wanted.length) : 1,
     Waiting: waitingTasks(tx, waiting, view, now),

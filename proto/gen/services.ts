@@ -13,6 +13,7 @@ export const controlService: {
   readonly queryLiveUsage: Method<skep.v1.LiveUsageQuery.$Properties, skep.v1.UsageAnswer.$Properties>;
   readonly leave: Method<skep.v1.LeaveRequest.$Properties, skep.v1.LeaveResponse.$Properties>;
   readonly reachTask: Method<skep.v1.ReachTaskRequest.$Properties, skep.v1.ReachTaskResponse.$Properties>;
+  readonly exchangeMemory: Method<skep.v1.ManagerMemory.$Properties, skep.v1.ManagerMemory.$Properties>;
 } = {
   create: method("/skep.v1.Control/Create", skep.v1.CreateRequest, skep.v1.CreateResponse, false, false),
   update: method("/skep.v1.Control/Update", skep.v1.UpdateRequest, skep.v1.UpdateResponse, false, false),
@@ -23,6 +24,7 @@ export const controlService: {
   queryLiveUsage: method("/skep.v1.Control/QueryLiveUsage", skep.v1.LiveUsageQuery, skep.v1.UsageAnswer, false, false),
   leave: method("/skep.v1.Control/Leave", skep.v1.LeaveRequest, skep.v1.LeaveResponse, false, false),
   reachTask: method("/skep.v1.Control/ReachTask", skep.v1.ReachTaskRequest, skep.v1.ReachTaskResponse, false, false),
+  exchangeMemory: method("/skep.v1.Control/ExchangeMemory", skep.v1.ManagerMemory, skep.v1.ManagerMemory, false, false),
 };
 
 export const dispatcherService: {

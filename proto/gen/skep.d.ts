@@ -3210,6 +3210,45 @@ export namespace skep {
             type $Shape = skep.v1.ClusterActionResponse.$Properties;
         }
 
+        interface IManagerMemory extends skep.v1.ManagerMemory.$Properties {
+        }
+
+        class ManagerMemory {
+
+            constructor(properties?: skep.v1.ManagerMemory.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            heapBytes: number;
+
+            totalBytes: number;
+
+            static create(properties: skep.v1.ManagerMemory.$Shape): skep.v1.ManagerMemory & skep.v1.ManagerMemory.$Shape;
+            static create(properties?: skep.v1.ManagerMemory.$Properties): skep.v1.ManagerMemory;
+
+            static encode(message: skep.v1.ManagerMemory.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ManagerMemory & skep.v1.ManagerMemory.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ManagerMemory {
+
+            interface $Properties {
+
+                heapBytes?: (number|null);
+
+                totalBytes?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ManagerMemory.$Properties;
+        }
+
         interface IAgentMessage extends skep.v1.AgentMessage.$Properties {
         }
 

@@ -95,6 +95,8 @@ export interface WhyReport {
   readonly Kind: "service" | "task";
   /** A service's update, if it has one. */
   readonly Update?: string;
+  /** Why the service has fewer tasks than it asks for, if the limit on tasks is the reason. */
+  readonly Limit?: string;
   readonly Running: number;
   readonly Wanted: number;
   readonly Waiting: readonly WaitingTasks[];

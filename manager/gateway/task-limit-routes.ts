@@ -1,0 +1,51 @@
+/** Shows and sets the limit on the cluster's tasks. */
+import type { ReadTx } from "../store/types.ts";
+import { demandsOf, heldWarnings, sumOf } from "../task-limit/demand.ts";
+import { capacityText, taskLimitOf } from "../task-limit/limit.ts";
+import type { GatewayPorts } from "./ports.ts";
+import { type Handler, json, type Route, read, write } from "./route.ts";
+
+const showLimit: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const { max, isSet, smallest } = taskLimitOf(tx, ports.memory);
+    return json({
+      MaxTasks: max,
+      Source: isSet ? "set" : "memory",
+      Tasks: sumOf(demandsOf(tx)),
+      ...(smallest !== undefined && {
+        Capacity: {
+          Tasks: smallest.tasks,
+          Manager: smallest.manager,
+          Bound: smallest.bound,
+          Bytes: smallest.bytes,
+        },
+      }),
+      Warnings: taskLimitWarnings(tx, ports),
+    });
+  });
+
+/** Answers as `showLimit` does. */
+const setLimit: Handler = async (request, ports) => {
+  const action = { action: "task-limit", argumentsJson: request.body };
+  await write(ports.control.actOnCluster(action, request.signal));
+  return showLimit(request, ports);
+};
+
+/** Also for `docker info`. */
+export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonly string[] {
+  const limit = taskLimitOf(tx, memory);
+  const { max, smallest } = limit;
+  const warnings = [...heldWarnings(tx, limit)];
+  if (smallest !== undefined && max > smallest.tasks) {
+    warnings.push(
+      `the limit of ${max} tasks is above the ${smallest.tasks} that fit ` +
+        `${capacityText(smallest)}. \`skep task-limit auto\` returns to the safe limit`,
+    );
+  }
+  return warnings.map((warning) => `WARNING: ${warning}.`);
+}
+
+export const TASK_LIMIT_ROUTES: readonly Route[] = [
+  { method: "GET", path: "/skep/v1/task-limit", handler: showLimit },
+  { method: "POST", path: "/skep/v1/task-limit", handler: setLimit },
+];

@@ -1,0 +1,101 @@
+/** Counts the tasks that services ask for, and shares the limit when they ask for more. */
+import { cached } from "../../shared/cached.ts";
+import { nodeMeets } from "../../shared/domain/constraint.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ServiceId } from "../../shared/ids.ts";
+import { isPerNode, modeOf, replicasOf } from "../orchestrator/policy.ts";
+import type { ReadTx } from "../store/types.ts";
+import { howToRaise, limitText, type TaskLimit } from "./limit.ts";
+
+export interface Demand {
+  readonly service: Service;
+  readonly tasks: number;
+}
+
+/** A service that gets fewer tasks than it asks for. */
+export interface Held extends Demand {
+  readonly share: number;
+}
+
+/**
+ * Returns a function that counts a spec's tasks. A job counts with its completions, because its
+ * completed tasks stay. A global service counts with the nodes that meet its constraints, also
+ * those that are down or drained, because they may come back at any time.
+ */
+export function taskCounter(tx: ReadTx): (spec: ServiceSpec) => number {
+  const nodesByConstraints = new Map<string, number>();
+  return (spec) => {
+    const constraints = spec.TaskTemplate?.Placement?.Constraints ?? [];
+    if (constraints.length === 0 || !isPerNode(modeOf(spec))) {
+      return replicasOf(spec, tx.count("node"));
+    }
+    return cached(nodesByConstraints, JSON.stringify(constraints), () => {
+      let nodes = 0;
+      tx.each("node", (node) => {
+        if (nodeMeets(constraints, node)) nodes++;
+      });
+      return nodes;
+    });
+  };
+}
+
+/** Smallest first. */
+export function demandsOf(tx: ReadTx): readonly Demand[] {
+  const count = taskCounter(tx);
+  const demands = [...tx.all("service")].map((service) => ({
+    service,
+    tasks: count(service.spec),
+  }));
+  return demands.sort((a, b) => a.tasks - b.tasks);
+}
+
+export function sumOf(demands: readonly Demand[]): number {
+  return demands.reduce((sum, { tasks }) => sum + tasks, 0);
+}
+
+/** A quick test for the usual case. It ignores constraints, so it may err towards false. */
+export function isSurelyWithin(tx: ReadTx, max: number): boolean {
+  const nodes = tx.count("node");
+  let tasks = 0;
+  tx.each("service", ({ spec }) => {
+    tasks += replicasOf(spec, nodes);
+  });
+  return tasks <= max;
+}
+
+/**
+ * Small services get all their tasks, and the largest share the rest equally (max-min fairness).
+ * So one mistyped number takes nothing from the other services. A share is at least one task.
+ */
+export function heldServices(tx: ReadTx, max: number): ReadonlyMap<ServiceId, Held> {
+  if (isSurelyWithin(tx, max)) return new Map();
+  const demands = demandsOf(tx);
+  let left = max;
+  for (const [at, { tasks }] of demands.entries()) {
+    const share = Math.max(1, Math.floor(left / (demands.length - at)));
+    if (tasks > share) {
+      return new Map(demands.slice(at).map((one) => [one.service.id, { ...one, share }]));
+    }
+    left -= tasks;
+  }
+  return new Map();
+}
+
+export function heldText({ service, tasks, share }: Held, limit: TaskLimit): string {
+  return (
+    `service ${service.spec.Name} asks for ${tasks} tasks and gets no new ones beyond ${share}, ` +
+    `because ${limitText(limit)}. Scale it down or remove it, ${howToRaise(limit)}`
+  );
+}
+
+/** More would drown the rest of a command's output. */
+const MAX_WARNINGS = 5;
+
+/** One line for each of the largest held services. */
+export function heldWarnings(tx: ReadTx, limit: TaskLimit): readonly string[] {
+  const held = [...heldServices(tx, limit.max).values()].reverse();
+  const lines = held.slice(0, MAX_WARNINGS).map((one) => heldText(one, limit));
+  const more = held.length - lines.length;
+  return more === 0 ? lines : [...lines, `${more} more services get fewer tasks than they ask for`];
+}
