@@ -2,12 +2,14 @@
 import type { Clock, Instant } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { FromManager, ManagerStart, ToManager } from "../../shared/manager-ipc.ts";
+import { processMemory } from "../../shared/node/process-memory.ts";
 import {
   type ManagerExit,
   ManagerProcess,
   type ManagerReady,
   toError,
 } from "./adapters/manager-process.ts";
+import { largerHeapMib } from "./larger-heap.ts";
 import { type ManagerPhase, restartDelayMs, WELL_AFTER_MS } from "./node-plan.ts";
 
 type ManagerStatus = Extract<FromManager, { kind: "status" }>;
@@ -51,6 +53,8 @@ export class ManagerSupervisor {
     error: "",
   };
   #crashes = 0;
+  /** For the next start. */
+  #heapMib: number | undefined;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
@@ -73,7 +77,10 @@ export class ManagerSupervisor {
     const { modulePath, execArgv, clock, log } = this.#options;
     log.info({ how: start.how.kind, listen: start.listenAddr }, "starting skep-manager");
     const onMessage = (message: FromManager): void => this.#hear(message);
-    const process = new ManagerProcess({ modulePath, execArgv, start, log, onMessage });
+    const heapMib = this.#heapMib;
+    if (heapMib !== undefined)
+      log.warn({ heapMib }, "skep-manager aborted, and gets a larger heap");
+    const process = new ManagerProcess({ modulePath, execArgv, heapMib, start, log, onMessage });
     const startedAt = clock.now();
     this.#running = process;
     void process.exited.then((exit) => this.#exited(exit, clock.now() - startedAt));
@@ -115,6 +122,7 @@ export class ManagerSupervisor {
   #exited(exit: ManagerExit, ranMs: number): void {
     const { clock, log } = this.#options;
     this.#running = undefined;
+    this.#heapMib = largerHeapMib(exit.signal, processMemory());
     if (this.#state.phase === "stopping" || exit.removed) {
       this.#crashes = 0;
       this.#become({ phase: "absent", status: undefined, error: "" });

@@ -3,6 +3,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { ClusterError, isErrorCode } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import type { FromManager, ManagerStart, ToManager } from "../../../shared/manager-ipc.ts";
+import { processMemory } from "../../../shared/node/process-memory.ts";
 import { notePid } from "./orphan.ts";
 
 export type ManagerReady = Extract<FromManager, { kind: "ready" }>;
@@ -12,12 +13,15 @@ export interface ManagerExit {
   readonly failure: Extract<FromManager, { kind: "failed" }> | undefined;
   readonly removed: boolean;
   readonly reason: string;
+  readonly signal: NodeJS.Signals | null;
 }
 
 export interface ManagerProcessOptions {
   /** A parameter, because agent/ never imports manager/. */
   readonly modulePath: string;
   readonly execArgv?: readonly string[] | undefined;
+  /** Instead of the heap limit that the manager inherits. */
+  readonly heapMib?: number | undefined;
   readonly start: ManagerStart;
   readonly log: Logger;
   readonly onMessage: (message: FromManager) => void;
@@ -32,18 +36,21 @@ export class ManagerProcess {
 
   constructor(options: ManagerProcessOptions) {
     this.#log = options.log;
+    const { heapMib, start } = options;
+    const heap = heapMib === undefined ? [] : [`--max-old-space-size=${heapMib}`];
     // Not detached, so that a `kill` of the process group reaches both. The argument is for `ps`
     // and orphan.ts.
     this.#child = fork(options.modulePath, [options.start.stateDir], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       serialization: "json",
-      execArgv: [...(options.execArgv ?? process.execArgv)],
+      execArgv: [...(options.execArgv ?? process.execArgv), ...heap],
     });
     if (this.#child.pid !== undefined) notePid(options.start.stateDir, this.#child.pid);
     let failure: ManagerExit["failure"];
     let removed = false;
     this.exited = new Promise((resolve) => {
-      const exit = (reason: string): void => resolve({ failure, removed, reason });
+      const exit = (reason: string): void =>
+        resolve({ failure, removed, reason, signal: this.#child.signalCode });
       this.#child.once("exit", (code, signal) =>
         exit(signal === null ? `it exited with ${code}` : `it was killed by ${signal}`),
       );
@@ -66,7 +73,9 @@ export class ManagerProcess {
     });
     // Not every caller waits for it.
     this.ready.catch(() => {});
-    this.send(options.start);
+    this.send(
+      heapMib === undefined ? start : { ...start, usualHeapBytes: processMemory().heapBytes },
+    );
   }
 
   get pid(): number | undefined {
