@@ -36,7 +36,7 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
     const typo = ["service", "scale", "--detach", "web=1000000"];
     const refusal = /Replicas: 1000000: expected at most \d{4}, because .* heap on manager-2/;
     expect((await other.docker(...typo)).stderr).toMatch(refusal);
-    expect((await other.skep("plan", "docker", ...typo)).stderr).toMatch(refusal);
+    expect((await other.skep("plan", "--", "docker", ...typo)).stderr).toMatch(refusal);
     expect(await other.skepOk("task-limit", "3")).toMatch(/^Limit: +3 tasks \(set\)/);
     expect((await leader.docker("service", "scale", "--detach", "web=4")).stderr).toContain(
       "expected at most 3",

@@ -170,7 +170,13 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   ]);
   const document = engine ?? hostInfo(parts.host, parts.version, status.nodeId);
   const known = Array.isArray(document["Warnings"]) ? document["Warnings"] : [];
-  const warnings = [...known, ...(parts.warnings ?? [])];
+  // As in dockerd, because the docker CLI does not print the swarm's own list.
+  const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : [];
+  const warnings = [
+    ...known,
+    ...(parts.warnings ?? []),
+    ...(Array.isArray(ofSwarm) ? ofSwarm : []),
+  ];
   sendJson(exchange.response, {
     ...document,
     Warnings: warnings.length === 0 ? null : warnings,
