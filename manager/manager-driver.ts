@@ -57,6 +57,7 @@ import type {
 } from "./raft/options.ts";
 import { serveJoin } from "./raft/peers/adapters/join-server.ts";
 import type { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
+import { checkMayManage } from "./store/managers-level.ts";
 import { onChange } from "./store/on-change.ts";
 import { RaftStore } from "./store/store.ts";
 import { dropSurplusTasks } from "./task-limit/limit-loop.ts";
@@ -261,8 +262,10 @@ class Manager implements RunningManager {
     taskStreams.register(server);
     serveControl(server, control, consensus);
     serveAttachments(server, common);
-    serveJoin(server, consensus);
     memory.start(server, this.#life.signal);
+    serveJoin(server, consensus, (version) =>
+      this.#store.view((tx) => checkMayManage(tx, "this node", version)),
+    );
     port.serve(server);
     const plans = new PlanThreads({
       ...common,
