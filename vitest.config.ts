@@ -21,6 +21,7 @@ const unit = {
       "proto/**/*.test.ts",
       "test/*.test.ts",
       "test/lib/**/*.test.ts",
+      "test/entrusted/*.test.ts",
       "test/compat/**/*.test.ts",
       "test/conformance/raft/**/*.test.ts",
     ],

@@ -69,6 +69,13 @@ export const TRIXIE: DebianRelease = {
   works: "dockerd --version && nft --version && node --version",
 };
 
+/** The source of the image `pg` in test/entrusted. */
+export const POSTGRES: DebianRelease = {
+  suite: "bookworm",
+  packages: ["postgresql-15"],
+  works: "/usr/lib/postgresql/15/bin/postgres --version",
+};
+
 export const dockerd: DaemonCommand = (folder, socket) => [
   "dockerd",
   `--data-root=${folder}/data`,

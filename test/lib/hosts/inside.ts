@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import { cannotInstall, findCommand, install } from "../machine.ts";
 import { prepareReleases } from "../release.ts";
 import { CACHE, debianRoot } from "./debian.ts";
-import { ENGINES, FORKY, TRIXIE } from "./engines.ts";
+import { ENGINES, FORKY, POSTGRES, TRIXIE } from "./engines.ts";
 import { ensureNewestCli } from "./newest-cli.ts";
 import { Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
@@ -23,7 +23,7 @@ export async function prepareInside(): Promise<string | undefined> {
   const reason = cannotInstall();
   if (reason !== undefined) return reason;
   install("mmdebstrap");
-  const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE];
+  const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE, POSTGRES];
   await Promise.all([...releases.map(debianRoot), ensureNewestCli(), prepareReleases()]);
   return undefined;
 }
