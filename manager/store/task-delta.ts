@@ -49,7 +49,8 @@ export function sameButForHotFields(before: Task, after: Task): boolean {
     before.jobIteration === after.jobIteration &&
     before.ownSpec === after.ownSpec &&
     before.startAfterMs === after.startAfterMs &&
-    before.replaces === after.replaces
+    before.replaces === after.replaces &&
+    before.volumes === after.volumes
   );
 }
 
@@ -77,7 +78,8 @@ type Cold =
   | "jobIteration"
   | "ownSpec"
   | "startAfterMs"
-  | "replaces";
+  | "replaces"
+  | "volumes";
 type EveryFieldHasASide = Exclude<keyof Task, Hot | Cold> extends never ? true : never;
 true satisfies EveryFieldHasASide;
 

@@ -1213,6 +1213,8 @@ export namespace skep {
 
             withdrawn: boolean;
 
+            volumes: skep.v1.FoundVolume.$Properties[];
+
             static create(properties: skep.v1.TaskStatus.$Shape): skep.v1.TaskStatus & skep.v1.TaskStatus.$Shape;
             static create(properties?: skep.v1.TaskStatus.$Properties): skep.v1.TaskStatus;
 
@@ -1243,10 +1245,102 @@ export namespace skep {
 
                 withdrawn?: (boolean|null);
 
+                volumes?: (skep.v1.FoundVolume.$Properties[]|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.TaskStatus.$Properties;
+        }
+
+        interface IVolumeCheck extends skep.v1.VolumeCheck.$Properties {
+        }
+
+        class VolumeCheck {
+
+            constructor(properties?: skep.v1.VolumeCheck.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            name: string;
+
+            mustExist: boolean;
+
+            identity: string;
+
+            oneWriter: boolean;
+
+            static create(properties: skep.v1.VolumeCheck.$Shape): skep.v1.VolumeCheck & skep.v1.VolumeCheck.$Shape;
+            static create(properties?: skep.v1.VolumeCheck.$Properties): skep.v1.VolumeCheck;
+
+            static encode(message: skep.v1.VolumeCheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeCheck & skep.v1.VolumeCheck.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace VolumeCheck {
+
+            interface $Properties {
+
+                name?: (string|null);
+
+                mustExist?: (boolean|null);
+
+                identity?: (string|null);
+
+                oneWriter?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.VolumeCheck.$Properties;
+        }
+
+        interface IFoundVolume extends skep.v1.FoundVolume.$Properties {
+        }
+
+        class FoundVolume {
+
+            constructor(properties?: skep.v1.FoundVolume.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            name: string;
+
+            identity: string;
+
+            isNew: boolean;
+
+            static create(properties: skep.v1.FoundVolume.$Shape): skep.v1.FoundVolume & skep.v1.FoundVolume.$Shape;
+            static create(properties?: skep.v1.FoundVolume.$Properties): skep.v1.FoundVolume;
+
+            static encode(message: skep.v1.FoundVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FoundVolume & skep.v1.FoundVolume.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace FoundVolume {
+
+            interface $Properties {
+
+                name?: (string|null);
+
+                identity?: (string|null);
+
+                isNew?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.FoundVolume.$Properties;
         }
 
         interface INetworkAttachment extends skep.v1.NetworkAttachment.$Properties {
@@ -1337,6 +1431,8 @@ export namespace skep {
 
             milestonesMs: number[];
 
+            volumes: skep.v1.VolumeCheck.$Properties[];
+
             static create(properties: skep.v1.Task.$Shape): skep.v1.Task & skep.v1.Task.$Shape;
             static create(properties?: skep.v1.Task.$Properties): skep.v1.Task;
 
@@ -1388,6 +1484,8 @@ export namespace skep {
                 replaces?: (string|null);
 
                 milestonesMs?: (number[]|null);
+
+                volumes?: (skep.v1.VolumeCheck.$Properties[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -1630,6 +1728,20 @@ export namespace skep {
 
             nodeId: string;
 
+            hostname: string;
+
+            engine: string;
+
+            used: boolean;
+
+            identity: string;
+
+            fault: string;
+
+            warning: string;
+
+            former?: (skep.v1.VolumePlace.$Properties|null);
+
             static create(properties: skep.v1.VolumeHome.$Shape): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
             static create(properties?: skep.v1.VolumeHome.$Properties): skep.v1.VolumeHome;
 
@@ -1652,10 +1764,71 @@ export namespace skep {
 
                 nodeId?: (string|null);
 
+                hostname?: (string|null);
+
+                engine?: (string|null);
+
+                used?: (boolean|null);
+
+                identity?: (string|null);
+
+                fault?: (string|null);
+
+                warning?: (string|null);
+
+                former?: (skep.v1.VolumePlace.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.VolumeHome.$Properties;
+        }
+
+        interface IVolumePlace extends skep.v1.VolumePlace.$Properties {
+        }
+
+        class VolumePlace {
+
+            constructor(properties?: skep.v1.VolumePlace.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            nodeId: string;
+
+            hostname: string;
+
+            engine: string;
+
+            identity: string;
+
+            static create(properties: skep.v1.VolumePlace.$Shape): skep.v1.VolumePlace & skep.v1.VolumePlace.$Shape;
+            static create(properties?: skep.v1.VolumePlace.$Properties): skep.v1.VolumePlace;
+
+            static encode(message: skep.v1.VolumePlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumePlace & skep.v1.VolumePlace.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace VolumePlace {
+
+            interface $Properties {
+
+                nodeId?: (string|null);
+
+                hostname?: (string|null);
+
+                engine?: (string|null);
+
+                identity?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.VolumePlace.$Properties;
         }
 
         interface IEncryptionKey extends skep.v1.EncryptionKey.$Properties {

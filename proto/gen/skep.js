@@ -4066,6 +4066,7 @@ export const skep = $root.skep = (() => {
 
             const TaskStatus = function (properties) {
                 this.ports = [];
+                this.volumes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4085,6 +4086,8 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.ports = $util.emptyArray;
 
             TaskStatus.prototype.withdrawn = false;
+
+            TaskStatus.prototype.volumes = $util.emptyArray;
 
             TaskStatus.create = function(properties) {
                 return new TaskStatus(properties);
@@ -4112,6 +4115,9 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.withdrawn != null && $Object.hasOwnProperty.call(message, "withdrawn") && message.withdrawn !== false)
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.withdrawn);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.FoundVolume.encode(message.volumes[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4204,6 +4210,14 @@ export const skep = $root.skep = (() => {
                                 delete message.withdrawn;
                             continue;
                         }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.FoundVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4257,6 +4271,15 @@ export const skep = $root.skep = (() => {
                 if (message.withdrawn != null && $Object.hasOwnProperty.call(message, "withdrawn"))
                     if (typeof message.withdrawn !== "boolean")
                         return "withdrawn: boolean expected";
+                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
+                    if (!$Array.isArray(message.volumes))
+                        return "volumes: array expected";
+                    for (let i = 0; i < message.volumes.length; ++i) {
+                        let error = $root.skep.v1.FoundVolume.verify(message.volumes[i], _depth + 1);
+                        if (error)
+                            return "volumes." + error;
+                    }
+                }
                 return null;
             };
 
@@ -4267,6 +4290,296 @@ export const skep = $root.skep = (() => {
             };
 
             return TaskStatus;
+        })();
+
+        v1.VolumeCheck = (function() {
+
+            const VolumeCheck = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeCheck.prototype.name = "";
+
+            VolumeCheck.prototype.mustExist = false;
+
+            VolumeCheck.prototype.identity = "";
+
+            VolumeCheck.prototype.oneWriter = false;
+
+            VolumeCheck.create = function(properties) {
+                return new VolumeCheck(properties);
+            };
+
+            VolumeCheck.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.mustExist != null && $Object.hasOwnProperty.call(message, "mustExist") && message.mustExist !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.mustExist);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.identity);
+                if (message.oneWriter != null && $Object.hasOwnProperty.call(message, "oneWriter") && message.oneWriter !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.oneWriter);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeCheck.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeCheck();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.mustExist = value;
+                            else
+                                delete message.mustExist;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.oneWriter = value;
+                            else
+                                delete message.oneWriter;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            VolumeCheck.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.mustExist != null && $Object.hasOwnProperty.call(message, "mustExist"))
+                    if (typeof message.mustExist !== "boolean")
+                        return "mustExist: boolean expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                if (message.oneWriter != null && $Object.hasOwnProperty.call(message, "oneWriter"))
+                    if (typeof message.oneWriter !== "boolean")
+                        return "oneWriter: boolean expected";
+                return null;
+            };
+
+            VolumeCheck.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.VolumeCheck";
+            };
+
+            return VolumeCheck;
+        })();
+
+        v1.FoundVolume = (function() {
+
+            const FoundVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FoundVolume.prototype.name = "";
+
+            FoundVolume.prototype.identity = "";
+
+            FoundVolume.prototype.isNew = false;
+
+            FoundVolume.create = function(properties) {
+                return new FoundVolume(properties);
+            };
+
+            FoundVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.identity);
+                if (message.isNew != null && $Object.hasOwnProperty.call(message, "isNew") && message.isNew !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isNew);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FoundVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FoundVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isNew = value;
+                            else
+                                delete message.isNew;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            FoundVolume.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                if (message.isNew != null && $Object.hasOwnProperty.call(message, "isNew"))
+                    if (typeof message.isNew !== "boolean")
+                        return "isNew: boolean expected";
+                return null;
+            };
+
+            FoundVolume.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.FoundVolume";
+            };
+
+            return FoundVolume;
         })();
 
         v1.NetworkAttachment = (function() {
@@ -4423,6 +4736,7 @@ export const skep = $root.skep = (() => {
                 this.endpointPorts = [];
                 this.assignedGeneric = [];
                 this.milestonesMs = [];
+                this.volumes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4464,6 +4778,8 @@ export const skep = $root.skep = (() => {
             Task.prototype.replaces = "";
 
             Task.prototype.milestonesMs = $util.emptyArray;
+
+            Task.prototype.volumes = $util.emptyArray;
 
             Task.create = function(properties) {
                 return new Task(properties);
@@ -4515,6 +4831,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.replaces);
                 if (message.milestonesMs != null && message.milestonesMs.length)
                     writer.uint32(/* id 21, wireType 2 =*/170).uint64s(message.milestonesMs);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.VolumeCheck.encode(message.volumes[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4706,6 +5025,14 @@ export const skep = $root.skep = (() => {
                             message.milestonesMs.push(reader.uint64());
                             continue;
                         }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.VolumeCheck.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4809,6 +5136,15 @@ export const skep = $root.skep = (() => {
                     for (let i = 0; i < message.milestonesMs.length; ++i)
                         if (!$util.isInteger(message.milestonesMs[i]) && !(message.milestonesMs[i] && $util.isInteger(message.milestonesMs[i].low) && $util.isInteger(message.milestonesMs[i].high)))
                             return "milestonesMs: integer|Long[] expected";
+                }
+                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
+                    if (!$Array.isArray(message.volumes))
+                        return "volumes: array expected";
+                    for (let i = 0; i < message.volumes.length; ++i) {
+                        let error = $root.skep.v1.VolumeCheck.verify(message.volumes[i], _depth + 1);
+                        if (error)
+                            return "volumes." + error;
+                    }
                 }
                 return null;
             };
@@ -5573,6 +5909,20 @@ export const skep = $root.skep = (() => {
 
             VolumeHome.prototype.nodeId = "";
 
+            VolumeHome.prototype.hostname = "";
+
+            VolumeHome.prototype.engine = "";
+
+            VolumeHome.prototype.used = false;
+
+            VolumeHome.prototype.identity = "";
+
+            VolumeHome.prototype.fault = "";
+
+            VolumeHome.prototype.warning = "";
+
+            VolumeHome.prototype.former = null;
+
             VolumeHome.create = function(properties) {
                 return new VolumeHome(properties);
             };
@@ -5590,6 +5940,20 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.nodeId);
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.hostname);
+                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine") && message.engine !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.engine);
+                if (message.used != null && $Object.hasOwnProperty.call(message, "used") && message.used !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.used);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.identity);
+                if (message.fault != null && $Object.hasOwnProperty.call(message, "fault") && message.fault !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.fault);
+                if (message.warning != null && $Object.hasOwnProperty.call(message, "warning") && message.warning !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.warning);
+                if (message.former != null && $Object.hasOwnProperty.call(message, "former"))
+                    $root.skep.v1.VolumePlace.encode(message.former, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5647,6 +6011,66 @@ export const skep = $root.skep = (() => {
                                 delete message.nodeId;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.engine = value;
+                            else
+                                delete message.engine;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.used = value;
+                            else
+                                delete message.used;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.fault = value;
+                            else
+                                delete message.fault;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.warning = value;
+                            else
+                                delete message.warning;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.former = $root.skep.v1.VolumePlace.decode(reader, reader.size(), $undefined, _depth + 1, message.former);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -5682,6 +6106,29 @@ export const skep = $root.skep = (() => {
                 if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
                     if (!$util.isString(message.nodeId))
                         return "nodeId: string expected";
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
+                    if (!$util.isString(message.hostname))
+                        return "hostname: string expected";
+                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine"))
+                    if (!$util.isString(message.engine))
+                        return "engine: string expected";
+                if (message.used != null && $Object.hasOwnProperty.call(message, "used"))
+                    if (typeof message.used !== "boolean")
+                        return "used: boolean expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                if (message.fault != null && $Object.hasOwnProperty.call(message, "fault"))
+                    if (!$util.isString(message.fault))
+                        return "fault: string expected";
+                if (message.warning != null && $Object.hasOwnProperty.call(message, "warning"))
+                    if (!$util.isString(message.warning))
+                        return "warning: string expected";
+                if (message.former != null && $Object.hasOwnProperty.call(message, "former")) {
+                    let error = $root.skep.v1.VolumePlace.verify(message.former, _depth + 1);
+                    if (error)
+                        return "former." + error;
+                }
                 return null;
             };
 
@@ -5692,6 +6139,159 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeHome;
+        })();
+
+        v1.VolumePlace = (function() {
+
+            const VolumePlace = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumePlace.prototype.nodeId = "";
+
+            VolumePlace.prototype.hostname = "";
+
+            VolumePlace.prototype.engine = "";
+
+            VolumePlace.prototype.identity = "";
+
+            VolumePlace.create = function(properties) {
+                return new VolumePlace(properties);
+            };
+
+            VolumePlace.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.hostname);
+                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine") && message.engine !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.engine);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.identity);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumePlace.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumePlace();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.engine = value;
+                            else
+                                delete message.engine;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            VolumePlace.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                    if (!$util.isString(message.nodeId))
+                        return "nodeId: string expected";
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
+                    if (!$util.isString(message.hostname))
+                        return "hostname: string expected";
+                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine"))
+                    if (!$util.isString(message.engine))
+                        return "engine: string expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                return null;
+            };
+
+            VolumePlace.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.VolumePlace";
+            };
+
+            return VolumePlace;
         })();
 
         v1.EncryptionKey = (function() {

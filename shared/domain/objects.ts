@@ -32,7 +32,10 @@ export type {
   UiToken,
   UpdateStatus,
   Volume,
+  VolumeCheck,
   VolumeHome,
+  VolumePlace,
+  FoundVolume,
 } from "./gen/objects.ts";
 
 /**

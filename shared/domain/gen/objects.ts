@@ -172,6 +172,8 @@ export interface Task {
   readonly replaces?: TaskId;
   /** see shared/domain/milestones.ts */
   readonly milestonesMs?: readonly number[];
+  /** its volumes that have a home */
+  readonly volumes?: readonly VolumeCheck[];
 }
 
 export function encodeTask(value: Task): skep.v1.Task.$Properties {
@@ -195,6 +197,7 @@ export function encodeTask(value: Task): skep.v1.Task.$Properties {
   if (value.startAfterMs !== undefined) wire.startAfterMs = value.startAfterMs;
   if (value.replaces !== undefined) wire.replaces = value.replaces;
   if (value.milestonesMs !== undefined) wire.milestonesMs = value.milestonesMs.slice();
+  if (value.volumes !== undefined) wire.volumes = value.volumes.map(encodeVolumeCheck);
   return wire;
 }
 
@@ -218,6 +221,7 @@ export function decodeTask(wire: skep.v1.Task.$Properties): Task {
   if (wire.startAfterMs) value.startAfterMs = wire.startAfterMs;
   if (wire.replaces) value.replaces = (wire.replaces) as TaskId;
   if (wire.milestonesMs?.length) value.milestonesMs = decodeList(wire.milestonesMs);
+  if (wire.volumes?.length) value.volumes = decodeList(wire.volumes, decodeVolumeCheck);
   return value;
 }
 
@@ -242,6 +246,7 @@ export function copyTask(value: Task): Draft<Task> {
   if (value.startAfterMs !== undefined) copy.startAfterMs = value.startAfterMs;
   if (value.replaces !== undefined) copy.replaces = value.replaces;
   if (value.milestonesMs !== undefined) copy.milestonesMs = value.milestonesMs;
+  if (value.volumes !== undefined) copy.volumes = value.volumes;
   return copy;
 }
 
@@ -500,7 +505,22 @@ export interface VolumeHome {
   /** the volume's name */
   readonly id: string;
   readonly meta: Meta;
+  /** empty after `skep volume forget` */
   readonly nodeId: NodeId;
+  /** for messages after the node's removal */
+  readonly hostname: string;
+  /** other nodes of this engine have the volume too; empty: unknown */
+  readonly engine: string;
+  /** a task has run with the volume there */
+  readonly used: boolean;
+  /** see shared/domain/volume-identity.ts; empty: unknown */
+  readonly identity: string;
+  /** why the node's agent starts no task with the volume */
+  readonly fault?: string;
+  /** about the last start on a new volume */
+  readonly warning?: string;
+  /** the last home that was used before this one */
+  readonly former?: VolumePlace;
 }
 
 export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Properties {
@@ -508,7 +528,14 @@ export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Propert
     id: value.id,
     meta: encodeMeta(value.meta),
     nodeId: value.nodeId,
+    hostname: value.hostname,
+    engine: value.engine,
+    used: value.used,
+    identity: value.identity,
   };
+  if (value.fault !== undefined) wire.fault = value.fault;
+  if (value.warning !== undefined) wire.warning = value.warning;
+  if (value.former !== undefined) wire.former = encodeVolumePlace(value.former);
   return wire;
 }
 
@@ -517,7 +544,14 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
     id: wire.id ?? "",
     meta: decodeMeta(wire.meta ?? {}),
     nodeId: (wire.nodeId ?? "") as NodeId,
+    hostname: wire.hostname ?? "",
+    engine: wire.engine ?? "",
+    used: wire.used ?? false,
+    identity: wire.identity ?? "",
   };
+  if (wire.fault) value.fault = wire.fault;
+  if (wire.warning) value.warning = wire.warning;
+  if (wire.former) value.former = decodeVolumePlace(wire.former);
   return value;
 }
 
@@ -884,6 +918,8 @@ export interface TaskStatus {
   readonly ports?: readonly Port[];
   /** runs, but its agent is about to stop it: no new connections */
   readonly withdrawn?: boolean;
+  /** from agents to managers only, never stored */
+  readonly volumes?: readonly FoundVolume[];
 }
 
 export function encodeTaskStatus(value: TaskStatus): skep.v1.TaskStatus.$Properties {
@@ -896,6 +932,7 @@ export function encodeTaskStatus(value: TaskStatus): skep.v1.TaskStatus.$Propert
   if (value.container !== undefined) wire.container = encodeContainerStatus(value.container);
   if (value.ports !== undefined) wire.ports = value.ports.map(encodePort);
   if (value.withdrawn !== undefined) wire.withdrawn = value.withdrawn;
+  if (value.volumes !== undefined) wire.volumes = value.volumes.map(encodeFoundVolume);
   return wire;
 }
 
@@ -909,6 +946,7 @@ export function decodeTaskStatus(wire: skep.v1.TaskStatus.$Properties): TaskStat
   if (wire.container) value.container = decodeContainerStatus(wire.container);
   if (wire.ports?.length) value.ports = decodeList(wire.ports, decodePort);
   if (wire.withdrawn) value.withdrawn = wire.withdrawn;
+  if (wire.volumes?.length) value.volumes = decodeList(wire.volumes, decodeFoundVolume);
   return value;
 }
 
@@ -964,6 +1002,36 @@ export function decodeGenericResource(wire: skep.v1.GenericResource.$Properties)
     count: wire.count ?? 0,
   };
   if (wire.value) value.value = wire.value;
+  return value;
+}
+
+/** What an agent checks before it creates a task's container. */
+export interface VolumeCheck {
+  readonly name: string;
+  readonly mustExist: boolean;
+  /** of the volume that must exist; empty: any */
+  readonly identity: string;
+  /** the service's earlier containers must have ended */
+  readonly oneWriter: boolean;
+}
+
+export function encodeVolumeCheck(value: VolumeCheck): skep.v1.VolumeCheck.$Properties {
+  const wire: skep.v1.VolumeCheck.$Properties = {
+    name: value.name,
+    mustExist: value.mustExist,
+    identity: value.identity,
+    oneWriter: value.oneWriter,
+  };
+  return wire;
+}
+
+export function decodeVolumeCheck(wire: skep.v1.VolumeCheck.$Properties): VolumeCheck {
+  const value: Draft<VolumeCheck> = {
+    name: wire.name ?? "",
+    mustExist: wire.mustExist ?? false,
+    identity: wire.identity ?? "",
+    oneWriter: wire.oneWriter ?? false,
+  };
   return value;
 }
 
@@ -1082,6 +1150,33 @@ export function decodeUiToken(wire: skep.v1.UiToken.$Properties): UiToken {
     digest: wire.digest ?? "",
     createdMs: wire.createdMs ?? 0,
     expiresMs: wire.expiresMs ?? 0,
+  };
+  return value;
+}
+
+export interface VolumePlace {
+  readonly nodeId: NodeId;
+  readonly hostname: string;
+  readonly engine: string;
+  readonly identity: string;
+}
+
+export function encodeVolumePlace(value: VolumePlace): skep.v1.VolumePlace.$Properties {
+  const wire: skep.v1.VolumePlace.$Properties = {
+    nodeId: value.nodeId,
+    hostname: value.hostname,
+    engine: value.engine,
+    identity: value.identity,
+  };
+  return wire;
+}
+
+export function decodeVolumePlace(wire: skep.v1.VolumePlace.$Properties): VolumePlace {
+  const value: Draft<VolumePlace> = {
+    nodeId: (wire.nodeId ?? "") as NodeId,
+    hostname: wire.hostname ?? "",
+    engine: wire.engine ?? "",
+    identity: wire.identity ?? "",
   };
   return value;
 }
@@ -1238,6 +1333,32 @@ export function decodeContainerStatus(wire: skep.v1.ContainerStatus.$Properties)
     containerId: wire.containerId ?? "",
     pid: wire.pid ?? 0,
     exitCode: wire.exitCode ?? 0,
+  };
+  return value;
+}
+
+export interface FoundVolume {
+  readonly name: string;
+  /** empty: there is no such volume */
+  readonly identity: string;
+  /** it was made for this task */
+  readonly isNew: boolean;
+}
+
+export function encodeFoundVolume(value: FoundVolume): skep.v1.FoundVolume.$Properties {
+  const wire: skep.v1.FoundVolume.$Properties = {
+    name: value.name,
+    identity: value.identity,
+    isNew: value.isNew,
+  };
+  return wire;
+}
+
+export function decodeFoundVolume(wire: skep.v1.FoundVolume.$Properties): FoundVolume {
+  const value: Draft<FoundVolume> = {
+    name: wire.name ?? "",
+    identity: wire.identity ?? "",
+    isNew: wire.isNew ?? false,
   };
   return value;
 }
