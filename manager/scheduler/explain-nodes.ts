@@ -3,11 +3,12 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer } from "../../shared/domain/plan-report.ts";
 import { specRevisionId } from "../../shared/ids.ts";
-import { rejectionOf } from "./filters.ts";
-import type { Requirements } from "./requirements.ts";
+import { needsOf } from "../volumes/claim.ts";
+import { isAt } from "../volumes/home.ts";
 import { comesBefore, type SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { branchOf } from "./spread-tree.ts";
+import { homesOf, refusalOf, writerReason } from "./volume-choice.ts";
 
 interface Candidate {
   readonly node: SchedulerNode;
@@ -24,13 +25,28 @@ export function explainNodes(view: SchedulerView, task: Task, now: Instant): rea
   const ours = ({ slot }: SchedulerNode): number => view.tasksOn(task.serviceId, slot);
   const faulty = view.failures.faulty(specRevisionId(task.serviceId, task.specVersion), now);
   const branches = countBranches(requirements.spreads, nodes, ours);
+  const needs = needsOf(view.volumes, task);
+  const input = { view, task, requirements, needs };
+  const homes = homesOf(needs);
+  const waits = needs.some((need) => need.waits);
+  const writer = task.nodeId === "" ? writerReason(input) : undefined;
   const candidates = nodes.map((node): Candidate => {
-    const refusal = refusalOf(requirements, node, ours(node));
+    const away = homes.find((home) => !isAt(home, node.node.id, view.volumes.nodeOf));
+    const refusal =
+      waits && away !== undefined
+        ? `volume ${away.id} is on ${away.hostname}`
+        : (refusalOf(input, node) ?? (writer && "an earlier task may still write its volume"));
     const failures = faulty?.get(node.slot) ?? 0;
     const spread = branches(node);
     return {
       node,
-      order: [...spread.map(({ tasks }) => tasks), failures, ours(node), node.activeTasks],
+      order: [
+        Number(away !== undefined),
+        ...spread.map(({ tasks }) => tasks),
+        failures,
+        ours(node),
+        node.activeTasks,
+      ],
       answer: {
         ID: node.node.id,
         Node: node.node.description?.hostname ?? node.node.id,
@@ -46,17 +62,6 @@ export function explainNodes(view: SchedulerView, task: Task, now: Instant): rea
   const refused = answers.filter(({ Refusal }) => Refusal !== undefined);
   const fitting = answers.filter(({ Refusal }) => Refusal === undefined);
   return [...fitting, ...refused.sort((a, b) => (a.Node < b.Node ? -1 : 1))];
-}
-
-function refusalOf(
-  { class: { checks }, maxReplicas }: Requirements,
-  node: SchedulerNode,
-  ours: number,
-): string | undefined {
-  const name = rejectionOf({ checks }, node, ours, maxReplicas);
-  if (name === undefined) return undefined;
-  const check = checks.find((one) => one.name === name);
-  return check?.detail(node) ?? `it has ${ours} of at most ${maxReplicas} tasks of the service`;
 }
 
 /** The service's tasks in each branch of the spread preferences, level by level. */

@@ -8,15 +8,17 @@
 import type { Instant } from "../../shared/clock.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
+import { type Claim, claimsOf, needsOf } from "../volumes/claim.ts";
 import { Candidates, type GroupLoad } from "./candidates.ts";
 import { explain, type Rejection, rejectionOf } from "./filters.ts";
 import { choose } from "./generic-resources.ts";
 import { Pool } from "./pool.ts";
-import type { PendingGroup } from "./records.ts";
+import type { PendingGroup, TaskRecord } from "./records.ts";
 import type { RequirementClass, Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { SpreadIndex, spreadCandidates } from "./spread-tree.ts";
+import { chooseByVolumes, type NodeTest } from "./volume-choice.ts";
 
 const ASSIGNED = "scheduler assigned task to node";
 const NOTHING: readonly GenericResource[] = [];
@@ -28,6 +30,8 @@ export interface TaskPlacement {
   readonly before: Task;
   readonly node: Node;
   readonly after: Task;
+  /** For a task whose volumes have homes, or get them with this placement. */
+  readonly claims?: readonly Claim[];
 }
 
 export interface Explanation {
@@ -42,6 +46,12 @@ export interface GroupResult {
   readonly placements: readonly TaskPlacement[];
   /** No node has room for the rest. */
   readonly exhausted: boolean;
+  /** When to try the rest again, although nothing changes. */
+  readonly retryAt?: Instant;
+}
+
+interface NodeSource {
+  next(): SchedulerNode | undefined;
 }
 
 function assigned(
@@ -76,6 +86,7 @@ export class Placer {
   readonly #spreads = new Map<string, { topology: number; index: SpreadIndex }>();
   /** Cached for a pass, because each looks at every node. */
   readonly #explanations = new Map<string, string>();
+  #volumesRevision = 0;
 
   constructor(view: SchedulerView) {
     this.#view = view;
@@ -84,6 +95,10 @@ export class Placer {
   beginPass(): void {
     this.#explanations.clear();
     this.#view.journal.trim(1024 + 2 * this.#view.nodeCount);
+    const { volumes } = this.#view;
+    volumes.touched.clear();
+    if (volumes.revision !== this.#volumesRevision) this.#view.retryAll();
+    this.#volumesRevision = volumes.revision;
   }
 
   place(group: PendingGroup, limit: number, now: Instant): GroupResult {
@@ -92,19 +107,88 @@ export class Placer {
     const requirements = this.#view.requirementsOfGroup(group);
     // Tried again when the spec arrives.
     if (requirements === undefined) return { placements, exhausted: false };
-    const wanted = requirements.class.room.generic;
+    if (this.#view.volumes.service(group.service.id) !== undefined) {
+      return this.#placeWithVolumes(group, requirements, limit, now);
+    }
     const candidates = this.#candidates(group, requirements, now);
     for (const record of group.tasks.values()) {
       if (placements.length === limit) return { placements, exhausted: false };
       const node = candidates.next();
       if (node === undefined) return { placements, exhausted: true };
-      const generic = wanted.length === 0 ? NOTHING : choose(node.freeGeneric, wanted);
-      const { task } = record;
-      const after = assigned(task, node, generic, ASSIGNED, now);
-      placements.push({ kind: "placement", before: task, node: node.node, after });
-      this.#view.assign(record, after, node, requirements);
+      placements.push(this.#assign(record, node, requirements, now));
     }
     return { placements, exhausted: false };
+  }
+
+  #assign(
+    record: TaskRecord,
+    node: SchedulerNode,
+    requirements: Requirements,
+    now: Instant,
+  ): TaskPlacement {
+    const wanted = requirements.class.room.generic;
+    const generic = wanted.length === 0 ? NOTHING : choose(node.freeGeneric, wanted);
+    const { task } = record;
+    const after = assigned(task, node, generic, ASSIGNED, now);
+    this.#view.assign(record, after, node, requirements);
+    return { kind: "placement", before: task, node: node.node, after };
+  }
+
+  /** Decides task by task, because each slot may have a home of its own. */
+  #placeWithVolumes(
+    group: PendingGroup,
+    requirements: Requirements,
+    limit: number,
+    now: Instant,
+  ): GroupResult {
+    const view = this.#view;
+    const placements: TaskPlacement[] = [];
+    let retryAt: Instant | undefined;
+    /** Valid until a task takes a node that it did not offer. */
+    let candidates: NodeSource | undefined;
+    for (const record of group.tasks.values()) {
+      if (placements.length === limit) return { placements, exhausted: false };
+      const { task } = record;
+      const needs = needsOf(view.volumes, task);
+      const choice = chooseByVolumes({ view, task, requirements, needs }, now);
+      const reason = choice.kind === "wait" ? choice.reason : undefined;
+      group.unexplained ||= reason !== record.reason;
+      record.reason = reason;
+      if (choice.kind === "wait") {
+        retryAt ??= choice.until;
+        continue;
+      }
+      let node =
+        choice.kind === "node" ? choice.node : this.#best(group, requirements, choice.tests, now);
+      if (node !== undefined) candidates = undefined;
+      else {
+        candidates ??= this.#candidates(group, requirements, now);
+        node = candidates.next();
+      }
+      if (node === undefined) continue;
+      const claims = claimsOf(view.volumes, task, needs, node.node.id);
+      const placement = this.#assign(record, node, requirements, now);
+      view.volumes.putTask(placement.after);
+      placements.push(claims.length === 0 ? placement : { ...placement, claims });
+    }
+    return { placements, exhausted: group.tasks.size > 0, ...(retryAt && { retryAt }) };
+  }
+
+  /** The best node that passes the first of the tests that any node passes. */
+  #best(
+    group: PendingGroup,
+    requirements: Requirements,
+    tests: readonly NodeTest[],
+    now: Instant,
+  ): SchedulerNode | undefined {
+    for (const test of tests) {
+      const pool = new Pool(this.#view, requirements.class, test);
+      pool.sync();
+      const load = this.#loadOf(group, requirements, now);
+      const node = new Candidates(pool, load, this.#view.nodes).next();
+      if (node !== undefined) return node;
+    }
+    return undefined;
   }
 
   /** For a task that was created for a node; undefined when nothing changes. */
@@ -124,8 +208,11 @@ export class Placer {
     }
     const generic = choose(node.freeGeneric, requirements.class.room.generic);
     const after = assigned(task, node, generic, CONFIRMED, now);
+    const { volumes } = this.#view;
+    const claims = claimsOf(volumes, task, needsOf(volumes, task), task.nodeId);
     this.#view.putTask(after, now);
-    return { kind: "placement", before: task, node: node.node, after };
+    const placement = { kind: "placement", before: task, node: node.node, after } as const;
+    return claims.length === 0 ? placement : { ...placement, claims };
   }
 
   /** In Swarm's words. */
@@ -156,17 +243,19 @@ export class Placer {
     return counts;
   }
 
-  #candidates(
-    group: PendingGroup,
-    { class: demands, maxReplicas, spreads }: Requirements,
-    now: Instant,
-  ): { next(): SchedulerNode | undefined } {
-    const { nodes, failures } = this.#view;
-    const load: GroupLoad = {
+  #loadOf(group: PendingGroup, { maxReplicas }: Requirements, now: Instant): GroupLoad {
+    const { failures } = this.#view;
+    return {
       tasks: group.service.tasks,
       faulty: failures.none ? undefined : failures.faulty(group.specKey, now),
       maxReplicas,
     };
+  }
+
+  #candidates(group: PendingGroup, requirements: Requirements, now: Instant): NodeSource {
+    const { class: demands, spreads } = requirements;
+    const { nodes } = this.#view;
+    const load = this.#loadOf(group, requirements, now);
     if (spreads.length === 0) return new Candidates(this.#pool(demands), load, nodes);
     const spreadKey = JSON.stringify(spreads);
     const index = this.#spreadIndex(spreadKey, spreads);

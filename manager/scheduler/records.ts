@@ -83,6 +83,8 @@ export interface TaskRecord {
   task: Task;
   /** For a pending task. */
   group: PendingGroup | undefined;
+  /** Why a pending task waits, if that is not its group's reason. Empty: for no reason to tell. */
+  reason: string | undefined;
   /** This and the following fields are for holding tasks; undefined while the node is unknown. */
   node: SchedulerNode | undefined;
   /** Undefined while the spec is unknown. */
@@ -98,6 +100,7 @@ export function newRecord(kind: TaskRecord["kind"], task: Task): TaskRecord {
     kind,
     task,
     group: undefined,
+    reason: undefined,
     node: undefined,
     requirements: undefined,
     hostPorts: NO_PORTS,

@@ -14,6 +14,7 @@ import { specRevisionId } from "../../shared/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { publishesIngress } from "../allocator/needs.ts";
 import type { Change, ReadTx } from "../store/types.ts";
+import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";
 import { Journal } from "./journal.ts";
 import {
@@ -39,6 +40,7 @@ export class SchedulerView {
   readonly preassigned: Map<TaskId, Task> = new Map();
   readonly freshPreassigned: Set<TaskId> = new Set();
   readonly failures: FailureHistory = new FailureHistory();
+  readonly volumes: VolumeView = new VolumeView();
   /** Rises with each change of a node. */
   topology = 0;
   readonly #nodes: (SchedulerNode | undefined)[] = [];
@@ -55,6 +57,7 @@ export class SchedulerView {
 
   static of(tx: ReadTx, now: Instant): SchedulerView {
     const view = new SchedulerView();
+    view.volumes.load(tx);
     for (const network of tx.all("network")) view.putNetwork(network);
     tx.each("service", (service) => view.putService(service));
     tx.each("specRevision", (revision) => view.putSpecRevision(revision));
@@ -90,6 +93,8 @@ export class SchedulerView {
   }
 
   apply(change: Change, now: Instant): void {
+    // putTask passes a task on, also one that is only decided.
+    if (change.table !== "task" || change.after === undefined) this.volumes.apply(change);
     switch (change.table) {
       case "node":
         if (change.after !== undefined) this.putNode(change.after);
@@ -224,6 +229,7 @@ export class SchedulerView {
 
   /** Takes a stored task, or a new decision. */
   putTask(task: Task, now: Instant): void {
+    this.volumes.putTask(task);
     const record = this.#records.get(task.id);
     if (isTerminal(task.status.state)) {
       this.#noteFailure(task, record, now);
@@ -264,7 +270,9 @@ export class SchedulerView {
 
   removeTask(id: TaskId): void {
     const record = this.#records.get(id);
-    if (record !== undefined) this.#drop(id, record);
+    if (record === undefined) return;
+    this.volumes.removeTask(record.task);
+    this.#drop(id, record);
   }
 
   requirementsOfGroup(group: PendingGroup): Requirements | undefined {

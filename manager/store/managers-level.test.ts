@@ -34,7 +34,15 @@ async function clusterOf(...nodes: readonly Node[]): Promise<StoreForTest> {
   return made;
 }
 
-const HOME = { id: "data", meta: META, nodeId: "w" as NodeId };
+const HOME = {
+  id: "data",
+  meta: META,
+  nodeId: "w" as NodeId,
+  hostname: "w",
+  engine: "",
+  used: true,
+  identity: "",
+};
 const labelled = (Labels: Record<string, string>) => service("db", { Labels });
 
 const WRITES: readonly (readonly [string, (tx: WriteTx) => void])[] = [

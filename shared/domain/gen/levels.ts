@@ -3,6 +3,10 @@ import type { Feature } from "../../feature-level.ts";
 
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
+  task: [
+    {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},
+    {"name":"the field Task.volumes","level":3,"path":["volumes"]},
+  ],
   cluster: [
     {"name":"the field Cluster.waitsForVolumes","level":3,"path":["waitsForVolumes"]},
     {"name":"the field Cluster.maxTasks","level":3,"path":["maxTasks"]},

@@ -1,0 +1,31 @@
+/** The homes of local volumes, and the cluster's policy for them. */
+import type { VolumePolicy } from "../../shared/domain/volume-report.ts";
+import { clusterWaits } from "../volumes/policy.ts";
+import { reportVolumes } from "../volumes/report.ts";
+import { VolumeView } from "../volumes/volume-view.ts";
+import { type Handler, json, type Route, read, write } from "./route.ts";
+
+const listVolumes: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const view = VolumeView.of(tx);
+    return json(reportVolumes(view, view.names()));
+  });
+
+const getPolicy: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) =>
+    json({ Policy: clusterWaits(tx) ? "home" : "anywhere" } satisfies VolumePolicy),
+  );
+
+function acting(action: string): Handler {
+  return async ({ body, signal }, { control }) => {
+    const { warnings } = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
+    return json({ Warnings: warnings });
+  };
+}
+
+export const VOLUME_ROUTES: readonly Route[] = [
+  { method: "GET", path: "/skep/v1/volumes", handler: listVolumes },
+  { method: "POST", path: "/skep/v1/volumes/forget", handler: acting("forget-volumes") },
+  { method: "GET", path: "/skep/v1/volumes/policy", handler: getPolicy },
+  { method: "POST", path: "/skep/v1/volumes/policy", handler: acting("set-volume-policy") },
+];

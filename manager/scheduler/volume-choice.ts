@@ -1,0 +1,221 @@
+/** Decides where a task with local named volumes may run, or what it waits for. */
+import type { Instant } from "../../shared/clock.ts";
+import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
+import { currentHome, isLive } from "../volumes/current-home.ts";
+import { binds, engineOf, hostnameOf, isAt, mayRun } from "../volumes/home.ts";
+import { needsHome } from "../volumes/policy.ts";
+import { rejectionOf } from "./filters.ts";
+import type { Requirements } from "./requirements.ts";
+import type { SchedulerNode } from "./scheduler-node.ts";
+import type { SchedulerView } from "./scheduler-view.ts";
+
+/**
+ * A volume's first task waits this long for other services that share the volume, because their
+ * constraints count too. `docker stack deploy` creates a stack's services one by one.
+ */
+const SETTLE_MS = 1_000;
+const STACK_SETTLE_MS = 3_000;
+
+export type NodeTest = (node: SchedulerNode) => boolean;
+
+export type VolumeChoice =
+  | { readonly kind: "node"; readonly node: SchedulerNode }
+  /** The best node that passes the first of these tests that any passes; else the best of all. */
+  | { readonly kind: "any"; readonly tests: readonly NodeTest[] }
+  | { readonly kind: "wait"; readonly reason: string; readonly until?: Instant };
+
+export interface VolumeTask {
+  readonly view: SchedulerView;
+  readonly task: Task;
+  readonly requirements: Requirements;
+  readonly needs: readonly Need[];
+}
+
+export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
+  const { view, task, needs } = input;
+  const homes = homesOf(needs);
+  if (homes.length > 0 && needs.some(({ waits }) => waits)) return chooseHome(input, homes);
+  const writer = writerReason(input);
+  if (writer !== undefined) return { kind: "wait", reason: writer };
+  for (const home of homes) {
+    const choice = tryHome(input, home);
+    if (choice !== undefined) return choice;
+  }
+  const sharers = sharersOf(input);
+  const node = preferredNodes(input, sharers).find((one) => fits(input, one));
+  if (node !== undefined) return { kind: "node", node };
+  const isFirst = needs.some(({ home }) => home === undefined) && homes.length === 0;
+  const until = isFirst && view.nodeCount > 1 ? settlesAt(view, task, now) : now;
+  if (until > now) return { kind: "wait", reason: "", until };
+  return { kind: "any", tests: testsOf(input, sharers) };
+}
+
+export function homesOf(needs: readonly Need[]): readonly VolumeHome[] {
+  return needs.map(({ home }) => home).filter(binds);
+}
+
+function fits({ view, task, requirements }: VolumeTask, node: SchedulerNode): boolean {
+  const ours = view.tasksOn(task.serviceId, node.slot);
+  return rejectionOf(requirements.class, node, ours, requirements.maxReplicas) === undefined;
+}
+
+/** The home's own node first, then the others of its engine. */
+function nodesAt(view: SchedulerView, home: VolumeHome): readonly SchedulerNode[] {
+  const own = view.node(home.nodeId);
+  if (own !== undefined && engineOf(own.node) === "") return [own];
+  const others = view.rankedNodes.filter(
+    (one) => one !== own && isAt(home, one.node.id, view.volumes.nodeOf),
+  );
+  return own === undefined ? others : [own, ...others];
+}
+
+/** For a task that waits for its data. */
+function chooseHome(input: VolumeTask, homes: readonly VolumeHome[]): VolumeChoice {
+  const { view } = input;
+  const first = homes[0] as VolumeHome;
+  const own = view.node(first.nodeId);
+  // Most tasks find their home well, without a look at every node.
+  const all = own !== undefined && fits(input, own) ? [own] : nodesAt(view, first);
+  const isThere = (home: VolumeHome): boolean =>
+    home.nodeId === first.nodeId ||
+    all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
+  if (!homes.every(isThere)) {
+    const places = homes.map(({ id, hostname }) => `${id} on ${hostname}`).join(", ");
+    const reason = `its volumes have different homes: ${places}. ${waysOut("NAME")}`;
+    return { kind: "wait", reason };
+  }
+  const writer = all.some(({ ready }) => ready) ? writerReason(input) : undefined;
+  if (writer !== undefined) return { kind: "wait", reason: writer };
+  const node = all.find((one) => fits(input, one));
+  if (node !== undefined) return { kind: "node", node };
+  const names = homes.map(({ id }) => id);
+  const volumes = `${names.length === 1 ? "volume" : "volumes"} ${names.join(", ")}`;
+  const place =
+    own === undefined
+      ? `${first.hostname} (it was removed)`
+      : `${hostnameOf(own.node)} (${refusalOf(input, own)})`;
+  return { kind: "wait", reason: `waits for ${volumes} on ${place}. ${waysOut(names.join(" "))}` };
+}
+
+function waysOut(names: string): string {
+  const label = `${VOLUME_LABEL}=anywhere`;
+  return `To start without the data: \`skep volume forget ${names}\`, or the label ${label}`;
+}
+
+/** Why a filter refuses the node, for people. */
+export function refusalOf(
+  { view, task, requirements }: Omit<VolumeTask, "needs">,
+  node: SchedulerNode,
+): string | undefined {
+  const { class: demands, maxReplicas } = requirements;
+  const ours = view.tasksOn(task.serviceId, node.slot);
+  const name = rejectionOf(demands, node, ours, maxReplicas);
+  if (name === undefined) return undefined;
+  const check = demands.checks.find((one) => one.name === name);
+  return check?.detail(node) ?? `it has ${ours} of at most ${maxReplicas} tasks of the service`;
+}
+
+export function writerReason({ view, task, needs }: VolumeTask): string | undefined {
+  for (const need of needs) {
+    const writer = earlierWriter(view.volumes, task, need);
+    if (writer === undefined) continue;
+    const node = view.volumes.nodeOf(writer.nodeId);
+    const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
+    const wayOut =
+      node?.status.state === "down"
+        ? `If it has ended: \`docker node rm ${node.id}\``
+        : `If both may write: the label ${VOLUME_LABEL}=shared`;
+    const earlier = `task ${writer.id.slice(0, 12)} on ${hostname}`;
+    return `waits for the end of ${earlier}, which may still write volume ${need.name}. ${wayOut}`;
+  }
+  return undefined;
+}
+
+/** For a task that fails over. It waits only for a home that is about to take it. */
+function tryHome(input: VolumeTask, home: VolumeHome): VolumeChoice | undefined {
+  const { view, task } = input;
+  const nodes = nodesAt(view, home);
+  const node = nodes.find((one) => fits(input, one));
+  if (node !== undefined) return { kind: "node", node };
+  const isStopping = (there: SchedulerNode): boolean =>
+    view.volumes.usesOf(home.id).some(({ task: other }) => {
+      const holdsRoom = other.nodeId === there.node.id && mayRun(other) && !isWanted(other);
+      return holdsRoom && isSameSlot(task, other);
+    });
+  // The dispatcher gives both states up within minutes.
+  const isReturning = ({ node: { status, spec } }: SchedulerNode): boolean =>
+    ["unknown", "disconnected"].includes(status.state) && spec.Availability === "active";
+  const awaited = nodes.find((one) => (one.ready ? isStopping(one) : isReturning(one)));
+  if (awaited === undefined) return undefined;
+  const place = `${hostnameOf(awaited.node)} (${refusalOf(input, awaited)})`;
+  return { kind: "wait", reason: `waits a moment for volume ${home.id} on ${place}` };
+}
+
+interface Sharers {
+  /** Without the task's own. */
+  readonly services: readonly Service[];
+  readonly names: ReadonlySet<string>;
+}
+
+/** The services that must run with the task: those that share a volume with it, and with them. */
+function sharersOf({ view: { volumes }, task, needs }: VolumeTask): Sharers {
+  const services = new Map<string, Service>();
+  const names = new Set(needs.map(({ name }) => name));
+  // The loop also visits what it adds to the set.
+  for (const name of names) {
+    for (const { service, slot } of volumes.usersOf(name)) {
+      if (service.id === task.serviceId) continue;
+      services.set(service.id, service);
+      for (const volume of localVolumesOf(service.spec, service.id, slot)) {
+        if (needsHome(service.spec, volume)) names.add(volume.name);
+      }
+    }
+  }
+  return { services: [...services.values()], names };
+}
+
+/**
+ * The nodes and homes of the sharers. The first of several replicas also keeps to the home that it
+ * had alone, because scaling down leaves that replica.
+ */
+function preferredNodes({ view, task }: VolumeTask, { names }: Sharers): readonly SchedulerNode[] {
+  const { volumes } = view;
+  const running = [...names]
+    .flatMap((name) => volumes.usesOf(name))
+    .filter((use) => isLive(use.task) && volumes.isHomed(use) && !isSameSlot(use.task, task));
+  const own = task.slot === 1 ? volumes.volumesOf(task).map(({ name }) => name) : [];
+  const homes = [...names, ...own].map((name) => currentHome(volumes, name)).filter(binds);
+  return [...running.map((use) => use.task), ...homes].flatMap(
+    ({ nodeId }) => view.node(nodeId) ?? [],
+  );
+}
+
+function settlesAt({ volumes }: SchedulerView, task: Task, now: Instant): Instant {
+  const service = volumes.service(task.serviceId);
+  if (service === undefined) return now;
+  const grewAt = volumes.stackGrewAt(service);
+  const since = grewAt ?? service.meta.createdMs;
+  // A time in the future comes from an earlier leader's clock.
+  return since > now ? now : since + (grewAt === undefined ? SETTLE_MS : STACK_SETTLE_MS);
+}
+
+/** Best is a node with room for all sharers at once; next, one that each of them could use. */
+function testsOf({ view, task, requirements }: VolumeTask, sharers: Sharers): readonly NodeTest[] {
+  const classes = sharers.services.flatMap(({ id: serviceId, specVersion }) => {
+    const theirs = view.requirementsOf({ ...task, serviceId, specVersion, endpointPorts: [] });
+    return theirs?.class ?? [];
+  });
+  if (classes.length === 0) return [];
+  const suitsEach: NodeTest = (node) =>
+    classes.every((demands) => rejectionOf(demands, node) === undefined);
+  const total = (resource: "nanoCpus" | "memoryBytes"): number =>
+    classes.reduce((sum, { room }) => sum + room[resource], requirements.class.room[resource]);
+  const [nanoCpus, memoryBytes] = [total("nanoCpus"), total("memoryBytes")];
+  const holdsAll: NodeTest = (node) =>
+    suitsEach(node) && node.freeNanoCpus >= nanoCpus && node.freeMemoryBytes >= memoryBytes;
+  return [holdsAll, suitsEach];
+}

@@ -1,0 +1,102 @@
+/** The writes of `skep volume forget` and `skep volume policy`. */
+import type { Instant } from "../../shared/clock.ts";
+import { choice, conform, list, object, refuse, show, string } from "../../shared/document.ts";
+import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { slotName } from "../../shared/domain/task-name.ts";
+import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
+import type { ClusterAction } from "../control/cluster-actions.ts";
+import { checkManagersKnow } from "../store/managers-level.ts";
+import { KINDS } from "../store/schema.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { storesHomes } from "./claim.ts";
+import { currentHome, isLive } from "./current-home.ts";
+import { binds, forgotten, hostnameOf, isAt, isReachable, mayRun, writeHome } from "./home.ts";
+import { VolumeView } from "./volume-view.ts";
+import { orderWarnings } from "./warnings.ts";
+
+const FORGET = object({ Names: list(string) });
+const POLICY = object({ Policy: choice("home", "anywhere") });
+
+export const forgetVolumes: ClusterAction = (document) => {
+  const { Names = [] } = conform(document, FORGET, "");
+  if (Names.length === 0) refuse("Names", "expected the name of a volume");
+  return (tx, now) => {
+    requireHomes(tx);
+    const view = VolumeView.of(tx);
+    return [...new Set(Names)].flatMap((name) => forget(tx, view, name, now));
+  };
+};
+
+export const setVolumePolicy: ClusterAction = (document) => {
+  const { Policy } = conform(document, POLICY, "");
+  if (Policy === undefined) refuse("Policy", "expected home or anywhere");
+  return (tx) => {
+    const [cluster] = tx.all("cluster");
+    if (cluster === undefined) refuse("", "cluster default not found", "NOT_FOUND");
+    const { waitsForVolumes = false, ...failsOver } = cluster;
+    if (Policy === "anywhere") {
+      if (waitsForVolumes) tx.update("cluster", failsOver);
+      return [];
+    }
+    requireHomes(tx);
+    if (!waitsForVolumes) tx.update("cluster", { ...cluster, waitsForVolumes: true });
+    const orders = [...tx.all("service")].flatMap((service) => orderWarnings(service, true));
+    return [...awayWarnings(VolumeView.of(tx)), ...orders];
+  };
+};
+
+function requireHomes(tx: ReadTx): void {
+  if (!storesHomes(tx))
+    checkManagersKnow(tx, { name: KINDS.volumeHome.noun, level: KINDS.volumeHome.level });
+}
+
+function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly string[] {
+  const home = currentHome(view, name);
+  if (home === undefined) {
+    refuse("", `volume ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
+  }
+  if (home.nodeId === "") return [];
+  for (const use of view.usesOf(name)) {
+    const task = tx.get("task", use.task.id);
+    if (task === undefined || !mayRun(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
+    const isStaying = isWanted(task) && isReachable(view.nodeOf(task.nodeId));
+    if (!isStaying) endTask(tx, task, name, now);
+    else if (view.isHomed(use)) refuseIfStarted(task, home);
+  }
+  writeHome(tx, view.homes.get(name), forgotten(home));
+  if (home.fault !== undefined) return [];
+  return [`nothing was deleted: a task that is placed on ${home.hostname} finds ${name} there`];
+}
+
+/** A task without a container goes on where it is, with the volume that it finds or a new one. */
+function refuseIfStarted(task: Task, { id, hostname }: VolumeHome): void {
+  if (compareTaskStates(task.status.state, "preparing") <= 0) return;
+  const remedy = `stop it first, as with \`docker service scale ${task.serviceName}=0\``;
+  const message = `volume ${id} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
+  refuse("", message, "FAILED_PRECONDITION");
+}
+
+/** On the operator's word. If the node comes back, its agent stops the container. */
+function endTask(tx: WriteTx, task: Task, name: string, timestampMs: Instant): void {
+  const message = `the home of volume ${name} was forgotten`;
+  const status = { ...task.status, state: "orphaned", timestampMs, message } as const;
+  tx.update("task", { ...task, status });
+}
+
+/** Services that share a name may run on different nodes, each with data of its own. */
+function awayWarnings(view: VolumeView): readonly string[] {
+  return [...view.names()].sort().flatMap((name) => {
+    const home = currentHome(view, name);
+    if (!binds(home)) return [];
+    return view.usesOf(name).flatMap((use) => {
+      const { task } = use;
+      const node = view.nodeOf(task.nodeId);
+      const isBound = isLive(task) && view.isHomed(use) && view.rulesOf(use).waits;
+      if (!isBound || node === undefined || isAt(home, node.id, view.nodeOf)) return [];
+      return [
+        `${slotName(task)} runs on ${hostnameOf(node)}, but the home of volume ${name} is ` +
+          `${home.hostname}: its next task will run there, with that node's data`,
+      ];
+    });
+  });
+}

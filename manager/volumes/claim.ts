@@ -1,0 +1,115 @@
+/** What a placement does to the homes of the task's volumes. Both are written in one entry. */
+import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import { managersLevel } from "../store/managers-level.ts";
+import { KINDS } from "../store/schema.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { currentHome, isLive } from "./current-home.ts";
+import {
+  binds,
+  checkOf,
+  homeAt,
+  isAt,
+  isReachable,
+  mayRun,
+  type Rules,
+  writeHome,
+} from "./home.ts";
+import type { VolumeView } from "./volume-view.ts";
+
+export function storesHomes(tx: ReadTx): boolean {
+  return managersLevel(tx) >= KINDS.volumeHome.level;
+}
+
+/** A volume that a task needs. */
+export interface Need extends Rules {
+  readonly name: string;
+  readonly home: VolumeHome | undefined;
+}
+
+export interface Claim extends Rules {
+  /** The record that the decision is based on. */
+  readonly before: VolumeHome | undefined;
+  readonly after: VolumeHome;
+}
+
+export function needsOf(view: VolumeView, task: Task): readonly Need[] {
+  return view
+    .volumesOf(task)
+    .map((volume) => ({ task, volume }))
+    .filter((use) => view.isHomed(use))
+    .map((use) => {
+      const { name } = use.volume;
+      return { name, home: currentHome(view, name), ...view.rulesOf(use) };
+    });
+}
+
+export function isSameSlot(a: Task, b: Task): boolean {
+  return a.serviceId === b.serviceId && a.slot === b.slot;
+}
+
+/**
+ * An earlier task that may still write the volume: one of the same service, or of a removed one, as
+ * after `stack rm`. A task that waits for its home does not take a silent node for a stopped one.
+ */
+export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | undefined {
+  if (!need.oneWriter) return undefined;
+  const { home } = need;
+  return view.usesOf(need.name).find(({ task: other, volume }) => {
+    if (other.id === task.id || !volume.writes || !mayRun(other)) return false;
+    const isRemoved = view.service(other.serviceId) === undefined;
+    if (other.serviceId !== task.serviceId && !isRemoved) return false;
+    const canReport = isReachable(view.nodeOf(other.nodeId));
+    if (binds(home) && isAt(home, other.nodeId, view.nodeOf)) return need.waits || canReport;
+    return canReport && isSameSlot(task, other) && !isWanted(other);
+  })?.task;
+}
+
+export function claimsOf(
+  view: VolumeView,
+  task: Task,
+  needs: readonly Need[],
+  nodeId: NodeId,
+): readonly Claim[] {
+  return needs.map(({ name, home, waits, oneWriter }) => {
+    const stays = binds(home) && (isAt(home, nodeId, view.nodeOf) || isHeld(view, task, home));
+    const after = stays ? home : homeAt(name, nodeId, view.nodeOf, home);
+    return { before: view.homes.get(name), after, waits, oneWriter };
+  });
+}
+
+/** A task that fails over must not take the home away from another service. */
+function isHeld(view: VolumeView, task: Task, home: VolumeHome): boolean {
+  const others = view.usersOf(home.id).filter(({ service }) => service.id !== task.serviceId);
+  if (others.some(({ service }) => view.waits(service.spec))) return true;
+  return view.usesOf(home.id).some((use) => {
+    const { serviceId, nodeId } = use.task;
+    if (serviceId === task.serviceId || !isLive(use.task) || !view.isHomed(use)) return false;
+    const node = view.nodeOf(nodeId);
+    const staysThere = isReachable(node) && node.spec.Availability !== "drain";
+    return staysThere && isAt(home, nodeId, view.nodeOf);
+  });
+}
+
+/**
+ * Writes the homes, and returns the placed task with the checks for its agent.
+ * @returns undefined, without a write, if a home has changed since the decision
+ */
+export function commitClaims(tx: WriteTx, task: Task, claims: readonly Claim[]): Task | undefined {
+  const isHere = (home: VolumeHome | undefined): home is VolumeHome =>
+    home !== undefined && isAt(home, task.nodeId, (id) => tx.get("node", id));
+  const homes = claims.map((claim) => {
+    const stored = tx.get("volumeHome", claim.after.id);
+    // A task that shares the volume may have brought its home here already.
+    const next = stored === claim.before ? claim.after : isHere(stored) ? stored : undefined;
+    return { claim, stored, next };
+  });
+  if (homes.some(({ next }) => next === undefined)) return undefined;
+  if (!storesHomes(tx)) return task;
+  for (const { stored, next } of homes) writeHome(tx, stored, next);
+  const volumes = homes.map(({ claim, next }) =>
+    checkOf(claim.after.id, isHere(next) ? next : undefined, claim),
+  );
+  return { ...task, volumes };
+}

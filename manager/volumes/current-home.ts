@@ -1,0 +1,91 @@
+/**
+ * Derives a volume's home from its record and from the managers' placements. The scheduler decides
+ * on the result, and the duty stores it, so neither has to wait for the other.
+ */
+import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { slotName } from "../../shared/domain/task-name.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
+import { binds, formerHome, hasRun, homeAt, isAt, isReachable, mayRun } from "./home.ts";
+import type { Use, VolumeView } from "./volume-view.ts";
+
+/** Returns the stored record itself if that is right. */
+export function currentHome(view: VolumeView, name: string): VolumeHome | undefined {
+  const uses = view.usesOf(name).filter(({ task }) => task.nodeId !== "");
+  const homed = uses.filter((use) => view.isHomed(use));
+  const home = confirmed(view, view.homes.get(name), uses);
+  if (home?.identity === EXTERNAL) return home;
+  if (binds(home)) return followed(view, home, homed);
+  const task = founderOf(homed, home === undefined);
+  if (task !== undefined) return adopted(view, name, task, home);
+  const isNeeded = uses.length > 0 || view.usersOf(name).length > 0;
+  return isNeeded ? home : undefined;
+}
+
+export function isLive(task: Task): boolean {
+  return isWanted(task) && mayRun(task);
+}
+
+/** Gives a home up whose tasks have all ended before they ran, for example without their image. */
+function confirmed(
+  { nodeOf }: VolumeView,
+  home: VolumeHome | undefined,
+  uses: readonly Use[],
+): VolumeHome | undefined {
+  if (home === undefined || home.used) return home;
+  const there = uses.map(({ task }) => task).filter(({ nodeId }) => isAt(home, nodeId, nodeOf));
+  // For a task without checks, whose report does not confirm its home.
+  if (there.some((task) => isLive(task) && hasRun(task))) return { ...home, used: true };
+  // Nobody knows how far an orphaned task got.
+  const isOpen = there.some((task) => mayRun(task) || task.status.state === "orphaned");
+  return isOpen ? home : formerHome(home);
+}
+
+/** The task that runs with the volume, a writer if there is one; else the last one that did. */
+function founderOf(uses: readonly Use[], readsHistory: boolean): Task | undefined {
+  const last = readsHistory ? uses.filter(({ task }) => mayRun(task) || hasRun(task)) : [];
+  const live = uses.filter(({ task }) => isLive(task));
+  const ran = (some: readonly Use[]): readonly Use[] => some.filter(({ task }) => hasRun(task));
+  // Of several tasks that run, the oldest has had the data for the longest time.
+  const ranked = [...ran(live).toReversed(), ...ran(last), ...live, ...last];
+  const writer = ranked.find(({ task, volume }) => volume.writes && hasRun(task));
+  return (writer ?? ranked[0])?.task;
+}
+
+function adopted(
+  view: VolumeView,
+  name: string,
+  task: Task,
+  before: VolumeHome | undefined,
+): VolumeHome {
+  return { ...homeAt(name, task.nodeId, view.nodeOf, before), used: hasRun(task) };
+}
+
+/**
+ * Moves a home to the only task that runs with the volume, so that the next task finds that one's
+ * data. Such a task is the last of several replicas, or was kept when its node came back.
+ */
+function followed(view: VolumeView, home: VolumeHome, uses: readonly Use[]): VolumeHome {
+  const { nodeOf } = view;
+  const [task, ...others] = uses.map((use) => use.task).filter(isLive);
+  if (task === undefined || others.length > 0 || task.status.state !== "running") return home;
+  if (isAt(home, task.nodeId, nodeOf) || !isReachable(nodeOf(task.nodeId))) return home;
+  if (view.usersOf(home.id).some(({ service }) => service.id !== task.serviceId)) return home;
+  const isBack = home.former !== undefined && isAt(home.former, task.nodeId, nodeOf);
+  if (isBack) return formerHome(home) ?? home;
+  // An older task ran beside the home's when that was adopted; `stack rm` may just end it last.
+  if (task.volumes !== undefined || task.meta.createdMs < home.meta.createdMs) return home;
+  const next = adopted(view, home.id, task, home);
+  return { ...next, warning: newVolumeWarning(task, home.id, next.hostname, home.hostname) };
+}
+
+/** @param earlier the node that had the volume; the same one if the volume was removed there */
+export function newVolumeWarning(
+  task: Task,
+  name: string,
+  hostname: string,
+  earlier: string,
+): string {
+  const start = `${slotName(task)} started on ${hostname} with a new volume ${name}`;
+  return hostname === earlier ? start : `${start}; the earlier data are on ${earlier}`;
+}

@@ -1,0 +1,21 @@
+/** Tells `docker events` of each start on a new volume, and of each forgotten home. */
+import type { Change } from "../store/types.ts";
+import { binds, newWarning } from "./home.ts";
+
+export interface HomeEvent {
+  readonly type: "volume";
+  readonly action: "update";
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+export function homeEvent({
+  before,
+  after,
+}: Extract<Change, { table: "volumeHome" }>): HomeEvent | undefined {
+  if (after === undefined) return undefined;
+  const warning = newWarning(before, after);
+  const isForgotten = binds(before) && before.used && after.nodeId === "";
+  if (warning === undefined && !isForgotten) return undefined;
+  const what = warning === undefined ? { forgotten: after.hostname } : { warning };
+  return { type: "volume", action: "update", attributes: { name: after.id, ...what } };
+}

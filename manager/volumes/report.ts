@@ -1,0 +1,40 @@
+/** Describes volumes for `skep volume ls` and `skep why`. */
+import { compareNames } from "../../shared/compare-names.ts";
+import type { VolumeHome } from "../../shared/domain/objects.ts";
+import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
+import type { VolumeReport } from "../../shared/domain/volume-report.ts";
+import { currentHome } from "./current-home.ts";
+import { binds, hostnameOf } from "./home.ts";
+import type { VolumeView } from "./volume-view.ts";
+
+/** Leaves out volumes that neither have a home nor need one. */
+export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
+  return [...new Set(names)].sort(compareNames).flatMap((name) => {
+    const home = currentHome(view, name);
+    const users = view.usersOf(name).map(({ service }) => service.spec.Name ?? service.id);
+    if (home === undefined && users.length === 0) return [];
+    const node = home && view.nodeOf(home.nodeId);
+    return [
+      {
+        Name: name,
+        NodeID: binds(home) ? home.nodeId : "",
+        Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
+        State: stateOf(view, home),
+        Services: users.sort(compareNames),
+        ...(home?.warning !== undefined && { Warning: home.warning }),
+      },
+    ];
+  });
+}
+
+function stateOf(view: VolumeView, home: VolumeHome | undefined): string {
+  if (home?.identity === EXTERNAL) return "not local";
+  if (!binds(home)) return "no home yet";
+  const node = view.nodeOf(home.nodeId);
+  if (node === undefined) return "node removed";
+  if (node.status.state !== "ready") return `node ${node.status.state}`;
+  if (home.fault !== undefined) return home.fault;
+  if (node.spec.Availability === "drain") return "node drained";
+  if (node.spec.Availability === "pause") return "node paused";
+  return home.used ? "ready" : "new";
+}

@@ -1,0 +1,243 @@
+/**
+ * Holds the services and tasks that mount local named volumes, by the volume's name. Other services
+ * cost it one lookup for each change. No I/O, no clock.
+ */
+import { cached } from "../../shared/cached.ts";
+import type { Instant } from "../../shared/clock.ts";
+import {
+  type LocalVolume,
+  localVolumesOf,
+  mountsLocalVolume,
+} from "../../shared/domain/local-volumes.ts";
+import type { Node, Service, SpecRevision, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { Change, ReadTx } from "../store/types.ts";
+import type { Rules } from "./home.ts";
+import { clusterWaits, forbidsSecondWriter, needsHome, waitsForHome } from "./policy.ts";
+
+/** A task's mount of a volume. */
+export interface Use {
+  readonly task: Task;
+  readonly volume: LocalVolume;
+}
+
+const NONE: readonly never[] = [];
+
+export class VolumeView {
+  readonly homes: Map<string, VolumeHome> = new Map();
+  /** The volumes of which something has changed. The view's owner clears it. */
+  readonly touched: Set<string> = new Set();
+  /** Rises with each change of a home, a service or the cluster's policy. */
+  revision = 0;
+  #clusterWaits = false;
+  readonly #nodes = new Map<NodeId, Node>();
+  /** Only specs with local volumes, by version. */
+  readonly #specs = new Map<ServiceId, Map<number, ServiceSpec>>();
+  /** Only services that are in `#specs`. */
+  readonly #services = new Map<ServiceId, Service>();
+  readonly #taskVolumes = new Map<ServiceId, Map<TaskId, readonly LocalVolume[]>>();
+  readonly #uses = new Map<string, Map<TaskId, Use>>();
+  /** By the names of their first slot, for services that have no task now. */
+  readonly #declared = new Map<string, Set<ServiceId>>();
+  /** When each stack got its newest service. */
+  readonly #stacks = new Map<string, Instant>();
+
+  static of(tx: ReadTx): VolumeView {
+    const view = new VolumeView();
+    view.load(tx);
+    return view;
+  }
+
+  load(tx: ReadTx): void {
+    this.#clusterWaits = clusterWaits(tx);
+    tx.each("node", (node) => this.#nodes.set(node.id, node));
+    tx.each("specRevision", (one) => this.#putSpec(one.serviceId, one.specVersion, one.spec));
+    tx.each("service", (service) => this.#putService(service));
+    tx.each("volumeHome", (home) => this.#putHome(home.id, home));
+    for (const id of this.#specs.keys()) {
+      for (const task of tx.by("task", "service", id)) this.putTask(task);
+    }
+  }
+
+  apply({ table, before, after }: Change): void {
+    switch (table) {
+      case "task":
+        if (after !== undefined) this.putTask(after);
+        else this.removeTask(before);
+        break;
+      case "service":
+        if (after !== undefined) this.#putService(after);
+        else this.#removeService(before);
+        break;
+      case "specRevision":
+        if (after !== undefined) this.#putSpec(after.serviceId, after.specVersion, after.spec);
+        else this.#removeSpec(before);
+        break;
+      case "node":
+        if (after !== undefined) this.#nodes.set(after.id, after);
+        else this.#nodes.delete(before.id);
+        break;
+      case "volumeHome":
+        this.#putHome((after ?? before).id, after);
+        break;
+      case "cluster":
+        this.#putPolicy(after?.waitsForVolumes === true);
+        break;
+      default:
+        break;
+    }
+  }
+
+  putTask(task: Task): void {
+    const spec = this.#specs.get(task.serviceId)?.get(task.specVersion);
+    if (spec === undefined) return;
+    const volumes = localVolumesOf(spec, task.serviceId, task.slot);
+    cached(this.#taskVolumes, task.serviceId, () => new Map()).set(task.id, volumes);
+    for (const volume of volumes) {
+      cached(this.#uses, volume.name, () => new Map()).set(task.id, { task, volume });
+      this.touched.add(volume.name);
+    }
+  }
+
+  removeTask({ id, serviceId }: Task): void {
+    for (const { name } of this.#taskVolumes.get(serviceId)?.get(id) ?? NONE) {
+      deleteFrom(this.#uses, name, id);
+      this.touched.add(name);
+    }
+    deleteFrom(this.#taskVolumes, serviceId, id);
+  }
+
+  readonly nodeOf = (id: NodeId): Node | undefined => this.#nodes.get(id);
+
+  /** Undefined for a service that is removed, or has no local volumes. */
+  service(id: ServiceId): Service | undefined {
+    return this.#services.get(id);
+  }
+
+  names(): ReadonlySet<string> {
+    return new Set([...this.homes.keys(), ...this.#uses.keys(), ...this.#declared.keys()]);
+  }
+
+  volumesOf({ serviceId, specVersion, slot }: Task): readonly LocalVolume[] {
+    const spec = this.#specs.get(serviceId)?.get(specVersion);
+    return spec === undefined ? NONE : localVolumesOf(spec, serviceId, slot);
+  }
+
+  /** The service's current spec decides, because scaling and labels replace no task. */
+  isHomed({ task, volume }: Use): boolean {
+    const service = this.#services.get(task.serviceId);
+    return service !== undefined && needsHome(service.spec, volume);
+  }
+
+  rulesOf({ task, volume }: Use): Rules {
+    const spec = this.#services.get(task.serviceId)?.spec ?? {};
+    return {
+      waits: this.waits(spec),
+      oneWriter: volume.writes && forbidsSecondWriter(spec, this.#clusterWaits),
+    };
+  }
+
+  waits(spec: ServiceSpec): boolean {
+    return waitsForHome(spec, this.#clusterWaits);
+  }
+
+  /** Newest first. */
+  usesOf(name: string): readonly Use[] {
+    return [...(this.#uses.get(name)?.values() ?? NONE)].sort(
+      ({ task: a }, { task: b }) => b.meta.createdMs - a.meta.createdMs || (a.id < b.id ? -1 : 1),
+    );
+  }
+
+  /** The services whose current spec keeps this volume at a home, each with a slot that has it. */
+  usersOf(name: string): readonly { readonly service: Service; readonly slot: number }[] {
+    const slots = new Map<ServiceId, number>();
+    for (const id of this.#declared.get(name) ?? NONE) slots.set(id, 1);
+    for (const { task, volume } of this.#uses.get(name)?.values() ?? NONE) {
+      if (volume.perSlot) slots.set(task.serviceId, task.slot);
+    }
+    return [...slots]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .flatMap(([id, slot]) => {
+        const service = this.#services.get(id);
+        if (service === undefined) return [];
+        const volume = localVolumesOf(service.spec, id, slot).find((one) => one.name === name);
+        return volume !== undefined && needsHome(service.spec, volume) ? [{ service, slot }] : [];
+      });
+  }
+
+  /** When the newest service of this one's stack was created; undefined outside a stack. */
+  stackGrewAt({ spec }: Service): Instant | undefined {
+    return this.#stacks.get(spec.Labels?.[STACK_LABEL] ?? "");
+  }
+
+  #putPolicy(waits: boolean): void {
+    if (waits === this.#clusterWaits) return;
+    this.#clusterWaits = waits;
+    for (const name of this.names()) this.touched.add(name);
+    this.revision++;
+  }
+
+  #putHome(name: string, home: VolumeHome | undefined): void {
+    if (home === undefined) this.homes.delete(name);
+    else this.homes.set(name, home);
+    this.touched.add(name);
+    this.revision++;
+  }
+
+  #putSpec(id: ServiceId, version: number, spec: ServiceSpec): void {
+    if (mountsLocalVolume(spec)) cached(this.#specs, id, () => new Map()).set(version, spec);
+  }
+
+  #removeSpec({ serviceId, specVersion }: SpecRevision): void {
+    deleteFrom(this.#specs, serviceId, specVersion);
+    if (!this.#specs.has(serviceId)) this.#undeclare(serviceId);
+  }
+
+  #putService(service: Service): void {
+    const { id, spec, specVersion, meta } = service;
+    const stack = spec.Labels?.[STACK_LABEL];
+    if (stack) this.#stacks.set(stack, Math.max(meta.createdMs, this.#stacks.get(stack) ?? 0));
+    this.#putSpec(id, specVersion, spec);
+    if (!this.#specs.has(id)) return;
+    const isSameSpec = this.#services.get(id)?.specVersion === specVersion;
+    if (!isSameSpec) this.#undeclare(id);
+    this.#services.set(id, service);
+    if (isSameSpec) return;
+    for (const { name } of localVolumesOf(spec, id, 1)) {
+      cached(this.#declared, name, () => new Set()).add(id);
+      this.touched.add(name);
+    }
+    this.revision++;
+  }
+
+  #removeService({ id, spec }: Service): void {
+    this.#stacks.delete(spec.Labels?.[STACK_LABEL] ?? "");
+    this.#undeclare(id);
+  }
+
+  #undeclare(id: ServiceId): void {
+    const service = this.#services.get(id);
+    if (service === undefined) return;
+    this.#services.delete(id);
+    for (const { name } of localVolumesOf(service.spec, id, 1)) {
+      deleteFrom(this.#declared, name, id);
+      this.touched.add(name);
+    }
+    for (const volumes of this.#taskVolumes.get(id)?.values() ?? NONE) {
+      for (const { name } of volumes) this.touched.add(name);
+    }
+    this.revision++;
+  }
+}
+
+function deleteFrom<Key, Item>(
+  groups: Map<Key, { delete(item: Item): unknown; readonly size: number }>,
+  key: Key,
+  item: Item,
+): void {
+  const group = groups.get(key);
+  group?.delete(item);
+  if (group?.size === 0) groups.delete(key);
+}

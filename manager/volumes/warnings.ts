@@ -1,0 +1,55 @@
+/** What users should know about their volumes when they write a service or read `docker info`. */
+import { nodeMeets } from "../../shared/domain/constraint.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ServiceId } from "../../shared/ids.ts";
+import type { ReadTx } from "../store/types.ts";
+import { binds, hostnameOf } from "./home.ts";
+import { clusterWaits, hasOneWriter, homedVolumesOf, waitsForHome } from "./policy.ts";
+
+type Described = Pick<Service, "id" | "spec">;
+
+export function volumeWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+): readonly string[] {
+  // A new service's id is in no volume's name yet.
+  const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
+  const byDefault = clusterWaits(tx);
+  return [...orderWarnings(service, byDefault), ...constraintWarnings(tx, service, byDefault)];
+}
+
+export function orderWarnings(service: Described, byDefault: boolean): readonly string[] {
+  const { Name, UpdateConfig, RollbackConfig } = service.spec;
+  const startsFirst = [UpdateConfig, RollbackConfig].some((one) => one?.Order === "start-first");
+  if (!startsFirst || !hasOneWriter(service, byDefault)) return [];
+  const name = homedVolumesOf(service).find(({ writes }) => writes)?.name;
+  return [
+    `${Name}: start-first runs as stop-first, because two tasks would write volume ${name}. ` +
+      `If they may, add the label ${VOLUME_LABEL}=shared`,
+  ];
+}
+
+function constraintWarnings(tx: ReadTx, service: Described, byDefault: boolean): readonly string[] {
+  const { spec } = service;
+  return homedVolumesOf(service).flatMap(({ name }) => {
+    const home = tx.get("volumeHome", name);
+    const node = binds(home) ? tx.get("node", home.nodeId) : undefined;
+    if (node === undefined || nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node)) return [];
+    const outcome = waitsForHome(spec, byDefault) ? "will wait" : "will start on a new volume";
+    return [
+      `${spec.Name}: its constraints exclude ${hostnameOf(node)}, which has volume ${name}, ` +
+        `so its task ${outcome}`,
+    ];
+  });
+}
+
+export function policyWarnings(tx: ReadTx): readonly string[] {
+  if (clusterWaits(tx)) return [];
+  return [
+    "WARNING: Tasks with local volumes fail over to other nodes, where their volumes are empty. " +
+      "`skep volume policy home` makes them wait for their data.",
+  ];
+}
