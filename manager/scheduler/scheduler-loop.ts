@@ -8,6 +8,7 @@ import { isWanted } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, type WriteTx } from "../store/types.ts";
+import { commitClaims } from "../volumes/claim.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
 import { SchedulerView } from "./scheduler-view.ts";
@@ -46,11 +47,12 @@ function commitOne(tx: WriteTx, decision: Decision): boolean {
     return false;
   }
   const { nodeId, status, assignedGeneric } = decision.after;
-  tx.update(
-    "task",
-    current === decision.before ? decision.after : { ...current, nodeId, status, assignedGeneric },
-  );
-  return true;
+  const after =
+    current === decision.before ? decision.after : { ...current, nodeId, status, assignedGeneric };
+  const claims = decision.kind === "placement" ? decision.claims : undefined;
+  const task = claims === undefined ? after : commitClaims(tx, after, claims);
+  if (task !== undefined) tx.update("task", task);
+  return task !== undefined;
 }
 
 export class SchedulerLoop {
@@ -62,7 +64,7 @@ export class SchedulerLoop {
   #inFlight = 0;
   /** The journal's end when all groups were last queued. */
   #triedAt = -1;
-  /** When to update the reasons of waiting tasks. */
+  /** When to try waiting tasks again, and to update their reasons. */
   #retellAt: Instant | null = null;
   /** After a failed commit. */
   #pausedUntil: Instant = 0;
@@ -165,7 +167,8 @@ export class SchedulerLoop {
   #tryGroup(group: PendingGroup, limit: number): readonly Decision[] {
     const view = this.#view;
     const now = this.#options.clock.now();
-    const { placements, exhausted } = this.#placer.place(group, limit, now);
+    const { placements, exhausted, retryAt } = this.#placer.place(group, limit, now);
+    if (retryAt !== undefined) this.#retellAt = Math.min(retryAt, this.#retellAt ?? retryAt);
     if (exhausted) return [...placements, ...this.#explain(group)];
     // To the end of the queue, so that a huge service does not delay small ones.
     if (placements.length === limit && group.tasks.size > 0) view.fresh.add(group);
@@ -178,13 +181,13 @@ export class SchedulerLoop {
     const now = this.#options.clock.now();
     const decisions: Decision[] = [];
     let later = 0;
-    for (const { task } of group.tasks.values()) {
+    for (const { task, reason = text } of group.tasks.values()) {
       const due = (task.status.err ?? "") === "" || now - task.status.timestampMs >= RETELL_MS;
       if (!due) {
         later++;
         continue;
       }
-      const decision = explanation(task, text, now);
+      const decision = explanation(task, reason, now);
       if (decision === undefined) continue;
       decisions.push(decision);
       this.#view.putTask(decision.after, now);
