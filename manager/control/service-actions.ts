@@ -84,7 +84,7 @@ function rebalance(
     tx.update("service", { ...service, rebalance: { ...last, state: "stopped" } });
     return;
   }
-  const obstacle = obstacleOf(service);
+  const obstacle = obstacleOf(tx, service);
   if (obstacle !== undefined) {
     refuse("", `${service.spec.Name}: ${obstacle}`, "FAILED_PRECONDITION");
   }

@@ -25,7 +25,7 @@ const planMoves: Handler = (request, ports) =>
     const replicated = (): readonly Service[] =>
       [...tx.all("service")].filter(({ spec }) => modeOf(spec) === "replicated");
     const services = named.length > 0 ? named : replicated();
-    const reasons = new Map(services.map((one) => [one, whyNot(one, named.length > 0)]));
+    const reasons = new Map(services.map((one) => [one, whyNot(tx, one, named.length > 0)]));
     const free = services.filter((service) => reasons.get(service) === undefined);
     const moves = planRebalance(tx, free, MAX_MOVES, request.now);
     return json({
@@ -40,8 +40,8 @@ const planMoves: Handler = (request, ports) =>
     });
   });
 
-function whyNot(service: Service, isNamed: boolean): string | undefined {
-  const obstacle = obstacleOf(service);
+function whyNot(tx: ReadTx, service: Service, isNamed: boolean): string | undefined {
+  const obstacle = obstacleOf(tx, service);
   if (obstacle !== undefined || isNamed || isAutomatic(service)) return obstacle;
   return keepsData(service) ? "it keeps data in a volume: name it to move it too" : undefined;
 }

@@ -17,6 +17,8 @@ export interface PlanContext {
   readonly now: Instant;
   readonly rng: Rng;
   readonly historyLimit: number | undefined;
+  /** `Cluster.waitsForVolumes`. */
+  readonly waitsForVolumes: boolean;
 }
 
 /** Checks one slot again, or the whole service without a key. */

@@ -113,9 +113,15 @@ export class OrchestratorLoop {
     this.#view.dirty.delete(id);
     const view = this.#view.services.get(id);
     if (view === undefined) return [];
-    const { nodes, historyLimit } = this.#view;
+    const { nodes, historyLimit, waitsForVolumes } = this.#view;
     const { clock, rng } = this.#options;
-    const plan = reconcileService(view, { nodes, historyLimit, now: clock.now(), rng });
+    const plan = reconcileService(view, {
+      nodes,
+      historyLimit,
+      waitsForVolumes,
+      now: clock.now(),
+      rng,
+    });
     for (const wake of plan.wakes) this.#wakeups.add(id, wake);
     this.#view.maybeForget(view);
     return plan.groups;

@@ -12,6 +12,7 @@ export class OrchestratorView {
   readonly dirty: Set<ServiceId> = new Set();
   readonly dirtyNodes: Set<string> = new Set();
   historyLimit: number | undefined;
+  waitsForVolumes = false;
 
   load(tx: ReadTx): void {
     for (const table of ["cluster", "node", "specRevision", "service", "task"] as const) {
@@ -80,7 +81,9 @@ export class OrchestratorView {
 
   #putCluster(cluster: Cluster): void {
     const limit = cluster.spec.Orchestration?.TaskHistoryRetentionLimit;
-    if (limit === this.historyLimit) return;
+    const { waitsForVolumes = false } = cluster;
+    if (limit === this.historyLimit && waitsForVolumes === this.waitsForVolumes) return;
+    this.waitsForVolumes = waitsForVolumes;
     this.historyLimit = limit;
     for (const id of this.services.keys()) this.touchAll(id);
   }

@@ -3,6 +3,7 @@ import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
+import { hasOneWriter } from "../volumes/policy.ts";
 
 const NANOS_A_MS = 1e6;
 const DEFAULT_HISTORY_LIMIT = 5;
@@ -98,7 +99,8 @@ export interface UpdateRules {
   readonly timeoutMs: number | undefined;
 }
 
-export function updateRulesOf(service: Service): UpdateRules {
+/** @param waitsForVolumes the cluster's, which can turn start-first into stop-first */
+export function updateRulesOf(service: Service, waitsForVolumes = false): UpdateRules {
   const field =
     service.updateStatus?.state === "rollback_started" ? "RollbackConfig" : "UpdateConfig";
   const config = service.spec[field] ?? DEFAULTS.service[field];
@@ -108,7 +110,9 @@ export function updateRulesOf(service: Service): UpdateRules {
     failureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
     monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NANOS_A_MS,
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
-    startFirst: (config.Order ?? DEFAULTS.update.Order) === "start-first",
+    startFirst:
+      (config.Order ?? DEFAULTS.update.Order) === "start-first" &&
+      !hasOneWriter(service, waitsForVolumes),
     timeoutMs: parseDuration(service.spec.Labels?.["skep.update.timeout"] ?? ""),
   };
 }

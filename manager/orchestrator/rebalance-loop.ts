@@ -123,12 +123,12 @@ export class RebalanceLoop {
     const now = clock.now();
     const open = openMoves(tx).length;
     const services = [...this.#moving].flatMap((id) => tx.get("service", id) ?? []);
-    const free = services.filter((service) => obstacleOf(service) === undefined);
+    const free = services.filter((service) => obstacleOf(tx, service) === undefined);
     const moves = open < MOVES_AT_ONCE ? planRebalance(tx, free, MOVES_AT_ONCE - open, now) : [];
     const plannedAt = clock.now();
     this.#restsUntil = plannedAt + REST_PER_PLAN * (plannedAt - now);
     const isOver = open === 0 && moves.length === 0;
-    return { moves, ending: services.filter((one) => isOver || obstacleOf(one) !== undefined) };
+    return { moves, ending: services.filter((one) => isOver || obstacleOf(tx, one) !== undefined) };
   }
 
   async #execute(plan: RebalancePlan, signal: AbortSignal): Promise<Instant | null> {
@@ -137,7 +137,7 @@ export class RebalanceLoop {
     if (starting.length + moves.length + ending.length > 0) {
       await store.update((tx) => {
         beginMoves(tx, moves, { now, rng });
-        for (const one of ending) endRebalance(tx, one.id, obstacleOf(one) ?? "");
+        for (const one of ending) endRebalance(tx, one.id, obstacleOf(tx, one) ?? "");
         for (const { id } of starting) {
           const service = tx.get("service", id);
           if (service === undefined || service.rebalance?.state === "moving") continue;
@@ -158,7 +158,7 @@ export class RebalanceLoop {
 /** The services with `skep.rebalance=auto` that have tasks to move. */
 function automaticStarts(tx: ReadTx, now: Instant): readonly Service[] {
   const services = [...tx.all("service")].filter(
-    (service) => isAutomatic(service) && obstacleOf(service) === undefined,
+    (service) => isAutomatic(service) && obstacleOf(tx, service) === undefined,
   );
   if (services.length === 0) return [];
   const moves = planRebalance(tx, services, Number.POSITIVE_INFINITY, now);

@@ -9,6 +9,7 @@ import { tally } from "../../shared/tally.ts";
 import { type Movable, type Move, planMoves } from "../scheduler/rebalance.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { clusterWaits, staysAtHome } from "../volumes/policy.ts";
 import { newTask } from "./new-task.ts";
 import { isUnreachable, modeOf, restartRulesOf } from "./policy.ts";
 import type { SlotMove } from "./slot-move.ts";
@@ -22,9 +23,11 @@ export function isAutomatic({ spec }: Service): boolean {
   return spec.Labels?.[REBALANCE_LABEL] === "auto";
 }
 
-export function obstacleOf({ spec, updateStatus }: Service): string | undefined {
+export function obstacleOf(tx: ReadTx, service: Service): string | undefined {
+  const { spec, updateStatus } = service;
   if (modeOf(spec) !== "replicated") return "only replicated services can be rebalanced";
   if (restartRulesOf(spec).condition === "none") return "its tasks must run only once";
+  if (staysAtHome(service, clusterWaits(tx))) return "its tasks run where their volumes are";
   const state = updateStatus?.state ?? "completed";
   // An update has the scheduler place the tasks again anyway.
   return state.endsWith("completed") ? undefined : "its update has not ended";

@@ -4,6 +4,7 @@
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { desire } from "./orchestrator-actions.ts";
@@ -15,6 +16,7 @@ export function runsUntilReplaced({ view, context }: Plan, service: Service, tas
   return (
     view.mode === "replicated" &&
     service.spec.UpdateConfig?.Order === "start-first" &&
+    !hasOneWriter(service, context.waitsForVolumes) &&
     task.status.state === "running" &&
     !isUnreachable(context.nodes.get(task.nodeId)) &&
     restartRulesOf(service.spec).condition !== "none"

@@ -58,7 +58,8 @@ export function planUpdate(
     }
     view.update = newUpdateRun(service.specVersion, stale, starting);
   }
-  const input: Input = { plan, service, rules: updateRulesOf(service), run: view.update };
+  const rules = updateRulesOf(service, plan.context.waitsForVolumes);
+  const input: Input = { plan, service, rules, run: view.update };
   if (maybeFail(input, touched)) return;
   settleInFlight(input, touched);
   if (maybeTimeOut(input, touched)) return;
@@ -173,6 +174,13 @@ function free(run: UpdateRun, key: string): void {
 }
 
 function settle({ plan, rules, run }: Input, slot: Slot, task: Task): void {
+  // The update began as start-first, and now its task waits for the end of the old one.
+  if (!rules.startFirst && task.status.state === "pending" && isWanted(task)) {
+    const old = slot.tasks.filter(
+      (one) => isWanted(one) && plan.view.isDirty(one, plan.context.nodes),
+    );
+    plan.act(...old.map((one) => desire(one, "shutdown")));
+  }
   const gone = !isWanted(task) && !isTerminal(task.status.state);
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);

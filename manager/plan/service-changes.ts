@@ -12,6 +12,7 @@ import { updateRulesOf } from "../orchestrator/policy.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
+import { clusterWaits } from "../volumes/policy.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { fieldChanges } from "./field-changes.ts";
@@ -71,7 +72,7 @@ function serviceChange(
   if (isSame && Tasks.length === 0 && waiting.length === 0) return [];
   const count = (action: PlannedTask["Action"]): number =>
     Tasks.filter(({ Action }) => Action === action).length;
-  const rules = updateRulesOf(service);
+  const rules = updateRulesOf(service, clusterWaits(tx));
   const stopsEarly = waiting.length > 0 || isHeldBack(service);
   return [
     {
