@@ -22,6 +22,8 @@ export interface RunnableTask {
   readonly networking?: ContainerNetworking;
   /** Called every few seconds while an image arrives. */
   readonly onProgress?: (text: string) => void;
+  /** Called after a pull. Rejects if the container must not be created now. */
+  readonly beforeCreate?: () => Promise<void>;
 }
 
 /** A bridge or macvlan that each node has separately. */
@@ -151,6 +153,8 @@ export interface Runtime {
   remove(taskId: TaskId, signal: AbortSignal): Promise<void>;
   /** Leaves out other nodes that share the engine. */
   list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]>;
+  /** See shared/domain/volume-identity.ts. Absent if the runtime keeps no volumes. */
+  volumeIdentity?(name: string, signal: AbortSignal): Promise<string>;
   /** Sends a "resync" after the engine's restart. */
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void };
   usage(taskIds: readonly TaskId[], signal: AbortSignal): Promise<readonly UsageSample[]>;

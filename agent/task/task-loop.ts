@@ -1,7 +1,11 @@
 /** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
-import type { Clock, Timer } from "../../shared/clock.ts";
+import type { Timer } from "../../shared/clock.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
-import { compareTaskStates, type DesiredState } from "../../shared/domain/task-state.ts";
+import {
+  compareTaskStates,
+  type DesiredState,
+  isTerminal,
+} from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
@@ -13,7 +17,6 @@ import {
   type HealthStatus,
   type Observed,
   type RunnableTask,
-  type Runtime,
   TaskRejected,
 } from "../runtime/runtime.ts";
 import {
@@ -23,12 +26,11 @@ import {
   type Verdict,
   verdictOfError,
 } from "./next-step.ts";
+import { TaskVolumes, type VolumeHost } from "./volumes-driver.ts";
 
-export interface TaskHost {
-  readonly runtime: Runtime;
+export interface TaskHost extends VolumeHost {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
-  readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
   /** Aborts when the agent stops. */
@@ -68,6 +70,8 @@ export class TaskLoop {
   #networking: Networking;
   /** Undefined until this agent has attached the task. */
   #attached: ContainerNetworking | undefined;
+  /** Only for a task whose volumes have a home. */
+  #volumes: TaskVolumes | undefined;
   #operation: { readonly kind: EngineStep["kind"]; readonly abort: AbortController } | undefined;
   /** For all steps that only the agent's stop ends, since a new signal costs more than a step. */
   readonly #untilClosed = new AbortController();
@@ -88,6 +92,14 @@ export class TaskLoop {
 
   get observed(): Observed | undefined {
     return this.#observed === "unasked" ? undefined : this.#observed;
+  }
+
+  /** The task should have ended, but its container runs, or may. */
+  get lingers(): boolean {
+    const ends = this.#gone || this.#desired === "shutdown" || this.#desired === "remove";
+    if (!ends && !isTerminal(this.#status.state)) return false;
+    const isUnknown = this.#observed === "unasked" || this.#operation?.kind === "start";
+    return isUnknown || this.observed?.state === "running";
   }
 
   /** The manager may report a later state, such as orphaned, which is final. */
@@ -194,6 +206,7 @@ export class TaskLoop {
       timestampMs: this.#host.clock.now(),
       ...(container && { container }),
       ...(ports.length > 0 && { ports }),
+      ...(this.#volumes && { volumes: this.#volumes.found }),
     };
     this.#failures = 0;
     this.#host.onStatus(this.id, this.#status);
@@ -248,6 +261,7 @@ export class TaskLoop {
         this.#attached = undefined;
         return this.observed;
       case "prepare":
+        if (this.#host.checksOf(this.id).length > 0) await this.#awaitVolumes(signal);
         await this.#attach(signal);
         break;
       case "stop":
@@ -261,6 +275,15 @@ export class TaskLoop {
         break;
     }
     return slots[step.kind].run(() => this.#execute(step, signal), signal);
+  }
+
+  async #awaitVolumes(signal: AbortSignal): Promise<void> {
+    const volumes = new TaskVolumes(this.#host, this.id);
+    this.#volumes = volumes;
+    await volumes.wait((err) => {
+      if (signal.aborted || this.#status.state !== "preparing") return;
+      this.#become({ state: "preparing", message: "preparing", ...(err && { err }) });
+    }, signal);
   }
 
   async #attach(signal: AbortSignal): Promise<void> {
@@ -294,7 +317,7 @@ export class TaskLoop {
         const runnable = this.#host.runnable(this.id);
         const onProgress = (text: string): void => this.#showProgress(text, signal);
         const prepared = { ...runnable, ...(networking && { networking }), onProgress };
-        return await runtime.prepare(prepared, signal);
+        return await (this.#volumes ?? runtime).prepare(prepared, signal);
       },
       start: () => runtime.start(this.id, signal),
       stop: async () => {

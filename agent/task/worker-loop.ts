@@ -3,6 +3,7 @@
  * Works without managers.
  */
 import type { Clock } from "../../shared/clock.ts";
+import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type Driver } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
@@ -97,6 +98,8 @@ export class TaskWorker {
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
         defaultLogDriver: this.#defaultLogDriver,
       }),
+      checksOf: (id) => this.#assignment.tasks.get(id)?.task.volumes ?? [],
+      writerOf: (id, volume) => this.#writerOf(id, volume),
       stopOf: (id) => {
         const remembered = this.#stopping.get(id);
         if (remembered !== undefined) return remembered;
@@ -117,6 +120,22 @@ export class TaskWorker {
         this.#save({ kind: "gone", id });
       },
     };
+  }
+
+  /** Other services may share the volume. A task that is no longer assigned may be of any. */
+  async #writerOf(id: TaskId, volume: string): Promise<TaskId | undefined> {
+    await this.#sweeping;
+    const own = this.#assignment.tasks.get(id)?.task;
+    for (const loop of this.#loops.values()) {
+      if (loop.id === id || !loop.lingers) continue;
+      const other = this.#host.attachable(loop.id);
+      if (other === undefined) return loop.id;
+      const { task, spec } = other;
+      if (task.serviceId !== own?.serviceId && task.desiredState !== "remove") continue;
+      const volumes = localVolumesOf(spec, task.serviceId, task.slot);
+      if (volumes.some(({ name, writes }) => writes && name === volume)) return loop.id;
+    }
+    return undefined;
   }
 
   /** Continues the tasks on disk until `signal` aborts. */

@@ -51,6 +51,7 @@ import {
 } from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
+import { volumeIdentity } from "./volumes-driver.ts";
 
 export interface DockerRuntimeOptions {
   /** `unix:///run/docker.sock` or `tcp://host:port`. */
@@ -138,6 +139,7 @@ export class DockerRuntime implements Runtime {
       ...(logDriver !== undefined && { logDriver }),
     });
     return this.#slots.run(signal, async () => {
+      await runnable.beforeCreate?.();
       // Can't be aborted: the engine would create the container anyway.
       this.#containerIds.set(id, await this.#createOrAdopt(id, plan, new AbortController().signal));
       signal.throwIfAborted();
@@ -282,6 +284,10 @@ export class DockerRuntime implements Runtime {
     if (this.#knownIds === "some") this.#knownIds = "all";
     await this.#options.files.keepOnly(new Set([...tasks, ...this.#preparing]));
     return askOfEach(tasks, signal, (taskId) => this.inspect(taskId, signal));
+  }
+
+  volumeIdentity(name: string, signal: AbortSignal): Promise<string> {
+    return volumeIdentity(this.#client, name, signal);
   }
 
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void } {

@@ -2,6 +2,7 @@
  * The runtime for machines without a container engine. A task is a process whose parent is the
  * shim, so it survives the agent. See README.md.
  */
+
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as os from "node:os";
 import { join } from "node:path";
@@ -44,6 +45,7 @@ import { portEnv } from "./process-plan.ts";
 import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
+import { volumeIdentity } from "./volume-identity-driver.ts";
 
 export interface ProcessRuntimeOptions {
   readonly dataRoot: string;
@@ -309,6 +311,10 @@ export class ProcessRuntime implements Runtime {
       if (one !== undefined) found.push(one);
     }
     return found;
+  }
+
+  async volumeIdentity(name: string): Promise<string> {
+    return volumeIdentity(this.#options.dataRoot, name);
   }
 
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void } {

@@ -1,0 +1,106 @@
+/**
+ * Prepares a task whose volumes have a home here. A runtime makes an empty volume where it finds
+ * none, so the task waits, and says why, until each volume is the one that had the data.
+ */
+import type { Clock } from "../../shared/clock.ts";
+import type { FoundVolume, VolumeCheck } from "../../shared/domain/objects.ts";
+import type { Mount } from "../../shared/domain/spec.ts";
+import { CREATOR_LABEL, faultOf, faultText, MISSING } from "../../shared/domain/volume-identity.ts";
+import type { TaskId } from "../../shared/ids.ts";
+import { sleep } from "../../shared/node/sleep.ts";
+import type { Observed, RunnableTask, Runtime } from "../runtime/runtime.ts";
+
+export interface VolumeHost {
+  readonly runtime: Runtime;
+  readonly clock: Clock;
+  readonly node: { readonly hostname: string };
+  /** They change when the operator forgets a home. */
+  checksOf(id: TaskId): readonly VolumeCheck[];
+  /** A task of this node that should have ended, and may still write the volume. */
+  writerOf(id: TaskId, volume: string): Promise<TaskId | undefined>;
+}
+
+const LOOK_AGAIN_MS = 1_000;
+
+export class TaskVolumes {
+  readonly #host: VolumeHost;
+  readonly #id: TaskId;
+  /** For the task's status. Empty until the first look. */
+  found: readonly FoundVolume[] = [];
+
+  constructor(host: VolumeHost, id: TaskId) {
+    this.#host = host;
+    this.#id = id;
+  }
+
+  /** @param onReason hears each new reason to wait, and undefined when the wait is over */
+  async wait(onReason: (reason: string | undefined) => void, signal: AbortSignal): Promise<void> {
+    for (let told: string | undefined; ; ) {
+      const reason = (await this.#look(signal)) ?? (await this.#writerReason());
+      if (reason !== told) onReason(reason);
+      if (reason === undefined) return;
+      told = reason;
+      await sleep(this.#host.clock, LOOK_AGAIN_MS, signal);
+      signal.throwIfAborted();
+    }
+  }
+
+  /** Call `wait` first. Marks the volumes that the runtime makes, and notes what the task got. */
+  async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
+    // A pull may take minutes.
+    const beforeCreate = async (): Promise<void> => {
+      const fault = await this.#look(signal);
+      if (fault !== undefined) throw new Error(fault);
+    };
+    const marked = withMarks(runnable, this.#missing());
+    const observed = await this.#host.runtime.prepare({ ...marked, beforeCreate }, signal);
+    const made = this.#missing();
+    await this.#look(signal);
+    this.found = this.found.map((one) => ({ ...one, isNew: made.includes(one.name) }));
+    return observed;
+  }
+
+  #missing(): readonly string[] {
+    return this.found.filter(({ identity }) => identity === MISSING).map(({ name }) => name);
+  }
+
+  /** Returns why the task must not start with what is there. */
+  async #look(signal: AbortSignal): Promise<string | undefined> {
+    const { runtime, node } = this.#host;
+    if (runtime.volumeIdentity === undefined) return undefined;
+    const found: FoundVolume[] = [];
+    let reason: string | undefined;
+    for (const check of this.#host.checksOf(this.#id)) {
+      const identity = await runtime.volumeIdentity(check.name, signal);
+      found.push({ name: check.name, identity, isNew: false });
+      const fault = faultOf(check, identity);
+      reason ??= fault && faultText(check.name, fault, node.hostname);
+    }
+    this.found = found;
+    return reason;
+  }
+
+  /** The managers give up a task whose node is silent for a day, but its container may run on. */
+  async #writerReason(): Promise<string | undefined> {
+    for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
+      const writer = oneWriter ? await this.#host.writerOf(this.#id, name) : undefined;
+      if (writer === undefined) continue;
+      return `waits for the end of task ${writer.slice(0, 12)}, which may still write volume ${name}`;
+    }
+    return undefined;
+  }
+}
+
+/** An engine gives a mount's labels to the volume only when it makes the volume. */
+function withMarks(runnable: RunnableTask, names: readonly string[]): RunnableTask {
+  const { spec, task } = runnable;
+  const container = spec.TaskTemplate?.ContainerSpec;
+  if (names.length === 0 || container?.Mounts === undefined) return runnable;
+  const Mounts = container.Mounts.map((mount): Mount => {
+    if (mount.Type !== "volume" || !names.includes(mount.Source ?? "")) return mount;
+    const Labels = { ...mount.VolumeOptions?.Labels, [CREATOR_LABEL]: task.id };
+    return { ...mount, VolumeOptions: { ...mount.VolumeOptions, Labels } };
+  });
+  const TaskTemplate = { ...spec.TaskTemplate, ContainerSpec: { ...container, Mounts } };
+  return { ...runnable, spec: { ...spec, TaskTemplate } };
+}
