@@ -22,6 +22,7 @@ import { registerStack } from "./commands/stack.ts";
 import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
+import { registerVolume } from "./commands/volume.ts";
 import type { CliContext } from "./context.ts";
 import {
   currentContext,
@@ -46,7 +47,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerExec, registerFiles, registerImages],
   ],
   "Questions:": [registerPlan, registerTrace, registerObserve, registerUi],
-  "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup],
+  "Cluster:": [registerCluster, registerNode, registerNetwork, registerVolume, registerBackup],
   "Other:": [registerLocal],
 };
 

@@ -6,6 +6,7 @@ import { RebalanceLoop } from "./orchestrator/rebalance-loop.ts";
 import { startStartOrder } from "./orchestrator/start-order-loop.ts";
 import { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
 import type { DutyOptions } from "./store/duty.ts";
+import { startHomes } from "./volumes/homes-loop.ts";
 
 export interface DecidingOptions extends DutyOptions {
   readonly rng: Rng;
@@ -18,6 +19,7 @@ export function startDeciding(options: DecidingOptions, signal: AbortSignal): Sc
   new AllocatorLoop(options).start(signal);
   const scheduler = new SchedulerLoop(options);
   scheduler.start(signal);
+  startHomes(options, signal);
   startFileRollout(options, signal);
   return scheduler;
 }

@@ -135,6 +135,7 @@ function firstCluster(options: InitOptions, id: ClusterId, root: KeyPair): Clust
     removedNodes: [],
     networkKeys: [],
     encryptionKeyLamport: 0,
+    waitsForVolumes: true,
   };
 }
 

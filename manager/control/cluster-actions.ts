@@ -3,6 +3,7 @@ import type { skep } from "../../proto/messages.ts";
 import type { Instant } from "../../shared/clock.ts";
 import { parseJson, refuse } from "../../shared/document.ts";
 import type { WriteTx } from "../store/types.ts";
+import { forgetVolumes, setVolumePolicy } from "../volumes/actions.ts";
 import type { DecodedRequest } from "./requests.ts";
 
 export type ClusterActionRequest = DecodedRequest<skep.v1.ClusterActionRequest.$Properties>;
@@ -12,7 +13,10 @@ type Act = (tx: WriteTx, now: Instant) => readonly string[];
 /** Parses an action's arguments. */
 export type ClusterAction = (document: unknown) => Act;
 
-const ACTIONS: ReadonlyMap<string, ClusterAction> = new Map<string, ClusterAction>([]);
+const ACTIONS: ReadonlyMap<string, ClusterAction> = new Map<string, ClusterAction>([
+  ["forget-volumes", forgetVolumes],
+  ["set-volume-policy", setVolumePolicy],
+]);
 
 export function parseClusterAction({ action, argumentsJson }: ClusterActionRequest): Act {
   const parse = ACTIONS.get(action);

@@ -2,6 +2,7 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "../store/types.ts";
+import { volumeWarnings } from "../volumes/warnings.ts";
 import { checkPorts, checkReferences } from "./service-references.ts";
 
 /**
@@ -17,7 +18,7 @@ export type ServiceCheck = (
   stored: Service | undefined,
 ) => readonly string[];
 
-const CHECKS: readonly ServiceCheck[] = [];
+const CHECKS: readonly ServiceCheck[] = [volumeWarnings];
 
 export const checkService: ServiceCheck = (tx, spec, stored) => {
   checkReferences(tx, spec);

@@ -258,6 +258,7 @@ function same(sent: Task, task: Task): boolean {
       sameList(sent.networks, task.networks) &&
       sameList(sent.endpointPorts, task.endpointPorts) &&
       sameList(sent.assignedGeneric, task.assignedGeneric) &&
+      sent.volumes === task.volumes &&
       sent.ownSpec === task.ownSpec)
   );
 }

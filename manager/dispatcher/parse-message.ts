@@ -45,6 +45,7 @@ const MAX_SKIPPED = Object.keys(TASK_STATES).length;
 const MAX_USAGES = 20_000;
 const MAX_HEALTH_EVENTS = 1_000;
 const MAX_PORTS = 1_000;
+const MAX_VOLUMES = 1_000;
 const MAX_MESSAGE = 512;
 const MAX_ERROR = 2_048;
 const MAX_HEALTH_OUTPUT = 4_096;
@@ -120,7 +121,13 @@ function parseUpdate(wire: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus
     state: parseState("skipped.state", one.state),
     timestampMs: amount(one.timestampMs),
   }));
-  return { taskId: (taskId ?? "") as TaskId, status: parsed, skipped };
+  const volumes = listOf("status.volumes", status?.volumes, MAX_VOLUMES).map((one) => ({
+    name: plainLine(one.name ?? "", MAX_MESSAGE),
+    identity: plainLine(one.identity ?? "", MAX_CONTAINER_ID),
+    isNew: one.isNew === true,
+  }));
+  const update = { taskId: (taskId ?? "") as TaskId, status: parsed, skipped };
+  return volumes.length === 0 ? update : { ...update, volumes };
 }
 
 function parseState(field: string, number: number | null | undefined): TaskState {

@@ -3,17 +3,19 @@
 import type { Instant } from "../../shared/clock.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
-import type { Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
+import type { FoundVolume, Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
+import { noteVolumes } from "../volumes/reports.ts";
 
 export interface ReportedStatus {
   readonly taskId: TaskId;
   readonly status: TaskStatus;
   /** Earlier states that the agent did not report by themselves. */
   readonly skipped?: readonly StateTime[];
+  readonly volumes?: readonly FoundVolume[];
 }
 
 export interface StatusBatch {
@@ -57,7 +59,7 @@ export function applyStatuses(
   { nodeId, updates }: Pick<StatusBatch, "nodeId" | "updates">,
   now: Instant,
 ): void {
-  for (const { taskId, status, skipped = [] } of updates) {
+  for (const { taskId, status, skipped = [], volumes } of updates) {
     const task = tx.get("task", taskId);
     if (task === undefined || task.nodeId !== nodeId || !counts(task.status, status)) continue;
     const after = copyTask(task);
@@ -65,6 +67,7 @@ export function applyStatuses(
     const milestones = milestonesAfter(task, [...skipped, status], now);
     if (milestones.length > 0) after.milestonesMs = milestones;
     tx.update("task", after);
+    if (task.volumes !== undefined) noteVolumes(tx, task, after, volumes);
   }
 }
 

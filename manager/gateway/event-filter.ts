@@ -4,8 +4,8 @@ import type { Filters } from "../../shared/node/docker-query.ts";
 import type { SwarmEvent } from "./ports.ts";
 
 /** Swarm's events never match these. */
-const LOCAL_FILTERS = ["container", "image", "volume", "plugin", "daemon"] as const;
-const OBJECT_FILTERS = ["node", "service", "network", "secret", "config"] as const;
+const LOCAL_FILTERS = ["container", "image", "plugin", "daemon"] as const;
+const OBJECT_FILTERS = ["node", "service", "network", "secret", "config", "volume"] as const;
 
 export function eventMatches(filters: Filters, event: SwarmEvent): boolean {
   if (LOCAL_FILTERS.some((name) => filters.has(name))) return false;

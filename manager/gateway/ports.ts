@@ -35,7 +35,7 @@ export interface LogReader {
 }
 
 export interface SwarmEvent {
-  readonly type: EventTable;
+  readonly type: EventTable | "volume";
   readonly action: "create" | "update" | "remove";
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;

@@ -15,6 +15,7 @@ import { STREAM_ROUTES } from "./stream-routes.ts";
 import { SWARM_ROUTES } from "./swarm-routes.ts";
 import { SYSTEM_ROUTES } from "./system-routes.ts";
 import { UI_TOKEN_ROUTES } from "./ui-token-routes.ts";
+import { VOLUME_ROUTES } from "./volume-routes.ts";
 
 export const ROUTES: readonly Route[] = [
   ...SWARM_ROUTES,
@@ -28,6 +29,7 @@ export const ROUTES: readonly Route[] = [
   ...PLAN_ROUTES,
   ...REBALANCE_ROUTES,
   ...UI_TOKEN_ROUTES,
+  ...VOLUME_ROUTES,
 ];
 
 type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promise<ApiAnswer>;

@@ -6,9 +6,10 @@ import { isSame } from "../is-same.ts";
 import { changedRuns } from "../orchestrator/schedule.ts";
 import { hasEvents } from "../store/schema.ts";
 import type { Change, EventTable } from "../store/types.ts";
+import { homeEvent } from "../volumes/event.ts";
 
 export interface SwarmEvent {
-  readonly type: EventTable;
+  readonly type: EventTable | "volume";
   readonly action: "create" | "update" | "remove";
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -81,7 +82,7 @@ function nodeAttributes(before: Node, after: Node): Attributes {
   return attributes;
 }
 
-type Named = Extract<Change, { table: SwarmEvent["type"] }>;
+type Named = Extract<Change, { table: EventTable }>;
 
 function attributesOf(change: Named): Attributes {
   if (change.kind === "update") {
@@ -109,6 +110,11 @@ function isAllocation(change: Named): boolean {
   );
 }
 
+function describe(change: Change): Pick<SwarmEvent, "type" | "action" | "attributes"> | undefined {
+  if (!isNamed(change) || isAllocation(change)) return undefined;
+  return { type: change.table, action: change.kind, attributes: attributesOf(change) };
+}
+
 /** The same on every manager. */
 export interface ChangePlace {
   readonly index: number;
@@ -117,15 +123,12 @@ export interface ChangePlace {
 
 /** All managers derive the same events, except for the time of a removal, which is `now`. */
 export function eventsOf(change: Change, place: ChangePlace, now: Instant): readonly SwarmEvent[] {
-  if (!isNamed(change) || isAllocation(change)) return [];
-  const { table: type, kind: action } = change;
-  const object = change.after ?? change.before;
+  const described = change.table === "volumeHome" ? homeEvent(change) : describe(change);
+  if (described === undefined) return [];
   return [
     {
-      type,
-      action,
-      id: object.id,
-      attributes: attributesOf(change),
+      ...described,
+      id: (change.after ?? change.before).id,
       timeMs: change.after === undefined ? now : change.after.meta.updatedMs || now,
       timeNanos: (place.index * 100 + place.order) % 1_000_000,
     },
