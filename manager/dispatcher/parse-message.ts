@@ -44,7 +44,8 @@ const MAX_STATUSES = 1_000;
 const MAX_SKIPPED = Object.keys(TASK_STATES).length;
 const MAX_USAGES = 20_000;
 const MAX_HEALTH_EVENTS = 1_000;
-const MAX_PORTS = 1_000;
+/** A service may publish a whole range. statuses.ts keeps only the ports that it asks for. */
+const MAX_PORTS = 65_535;
 const MAX_MESSAGE = 512;
 const MAX_ERROR = 2_048;
 const MAX_HEALTH_OUTPUT = 4_096;

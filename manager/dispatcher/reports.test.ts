@@ -1,11 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Node, Task } from "../../shared/domain/objects.ts";
-import type { TaskState } from "../../shared/domain/task-state.ts";
+import { type TaskState, taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { node, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { CHANGES_A_WRITE } from "../store/types.ts";
 import { type NodeUpdate, NodeWrites, withUpdate } from "./node-writes.ts";
+import { parseMessage } from "./parse-message.ts";
 import { applyStatuses, StatusQueue } from "./statuses.ts";
 
 const n1 = "n1" as NodeId;
@@ -133,3 +134,27 @@ function descriptionOf(of: Node): NodeUpdate {
     description: Object.fromEntries(entries) as unknown as NonNullable<Node["description"]>,
   };
 }
+
+test("a task reports a whole range of ports, but no more than two for each of its own", async () => {
+  const range = Array.from({ length: 2_000 }, (_, i) => {
+    const [targetPort, publishedPort] = [10_000 + i, 10_000 + i];
+    return { name: "", protocol: "udp", targetPort, publishedPort, publishMode: "host" } as const;
+  });
+  const { store } = storeForTest();
+  const assigned = task("t1", "web", { nodeId: n1, state: "assigned" });
+  await store.update((tx) => tx.create("task", { ...assigned, endpointPorts: range }));
+  const report = async (ports: typeof range, timestampMs: number) => {
+    const status = {
+      state: taskStateNumber("running"),
+      timestampMs,
+      message: `${timestampMs}`,
+      ports,
+    };
+    const message = parseMessage({ statuses: { updates: [{ taskId: "t1", status }] } });
+    const updates = message.kind === "statuses" ? message.updates : [];
+    await store.update((tx) => applyStatuses(tx, { nodeId: n1, updates }, 10));
+    return store.view((tx) => tx.get("task", "t1" as TaskId))?.status.ports;
+  };
+  expect(await report(range, 1)).toEqual(range);
+  expect(await report([...range, ...range, ...range], 2)).toHaveLength(4_000);
+});

@@ -73,7 +73,7 @@ function ownStatus(task: Task, status: TaskStatus, now: Instant): TaskStatus {
   const { ports, timestampMs } = status;
   if (ports === undefined && timestampMs <= now) return status;
   const { ports: _, ...rest } = status;
-  const own = (ports ?? []).filter((port) => mayHave(task, port));
+  const own = ownPorts(task, ports ?? []);
   return {
     ...rest,
     timestampMs: Math.min(timestampMs, now),
@@ -81,15 +81,24 @@ function ownStatus(task: Task, status: TaskStatus, now: Instant): TaskStatus {
   };
 }
 
-function mayHave({ endpointPorts, networks }: Task, port: Port): boolean {
+function ownPorts({ endpointPorts, networks }: Task, ports: readonly Port[]): readonly Port[] {
   // A host process that publishes nothing has one port, for lookups by name.
-  if (endpointPorts.length === 0) return networks.length > 0 && port.protocol === "tcp";
-  return endpointPorts.some(
-    ({ protocol, targetPort, publishedPort, publishMode }) =>
-      protocol === port.protocol &&
-      targetPort === port.targetPort &&
-      (publishMode === "ingress" || publishedPort === 0 || publishedPort === port.publishedPort),
+  if (endpointPorts.length === 0) {
+    return networks.length > 0
+      ? ports.filter(({ protocol }) => protocol === "tcp").slice(0, 1)
+      : [];
+  }
+  const keyOf = (port: Port, published: number): string =>
+    `${published}:${port.targetPort}/${port.protocol}`;
+  // 0: the node chooses the port.
+  const asked = new Set(
+    endpointPorts.map((port) => keyOf(port, port.publishMode === "host" ? port.publishedPort : 0)),
   );
+  const own = ports.filter((port) =>
+    [0, port.publishedPort].some((n) => asked.has(keyOf(port, n))),
+  );
+  // An engine may choose one port for IPv4 and another for IPv6.
+  return own.slice(0, 2 * endpointPorts.length);
 }
 
 /** Only forward, and no earlier than ACCEPTED. */
