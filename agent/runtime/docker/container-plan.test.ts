@@ -97,10 +97,12 @@ describe("containerPlan", () => {
     expect("Entrypoint" in body).toBe("Entrypoint" in expected);
   });
 
-  test("passes a start interval to an engine that supports it", () => {
+  test.each(["1.41", "1.44"])("passes on options that protect nothing to API %s", (apiVersion) => {
     const Healthcheck = { Test: ["CMD", "x"], StartInterval: 5 };
-    expect(planOf({ Healthcheck }, { context: { apiVersion: "1.44" } }).body).toMatchObject({
+    const Mounts = [{ Target: "/x", BindOptions: { ReadOnlyNonRecursive: true } }];
+    expect(planOf({ Healthcheck, Mounts }, { context: { apiVersion } }).body).toMatchObject({
       Healthcheck,
+      HostConfig: { Mounts },
     });
   });
 
@@ -307,16 +309,6 @@ describe("containerPlan", () => {
       "a subpath on an old engine",
       { Mounts: [{ Type: "volume", Target: "/x", VolumeOptions: { Subpath: "y" } }] },
       /Subpath: "y" needs an engine with API 1.45; this one speaks 1.41/,
-    ],
-    [
-      "a start interval on an old engine",
-      { Healthcheck: { Test: ["CMD", "x"], StartInterval: 5 } },
-      /Healthcheck.StartInterval: needs an engine with API 1.44; this one speaks 1.41/,
-    ],
-    [
-      "a mount with writable submounts on an old engine",
-      { Mounts: [{ Target: "/x", BindOptions: { ReadOnlyNonRecursive: true } }] },
-      /Mounts\[0\].BindOptions.ReadOnlyNonRecursive: needs an engine with API 1.44/,
     ],
     [
       "a mount with read-only submounts on an old engine",

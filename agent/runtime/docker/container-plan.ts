@@ -4,7 +4,6 @@ import {
   type ContainerSpec,
   DEFAULTS,
   type Driver,
-  type HealthConfig,
   type Labels,
   type Mount,
   type ResourceRequirements,
@@ -56,7 +55,6 @@ const PREDEFINED: readonly string[] = [HOST_NETWORK, "none", "bridge"];
  * request.
  */
 const ENDPOINTS_SINCE = "1.44";
-const START_INTERVAL_SINCE = "1.44";
 const RECURSIVE_READ_ONLY_SINCE = "1.44";
 const SUBPATH_SINCE = "1.45";
 const TMPFS_OPTIONS_SINCE = "1.46";
@@ -140,7 +138,8 @@ const FIELDS: Translations = {
     host: { Mounts: mounts.map((mount, index) => engineMount(mount, index, apiVersion)) },
   }),
   StopGracePeriod: (period) => ({ body: { StopTimeout: Math.ceil(period / 1e9) } }),
-  Healthcheck: (check, apiVersion) => ({ body: { Healthcheck: healthcheck(check, apiVersion) } }),
+  // An older engine ignores StartInterval, and the manager warns of that.
+  Healthcheck: (Healthcheck) => ({ body: { Healthcheck } }),
   Hosts: (hosts) => ({ host: { ExtraHosts: hosts.flatMap(extraHosts) } }),
   DNSConfig: ({ Nameservers, Search, Options }) => ({
     host: { Dns: Nameservers, DnsSearch: Search, DnsOptions: Options },
@@ -230,13 +229,6 @@ export function genericResourceEnv(task: Task): readonly string[] {
   return [...values].map(([key, list]) => `DOCKER_RESOURCE_${key}=${list.join(",")}`);
 }
 
-function healthcheck(config: HealthConfig, apiVersion: string): object {
-  if (config.StartInterval) {
-    requireApi("ContainerSpec.Healthcheck.StartInterval:", START_INTERVAL_SINCE, apiVersion);
-  }
-  return config;
-}
-
 /** An older engine would ignore the option without a word. */
 function requireApi(option: string, since: string, apiVersion: string): void {
   if (speaks(apiVersion, since)) return;
@@ -313,9 +305,10 @@ function engineMount(mount: Mount, index: number, apiVersion: string): object {
   if ((mount.TmpfsOptions?.Options ?? []).length > 0) {
     requireApi(`${field}.TmpfsOptions.Options:`, TMPFS_OPTIONS_SINCE, apiVersion);
   }
-  for (const option of ["ReadOnlyNonRecursive", "ReadOnlyForceRecursive"] as const) {
-    if (mount.BindOptions?.[option] !== true) continue;
-    requireApi(`${field}.BindOptions.${option}:`, RECURSIVE_READ_ONLY_SINCE, apiVersion);
+  // ReadOnlyNonRecursive asks for what an older engine does anyway.
+  if (mount.BindOptions?.ReadOnlyForceRecursive === true) {
+    const option = `${field}.BindOptions.ReadOnlyForceRecursive:`;
+    requireApi(option, RECURSIVE_READ_ONLY_SINCE, apiVersion);
   }
   return { ...mount, Type: type };
 }

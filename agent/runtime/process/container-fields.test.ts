@@ -14,10 +14,9 @@ describe("refuses an unsupported option and names its field", () => {
     ["--cap-add NET_ADMIN,SYS_TIME", { CapabilityAdd: ["NET_ADMIN", "SYS_TIME"] }],
     ["--cap-drop ALL", { CapabilityDrop: ["ALL"] }, root],
     ["--sysctl net.core.somaxconn=9", { Sysctls: { "net.core.somaxconn": "9" } }],
-    ["--dns Search=lan", { DNSConfig: { Nameservers: [], Search: ["lan"] } }],
+    ["--dns 192.0.2.1", { DNSConfig: { Nameservers: ["192.0.2.1"], Search: ["lan"] } }],
     ["--host 1.2.3.4 a", { Hosts: ["1.2.3.4 a"] }],
     ["--tty", { TTY: true }],
-    ["stdin_open", { OpenStdin: true }],
     ["--isolation hyperv", { Isolation: "hyperv" }],
     [
       "--security-opt seccomp=custom",
@@ -68,4 +67,12 @@ test("refuses limits without cgroups, and any swap limit", () => {
     /^--memory-swap 5/,
   );
   expect(refusalOf({}, { MemorySwappiness: -1 }, confined)).toBeUndefined();
+});
+
+test("accepts the options that protect nothing, with which version 0.1.0 ran a task", () => {
+  const DNSConfig = { Search: ["lan"], Options: ["ndots:2"] };
+  const spec = { DNSConfig, OpenStdin: true, Init: true, OomScoreAdj: 5 };
+  expect(
+    refusalOf({ ...spec, Isolation: "process" }, { MemorySwappiness: 10 }, user),
+  ).toBeUndefined();
 });

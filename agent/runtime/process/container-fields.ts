@@ -23,6 +23,11 @@ type Rules<Document> = {
 };
 
 const applied = (): undefined => undefined;
+/**
+ * For an option that protects nothing, and with which services of version 0.1.0 ran. The manager
+ * warns where it has no effect (manager/control/ignored-options.ts).
+ */
+const appliedIfPossible = applied;
 
 /** @param option as the docker CLI or a stack file names it */
 function refused(option: string, why = "the process runtime cannot apply it"): Rule<unknown> {
@@ -46,10 +51,10 @@ const CONTAINER: Rules<ContainerSpec> = {
   Groups: byRoot("--group"),
   Privileges: applied,
   // Process 1 of the namespaces already reaps orphans.
-  Init: byRoot("--init"),
+  Init: appliedIfPossible,
   StopSignal: applied,
   TTY: refused("--tty"),
-  OpenStdin: refused("stdin_open"),
+  OpenStdin: appliedIfPossible,
   ReadOnly: (value, how) =>
     how.taskIsRoot
       ? refused("--read-only", "a process of the user root sees the host's files")(value, how)
@@ -58,15 +63,16 @@ const CONTAINER: Rules<ContainerSpec> = {
   StopGracePeriod: applied,
   Healthcheck: applied,
   Hosts: refused("--host"),
-  DNSConfig: refused("--dns"),
+  DNSConfig: ({ Nameservers }, how) =>
+    isSet(Nameservers) ? refused("--dns")(Nameservers, how) : undefined,
   Secrets: byRoot("--secret"),
   Configs: byRoot("--config"),
-  Isolation: (value, how) => (value === "default" ? undefined : refused("--isolation")(value, how)),
+  Isolation: (value, how) => (value === "hyperv" ? refused("--isolation")(value, how) : undefined),
   Sysctls: refused("--sysctl"),
   CapabilityAdd: refused("--cap-add"),
   CapabilityDrop: (value, how) => (how.taskIsRoot ? refused("--cap-drop")(value, how) : undefined),
   Ulimits: applied,
-  OomScoreAdj: byRoot("--oom-score-adj"),
+  OomScoreAdj: appliedIfPossible,
 };
 
 /** Only disabling these is possible. */
@@ -88,8 +94,7 @@ const RESOURCES: Rules<ResourceRequirements> = {
       : refused("--limit-*", "skepd can make no cgroups on this node")(value, how),
   Reservations: applied,
   SwapBytes: refused("--memory-swap"),
-  MemorySwappiness: (value, how) =>
-    value === -1 ? undefined : refused("--memory-swappiness")(value, how),
+  MemorySwappiness: appliedIfPossible,
 };
 
 export function refusalOf(

@@ -55,7 +55,7 @@ export function processPlan(runnable: RunnableTask, context: ProcessContext): La
         ? null
         : { ...context.hostFiles, readOnly: spec.ReadOnly === true },
     noNewPrivileges: !taskIsRoot || spec.Privileges?.NoNewPrivileges === true,
-    oomScoreAdj: spec.OomScoreAdj ?? (context.isRoot ? 0 : null),
+    oomScoreAdj: context.isRoot ? (spec.OomScoreAdj ?? 0) : null,
     hostname: spec.Hostname ?? "",
     ulimits: planUlimits(spec, taskIsRoot),
     mounts,
