@@ -61,6 +61,14 @@ export interface Launch {
   readonly logMaxBytes: number;
   readonly health: HealthPlan | null;
   readonly anonymousVolumes: readonly string[];
+  readonly failureHint?: FailureHint;
+}
+
+/** The likely reason, should the command fail. */
+export interface FailureHint {
+  readonly text: string;
+  /** Absent: for every failure but a signal. */
+  readonly exitCode?: number;
 }
 
 export interface LaunchPort {

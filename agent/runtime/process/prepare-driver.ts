@@ -1,14 +1,16 @@
 /** Creates a task's volumes, writes its secrets, and plans its start. */
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, statSync } from "node:fs";
 import { access, constants, mkdir, readFile, realpath } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
 import { taskTemplate } from "../docker/container-plan.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
 import { DEFAULT_PATH, type Launch, type LaunchRoot, type LaunchUser } from "./launch.ts";
 import { commandOf, ownedFiles, processPlan } from "./process-plan.ts";
+import { claimVolumes, finishClaims, ownerOf, volumeUsers } from "./root-volumes-driver.ts";
 import { isOwnId } from "./task-user.ts";
+import { failureHint } from "./unseen-files-driver.ts";
 
 export interface PrepareOptions {
   readonly folder: string;
@@ -16,25 +18,31 @@ export interface PrepareOptions {
   readonly files: TaskFiles;
   readonly isRoot: boolean;
   readonly cgroups: boolean;
+  readonly signal: AbortSignal;
 }
 
 export async function prepareLaunch(
   runnable: RunnableTask,
-  { folder, dataRoot, files, isRoot, cgroups }: PrepareOptions,
+  { folder, dataRoot, files, isRoot, cgroups, signal }: PrepareOptions,
 ): Promise<Launch> {
   const spec = taskTemplate(runnable).ContainerSpec ?? {};
   const volumeFolder = join(dataRoot, "process-volumes");
+  const volumes = namedVolumes(spec, volumeFolder);
+  const program = await programOf(spec);
   const facts = {
     ...{ isRoot, cgroups, volumeFolder, files: [] },
     accounts: { passwd: await textOf("/etc/passwd"), group: await textOf("/etc/group") },
     uidMap: await textOf("/proc/self/uid_map"),
-    hostFiles: await hostFiles(spec, dataRoot),
+    hostFiles: await hostFiles(program, dataRoot),
   };
+  const users = await volumeUsers(volumes, dirname(folder));
   // INVARIANT: no `await` until the volumes exist, because two replicas may share a new one.
-  const context = { ...facts, volumeOwner: volumeOwner(spec, volumeFolder, facts.uidMap) };
+  const context = { ...facts, volumeOwner: volumeOwner(volumes, facts.uidMap) };
   // A refused task must leave no files behind.
   const first = processPlan(runnable, context);
   ensureSources(first, volumeFolder, (uid) => isOwnId(uid, facts.uidMap) && !spec.User);
+  claimVolumes(first, Boolean(spec.User), users);
+  await finishClaims(users, signal);
   // First, because the agent deletes files of tasks without a folder.
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const placed = await files.place({
@@ -42,18 +50,19 @@ export async function prepareLaunch(
     secrets: ownedFiles(runnable.secrets, spec, first.user),
     configs: ownedFiles(runnable.configs, spec, first.user),
   });
-  return processPlan(runnable, { ...context, files: placed });
+  const launch = processPlan(runnable, { ...context, files: placed });
+  const hint = await failureHint(launch, program, [OWN_SETTINGS, dataRoot]);
+  return hint === undefined ? launch : { ...launch, failureHint: hint };
+}
+
+function namedVolumes(spec: ContainerSpec, folder: string): readonly string[] {
+  const volumes = (spec.Mounts ?? []).filter(({ Type, Source }) => Type === "volume" && Source);
+  return volumes.map(({ Source = "" }) => `${folder}/${Source}`);
 }
 
 /** Volumes outlive the user of their first task, so the next task reuses that user. */
-function volumeOwner(spec: ContainerSpec, folder: string, uidMap: string): number | null {
-  const volumes = (spec.Mounts ?? []).filter(({ Type, Source }) => Type === "volume" && Source);
-  const owners = volumes.map(({ Source = "" }) => ownerOf(join(folder, Source)));
-  return owners.find((uid) => uid !== undefined && isOwnId(uid, uidMap)) ?? null;
-}
-
-function ownerOf(path: string): number | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.uid;
+function volumeOwner(volumes: readonly string[], uidMap: string): number | null {
+  return volumes.map(ownerOf).find((uid) => uid !== undefined && isOwnId(uid, uidMap)) ?? null;
 }
 
 function ensureSources(
@@ -98,13 +107,9 @@ const OWN_SETTINGS = "/etc/skep";
 /** systemd-resolved makes it a link to /run. */
 const RESOLVER = "/etc/resolv.conf";
 
-async function hostFiles(
-  spec: ContainerSpec,
-  dataRoot: string,
-): Promise<Omit<LaunchRoot, "readOnly">> {
+async function hostFiles(program: string, dataRoot: string): Promise<Omit<LaunchRoot, "readOnly">> {
   const present = PROGRAMS.filter((path) => existsSync(path));
   const links = present.filter((path) => lstatSync(path).isSymbolicLink());
-  const program = await programOf(spec);
   const single = [program, await targetOf(program), await targetOf(RESOLVER)];
   const isInside = (path: string): boolean => PROGRAMS.some((one) => path.startsWith(`${one}/`));
   return {

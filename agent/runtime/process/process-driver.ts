@@ -44,6 +44,7 @@ import { portEnv } from "./process-plan.ts";
 import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
+import { errorOf } from "./unseen-files.ts";
 
 export interface ProcessRuntimeOptions {
   readonly dataRoot: string;
@@ -146,6 +147,7 @@ export class ProcessRuntime implements Runtime {
       files: this.#options.files,
       isRoot: this.#isRoot,
       cgroups: this.#hasCgroups,
+      signal,
     });
     if ((await readDocument(folder, "launch.json")) === null) {
       writeDocument(folder, "launch.json", launch);
@@ -406,7 +408,7 @@ function observed(
     health: state === "running" && launch.health !== null ? health : "none",
     exitCode: exit?.exitCode ?? 0,
     oomKilled: exit?.oomKilled ?? false,
-    error: exit?.error ?? "",
+    error: exit === null ? "" : errorOf(launch, exit),
     startedMs: started?.startedMs ?? null,
     finishedMs: exit?.finishedMs ?? null,
     ports:
