@@ -2,6 +2,7 @@
  * Turns the store's objects and changes into those of the live state. Only what a page shows: no
  * commands, no environment variables, no secrets.
  */
+import { labelProblem } from "../../shared/domain/label-values.ts";
 import type { Node, Port, Service, Task } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
@@ -49,6 +50,7 @@ export function liveService(service: Service): LiveService {
   const labels = spec.Labels ?? NO_LABELS;
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);
+  const invalidLabels = Object.keys(labels).filter((label) => labelProblem(spec, label));
   return {
     ...{ id, labels },
     name: spec.Name ?? id,
@@ -59,6 +61,7 @@ export function liveService(service: Service): LiveService {
     ports: (service.endpoint?.ports ?? []).map(portText),
     ...(update !== undefined && { update }),
     ...(waitsFor !== undefined && { waitsFor }),
+    ...(invalidLabels.length > 0 && { invalidLabels }),
     ...(schedule?.nextMs !== undefined && !schedule.paused && { nextRunMs: schedule.nextMs }),
     reservedCpus: (reserved?.NanoCPUs ?? 0) / NANOS,
     reservedBytes: reserved?.MemoryBytes ?? 0,

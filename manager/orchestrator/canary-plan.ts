@@ -1,4 +1,5 @@
 /** Plans an update's canary: which slots have it, and when the others may follow. */
+import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { canarySize, canaryWaitMs, isHeldBack, promoted } from "./canary.ts";
@@ -102,7 +103,7 @@ export function planWaitingCanary(
 }
 
 function messageOf({ spec }: Service, tasks: number, all: number): string {
-  const wait = spec.Labels?.["skep.update.canary.wait"];
+  const wait = labelOf(spec, "skep.update.canary.wait");
   const alone = wait === undefined ? "" : `; it goes on by itself after ${wait} of health`;
   const has = tasks === 1 ? "has" : "have";
   return (

@@ -3,26 +3,27 @@
  * health or for a user, and replaces the others then. `Service.canary` says how far it is.
  */
 import type { Instant } from "../../shared/clock.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Canary, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { parseDuration } from "../../shared/duration.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isFinished } from "./history.ts";
 
-export function hasCanary({ Labels: labels }: ServiceSpec): boolean {
-  return labels?.["skep.update.canary"] !== undefined;
+export function hasCanary(spec: ServiceSpec): boolean {
+  return labelOf(spec, "skep.update.canary") !== undefined;
 }
 
 /** @param slots all of the service */
-export function canarySize({ Labels: labels }: ServiceSpec, slots: number): number {
-  const size = labels?.["skep.update.canary"] ?? "";
+export function canarySize(spec: ServiceSpec, slots: number): number {
+  const size = labelOf(spec, "skep.update.canary") ?? "";
   const count = size.endsWith("%") ? (Number.parseInt(size, 10) * slots) / 100 : Number(size);
   return Math.min(Math.ceil(count), slots);
 }
 
 /** How long the canary must be healthy; undefined to wait for a user. */
-export function canaryWaitMs({ Labels: labels }: ServiceSpec): number | undefined {
-  return parseDuration(labels?.["skep.update.canary.wait"] ?? "");
+export function canaryWaitMs(spec: ServiceSpec): number | undefined {
+  return parseDuration(labelOf(spec, "skep.update.canary.wait") ?? "");
 }
 
 /** Whether only the canary's tasks may have the new spec. */

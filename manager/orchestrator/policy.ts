@@ -1,4 +1,5 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
+import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
@@ -39,7 +40,7 @@ export function isJob(mode: Mode): boolean {
 
 /** Such a job runs as its schedule says, and not when its spec changes. */
 export function isScheduled(spec: ServiceSpec): boolean {
-  return isJob(modeOf(spec)) && spec.Labels?.["skep.cron"] !== undefined;
+  return labelOf(spec, "skep.cron") !== undefined;
 }
 
 export interface RestartRules {
@@ -109,7 +110,7 @@ export function updateRulesOf(service: Service): UpdateRules {
     monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NANOS_A_MS,
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
     startFirst: (config.Order ?? DEFAULTS.update.Order) === "start-first",
-    timeoutMs: parseDuration(service.spec.Labels?.["skep.update.timeout"] ?? ""),
+    timeoutMs: parseDuration(labelOf(service.spec, "skep.update.timeout") ?? ""),
   };
 }
 

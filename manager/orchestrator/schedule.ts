@@ -4,6 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import { type CronTimes, parseCron } from "../../shared/cron.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import type { JobRun, JobSchedule, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { parseDuration } from "../../shared/duration.ts";
@@ -28,14 +29,15 @@ export interface ScheduleRules {
   readonly windowMs: number;
 }
 
-export function scheduleRulesOf({ Labels = {} }: ServiceSpec): ScheduleRules | undefined {
-  const expression = Labels[CRON];
+export function scheduleRulesOf(spec: ServiceSpec): ScheduleRules | undefined {
+  const expression = labelOf(spec, CRON);
   if (expression === undefined) return undefined;
   return {
     expression,
-    timezone: Labels[TIMEZONE] ?? "UTC",
-    overlap: (Labels["skep.cron.overlap"] ?? "skip") as ScheduleRules["overlap"],
-    windowMs: parseDuration(Labels["skep.cron.window"] ?? "") ?? DEFAULT_WINDOW_MS,
+    // Also one that this machine does not know: in UTC the job would run at the wrong times.
+    timezone: spec.Labels?.[TIMEZONE] ?? "UTC",
+    overlap: (labelOf(spec, "skep.cron.overlap") ?? "skip") as ScheduleRules["overlap"],
+    windowMs: parseDuration(labelOf(spec, "skep.cron.window") ?? "") ?? DEFAULT_WINDOW_MS,
   };
 }
 
@@ -45,11 +47,14 @@ function timesOf(spec: ServiceSpec): CronTimes | undefined {
   return rules && parseCron(rules.expression, rules.timezone);
 }
 
+export function hasSameTimes(a: ServiceSpec, b: ServiceSpec): boolean {
+  return [CRON, TIMEZONE].every((label) => a.Labels?.[label] === b.Labels?.[label]);
+}
+
 /** The schedule of a job with a new spec. A change of its times forgets the ticks before `now`. */
 export function scheduleOf(service: Service, now: Instant): JobSchedule {
   const { spec, previousSpec, schedule, jobLastExecutionMs: startedMs } = service;
-  const keeps = (label: string): boolean => spec.Labels?.[label] === previousSpec?.Labels?.[label];
-  if (schedule !== undefined && keeps(CRON) && keeps(TIMEZONE)) return schedule;
+  if (schedule !== undefined && hasSameTimes(spec, previousSpec ?? {})) return schedule;
   // A job that had no schedule may still run.
   const runs: readonly JobRun[] = startedMs === undefined ? [] : [{ startedMs, result: "running" }];
   return scheduledFrom({ paused: false, runs, ...schedule }, spec, now);

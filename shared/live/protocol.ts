@@ -48,6 +48,8 @@ export interface LiveService {
   /** As in `docker service ls`: `*:8080->80/tcp`. */
   readonly ports: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
+  /** The `skep.*` labels that an earlier release stored and that Skep cannot use. */
+  readonly invalidLabels?: readonly string[];
   readonly update?: LiveUpdate;
   /** Why no task has started yet. */
   readonly waitsFor?: string;

@@ -28,7 +28,8 @@ interface Action {
   readonly Form: ComponentType<ActionProps>;
 }
 
-const isScheduled = ({ labels }: LiveService): boolean => labels["skep.cron"] !== undefined;
+export const isScheduled = ({ labels, invalidLabels = [] }: LiveService): boolean =>
+  labels["skep.cron"] !== undefined && !invalidLabels.includes("skep.cron");
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   scale: { label: "Scale", isOffered: ({ replicas }) => replicas !== undefined, Form: Scale },
@@ -97,14 +98,17 @@ function Scale({ service, close }: ActionProps): JSX.Element {
   );
 }
 
-/** The spec as it is when the form opens. */
-function useSpec(id: string) {
+/** The spec as it is when the form opens, without the labels that have no effect. */
+function useSpec({ id, invalidLabels = [] }: LiveService) {
   const { value, problem } = useAnswer<ApiService>(`/services/${id}`, undefined);
-  return { spec: value?.Spec, problem };
+  const labels = Object.entries(value?.Spec.Labels ?? {});
+  const Labels = Object.fromEntries(labels.filter(([label]) => !invalidLabels.includes(label)));
+  return { spec: value && { ...value.Spec, Labels }, problem };
 }
 
-function Update({ service: { id, name }, tasks, close }: ActionProps): JSX.Element {
-  const { spec, problem } = useSpec(id);
+function Update({ service, tasks, close }: ActionProps): JSX.Element {
+  const { id, name } = service;
+  const { spec, problem } = useSpec(service);
   const before = spec && templateOf(spec);
   const image = useSignal<string | undefined>(undefined);
   const environment = useSignal<string | undefined>(undefined);
@@ -154,7 +158,7 @@ function Update({ service: { id, name }, tasks, close }: ActionProps): JSX.Eleme
 
 function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
   const { id, name, version } = service;
-  const { spec, problem } = useSpec(id);
+  const { spec, problem } = useSpec(service);
   const history = useAnswer<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`, version);
   const chosen = useSignal<number | undefined>(undefined);
   if (spec === undefined || history.value === undefined)
@@ -191,8 +195,9 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
   );
 }
 
-function Restart({ service: { id, name }, tasks, close }: ActionProps): JSX.Element {
-  const { spec, problem } = useSpec(id);
+function Restart({ service, tasks, close }: ActionProps): JSX.Element {
+  const { id, name } = service;
+  const { spec, problem } = useSpec(service);
   if (spec === undefined) return <Waiting problem={problem} />;
   return (
     <ActionForm

@@ -6,7 +6,7 @@ import { nodes, shownAt, taskName } from "../../cluster.ts";
 import { formatDuration, formatMoment } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { tasksOf } from "../service-tasks.ts";
-import { Actions } from "./actions.tsx";
+import { Actions, isScheduled } from "./actions.tsx";
 import { Runs, Versions } from "./history.tsx";
 import { portLink } from "./port-link.ts";
 import { slotRows } from "./slots.ts";
@@ -17,8 +17,7 @@ import { Waiting } from "./waiting.tsx";
 
 export function ServicePage({ service }: { readonly service: LiveService }): JSX.Element {
   const rows = slotRows(service, tasksOf(service), taskName);
-  const { update, labels } = service;
-  const isScheduled = labels["skep.cron"] !== undefined;
+  const { update } = service;
   return (
     <div class="service stack">
       <header class="stack">
@@ -38,7 +37,7 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
       <Waiting service={service} rows={rows} />
       <SlotsTable rows={rows} />
       {/* The managers keep these as they are now. */}
-      {isScheduled && moment.value === undefined && <Runs service={service} />}
+      {isScheduled(service) && moment.value === undefined && <Runs service={service} />}
       {moment.value === undefined && <Versions service={service} />}
     </div>
   );
