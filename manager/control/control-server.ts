@@ -3,7 +3,6 @@ import { controlService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
 import type { Method } from "../../proto/method.ts";
 import type { Instant } from "../../shared/clock.ts";
-import { parseJson, refuse } from "../../shared/document.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
@@ -38,6 +37,7 @@ import {
   removeNode,
   updateNode,
 } from "./node-writes.ts";
+import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
 import type {
   CreateRequest,
   DecodedRequest,
@@ -97,13 +97,6 @@ const LEADER_WAIT_MS = 5_000;
 /** A transfer of the lead takes tens of milliseconds. */
 const ASK_AGAIN_MS = 10;
 const RECONNECT_MS = 200;
-
-/**
- * The leader parses a document in one go, which delays heartbeats. An entry holds a service's spec
- * three times; files are in base64 here.
- */
-const MAX_DOCUMENT_BYTES = 1024 * 1024;
-const MAX_FILE_DOCUMENT_BYTES = 1.5 * 1024 * 1024;
 
 const NO_LEADER =
   "The swarm does not have a leader. It's possible that too few managers are online. " +
@@ -219,11 +212,13 @@ export class Control {
   }
 
   async #planUpdate(request: UpdateRequest): Promise<Write> {
-    const document = parseDocument(request);
-    const { now } = this.#ports;
+    const { store, now } = this.#ports;
+    const document = store.view((tx) => parseUpdateDocument(tx, request));
     switch (request.kind) {
       case "service": {
-        const spec = parseServiceSpec(document);
+        // If the spec changes before the write, the write fails as out of sequence.
+        const stored = store.view((tx) => tx.get("service", request.id as ServiceId));
+        const spec = parseServiceSpec(document, stored?.spec);
         const at = now();
         return (tx) => updateService(tx, request, spec, at);
       }
@@ -390,14 +385,4 @@ export class Control {
     if (found === undefined) throw new ClusterError("UNAVAILABLE", NO_LEADER);
     return found;
   }
-}
-
-function parseDocument({
-  kind,
-  specJson,
-}: Pick<CreateRequest, "specJson"> & { kind: string }): unknown {
-  const isFile = kind === "secret" || kind === "config";
-  const most = isFile ? MAX_FILE_DOCUMENT_BYTES : MAX_DOCUMENT_BYTES;
-  if (specJson.length > most) refuse("body", `${specJson.length} bytes: expected at most ${most}`);
-  return parseJson(specJson);
 }

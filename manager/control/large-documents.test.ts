@@ -61,5 +61,5 @@ test("refuses a spec with more than 1,000 template actions", async () => {
     return control.createHere({ kind: "service", specJson, registryAuth: NO_BYTES }, signal);
   };
   await create(1_000);
-  await expect(create(1_001)).rejects.toThrow("more than 1000 template actions");
+  await expect(create(1_001)).rejects.toThrow("1001 template actions: expected at most 1000");
 });

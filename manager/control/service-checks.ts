@@ -2,6 +2,8 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "../store/types.ts";
+import { ignoredOptionWarnings } from "./ignored-options.ts";
+import { labelWarnings } from "./label-rules.ts";
 import { checkPorts, checkReferences } from "./service-references.ts";
 
 /**
@@ -22,5 +24,7 @@ const CHECKS: readonly ServiceCheck[] = [];
 export const checkService: ServiceCheck = (tx, spec, stored) => {
   checkReferences(tx, spec);
   checkPorts(tx, spec, stored?.id);
-  return CHECKS.flatMap((check) => check(tx, spec, stored));
+  const warnings = CHECKS.flatMap((check) => check(tx, spec, stored));
+  const ignored = ignoredOptionWarnings(tx, spec, stored?.spec);
+  return [...labelWarnings(spec, stored?.spec), ...ignored, ...warnings];
 };

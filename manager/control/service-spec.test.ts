@@ -148,7 +148,7 @@ const REFUSED: readonly (readonly [name: string, document: unknown, refusal: Reg
   [
     "unknown skep label",
     withSpec({ Labels: { "skep.lb.stiky": "on" } }),
-    /stiky"\]: unknown label: expected one of skep.lb.sticky, /,
+    /stiky"\]: unknown label: did you mean skep.lb.sticky\?/,
   ],
   ["canary", withSpec({ Labels: { "skep.update.canary": "0%" } }), /"0%": expected a number of/],
   [

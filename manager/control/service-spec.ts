@@ -4,12 +4,10 @@
  */
 import { checkLabels, conform, refuse, show } from "../../shared/document.ts";
 import { parseConstraints } from "../../shared/domain/constraint.ts";
-import { expandSpec } from "../../shared/domain/expand-spec.ts";
-import { LABEL_PREFIX, SERVICE_LABELS } from "../../shared/domain/service-labels.ts";
+import { countActions, expandSpec } from "../../shared/domain/expand-spec.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
-  type Labels,
   type NetworkAttachmentConfig,
   type ResourceRequirements,
   SERVICE_SPEC,
@@ -19,8 +17,8 @@ import {
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
 import { TemplateError } from "../../shared/domain/template.ts";
-import { isJob, modeOf } from "../orchestrator/policy.ts";
 import { checkContainer } from "./container-rules.ts";
+import { checkServiceLabels } from "./label-rules.ts";
 import { checkDnsName } from "./name-rules.ts";
 
 const MIN_NANO_CPUS = 1_000_000;
@@ -28,24 +26,38 @@ const MIN_MEMORY = 4 * 1024 * 1024;
 /** Catches typing errors. */
 const MAX_TASKS = 1_000_000;
 
+/** Limits the leader's and the agents' work. */
+const MAX_ACTIONS = 1_000;
+
 const MAX_ALIAS = 253;
 const ALIAS = /^[a-zA-Z0-9_](?:[a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$/;
 
-export function parseServiceSpec(document: unknown): ServiceSpec {
+/**
+ * @param stored the spec that an update replaces. A rule that is newer than a release accepts what
+ * it has already, or a service of that release could not be changed any more.
+ */
+export function parseServiceSpec(document: unknown, stored: ServiceSpec = {}): ServiceSpec {
   const spec = conform(document, SERVICE_SPEC, "");
   checkDnsName(spec.Name);
   checkLabels(spec.Labels, "Labels");
-  checkServiceLabels(spec.Labels);
-  checkUpdateLabels(spec);
+  checkServiceLabels(spec, stored);
   checkTask(spec.TaskTemplate);
   checkMode(spec);
-  checkSchedule(spec);
   checkUpdate(spec.UpdateConfig, "update", "UpdateConfig");
   checkUpdate(spec.RollbackConfig, "rollback", "RollbackConfig");
   checkEndpoint(spec.EndpointSpec);
   checkNetworks(spec.Networks ?? [], "Networks");
+  checkActions(spec, stored);
   checkTemplates(spec);
   return spec;
+}
+
+function checkActions(spec: ServiceSpec, stored: ServiceSpec): void {
+  const actions = countActions(spec);
+  if (actions <= MAX_ACTIONS) return;
+  const most = Math.max(MAX_ACTIONS, countActions(stored));
+  if (actions <= most) return;
+  refuse("TaskTemplate.ContainerSpec", `${actions} template actions: expected at most ${most}`);
 }
 
 /** Expands templates for a sample task, so that errors show here and not on a node. */
@@ -151,17 +163,6 @@ function checkMode(spec: ServiceSpec): void {
   }
 }
 
-function checkSchedule(spec: ServiceSpec): void {
-  const labels = Object.keys(spec.Labels ?? {}).filter((label) => /^skep\.cron(\.|$)/.test(label));
-  const [label] = labels;
-  if (label === undefined) return;
-  const at = `Labels["${label}"]`;
-  if (!isJob(modeOf(spec))) {
-    refuse(at, `${modeOf(spec)}: expected a service of the mode replicated-job or global-job`);
-  }
-  if (!labels.includes("skep.cron")) refuse(at, "expected the label skep.cron too");
-}
-
 function checkCount(field: string, count: number | undefined): void {
   if ((count ?? 0) > MAX_TASKS) refuse(field, `${count}: expected at most ${MAX_TASKS}`);
 }
@@ -221,28 +222,5 @@ function checkNetworks(networks: readonly NetworkAttachmentConfig[], field: stri
         refuse(`${field}[${i}].Aliases[${j}]`, `${show(alias)}: expected a host name`);
       }
     }
-  }
-}
-
-function checkServiceLabels(labels: Labels = {}): void {
-  for (const [label, value] of Object.entries(labels)) {
-    if (!label.startsWith(LABEL_PREFIX)) continue;
-    const rule = SERVICE_LABELS[label];
-    const at = `Labels["${label}"]`;
-    if (rule === undefined) {
-      refuse(at, `unknown label: expected one of ${Object.keys(SERVICE_LABELS).join(", ")}`);
-    }
-    if (!rule.accepts(value)) refuse(at, `${show(value)}: expected ${rule.expected}`);
-  }
-}
-
-function checkUpdateLabels({ Labels: labels = {}, Mode: mode = {} }: ServiceSpec): void {
-  const label = Object.keys(labels).find((one) => one.startsWith("skep.update."));
-  if (label === undefined) return;
-  if (mode.ReplicatedJob !== undefined || mode.GlobalJob !== undefined) {
-    refuse(`Labels["${label}"]`, "expected no job, because a job has no rolling updates");
-  }
-  if (labels["skep.update.canary.wait"] && labels["skep.update.canary"] === undefined) {
-    refuse('Labels["skep.update.canary.wait"]', "expected the label skep.update.canary too");
   }
 }

@@ -6,6 +6,7 @@ import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
+import { isSame } from "../is-same.ts";
 import {
   changedService,
   newService,
@@ -13,7 +14,8 @@ import {
   type ServiceWithRevision,
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
-import { findCircle, reasonToWait } from "../orchestrator/start-order.ts";
+import { hasSameTimes } from "../orchestrator/schedule.ts";
+import { dependenciesOf, findCircle, reasonToWait } from "../orchestrator/start-order.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { keepVersions } from "./file-writes.ts";
@@ -38,7 +40,7 @@ export function createService(
   const warnings = checkService(tx, spec, undefined);
   checkStartOrder(tx, spec);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
-  checkNextRun(write.service, undefined);
+  checkNextRun(write.service, {});
   const waitsFor = reasonToWait(tx, spec);
   const held = waitsFor === undefined ? {} : { waitsFor };
   tx.create("service", { ...write.service, ...held, specSince: tx.index });
@@ -72,11 +74,13 @@ export function updateService(
   }
   const wanted = resolveNetworks(tx, asked);
   const warnings = checkService(tx, wanted, service);
-  checkStartOrder(tx, wanted);
+  // A service that has started waits for no other, so the order that it keeps blocks nothing.
+  const keepsOrder = rollback || isSame(dependenciesOf(wanted), dependenciesOf(service.spec));
+  if (!keepsOrder || service.waitsFor !== undefined) checkStartOrder(tx, wanted);
   const write = rollback
     ? rolledBackService(service, auth, now)
     : changedService(service, wanted, auth, now);
-  checkNextRun(write.service, service);
+  if (!rollback) checkNextRun(write.service, service.spec);
   tx.update("service", { ...write.service, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
   return warnings;
@@ -108,9 +112,9 @@ export function keepRevision(tx: WriteTx, revision: SpecRevision): void {
 }
 
 /** A job that has had its last run can still be changed. */
-function checkNextRun({ spec, schedule }: Service, before: Service | undefined): void {
-  if (schedule === undefined || schedule === before?.schedule) return;
-  if (schedule.nextMs !== undefined) return;
+function checkNextRun({ spec, schedule }: Service, before: ServiceSpec): void {
+  if (schedule === undefined || schedule.nextMs !== undefined) return;
+  if (hasSameTimes(spec, before)) return;
   refuse(
     'Labels["skep.cron"]',
     `${show(spec.Labels?.["skep.cron"])}: expected a run in the future`,

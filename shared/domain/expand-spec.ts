@@ -23,9 +23,6 @@ export interface TemplateContext {
   readonly task: { readonly id: string; readonly slot: number };
 }
 
-/** Limits the leader's and the agents' work. */
-const MAX_ACTIONS = 1_000;
-
 function dotOf(context: TemplateContext): TemplateValue {
   const { service, node, task } = context;
   return {
@@ -50,23 +47,30 @@ function dotOf(context: TemplateContext): TemplateValue {
 }
 
 export function expandSpec(spec: ServiceSpec, context: TemplateContext): ServiceSpec {
-  const container = spec.TaskTemplate?.ContainerSpec;
-  if (container === undefined) return spec;
   const dot = dotOf(context);
-  let actions = 0;
-  const expand = (field: string, text: string): string => {
-    if (!text.includes("{{")) return text;
-    actions += text.split("{{").length - 1;
-    if (actions > MAX_ACTIONS) {
-      throw new TemplateError(`${field}: more than ${MAX_ACTIONS} template actions in a spec`);
-    }
+  return mapTemplates(spec, (field, text) => {
     try {
       return expandTemplate(text, { dot });
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
       throw new TemplateError(`expanding ${field} ${JSON.stringify(text)}: ${error.message}`);
     }
-  };
+  });
+}
+
+/** Counts the `{{…}}` that `expandSpec` would expand. */
+export function countActions(spec: ServiceSpec): number {
+  let actions = 0;
+  mapTemplates(spec, (_field, text) => {
+    if (text.includes("{{")) actions += text.split("{{").length - 1;
+    return text;
+  });
+  return actions;
+}
+
+function mapTemplates(spec: ServiceSpec, expand: Expand): ServiceSpec {
+  const container = spec.TaskTemplate?.ContainerSpec;
+  if (container === undefined) return spec;
   const expanded = changed(container, {
     Hostname: (name) => expand("ContainerSpec.Hostname", name),
     Env: (entries) => entries.map((entry) => expandEnv(entry, expand)),

@@ -1,6 +1,6 @@
 /**
  * The labels of a service that Skep reads: `--label` of `docker service create`, `deploy.labels` of
- * a stack file. Every other label that begins with `skep.` is refused, because it is a typing error.
+ * a stack file. label-values.ts reads them, and unknown-labels.ts judges all others.
  */
 import { isTimezone, parseCron } from "../cron.ts";
 import { parseDuration } from "../duration.ts";

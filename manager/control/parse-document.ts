@@ -1,0 +1,42 @@
+/** Parses a request's JSON document, unless it is too large. */
+import { parseJson, refuse } from "../../shared/document.ts";
+import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import type { ClusterId, ConfigId, NodeId, SecretId } from "../../shared/ids.ts";
+import type { ReadTx } from "../store/types.ts";
+import type { CreateRequest, UpdateRequest } from "./requests.ts";
+
+/**
+ * The leader parses a document in one go, which delays heartbeats. An entry holds a service's spec
+ * three times; files are in base64 here.
+ */
+const MAX_DOCUMENT_BYTES = 1024 * 1024;
+const MAX_FILE_DOCUMENT_BYTES = 1.5 * 1024 * 1024;
+
+export function parseDocument({ kind, specJson }: CreateRequest | UpdateRequest): unknown {
+  const most = limitOf(kind);
+  if (specJson.length > most) refuse("body", `${specJson.length} bytes: expected at most ${most}`);
+  return parseJson(specJson);
+}
+
+/**
+ * An update sends the whole object back, and version 0.1.0 stored larger ones. Only the gateway's
+ * limit holds for those.
+ */
+export function parseUpdateDocument(tx: ReadTx, request: UpdateRequest): unknown {
+  const most = limitOf(request.kind);
+  const wasLarger = request.specJson.length > most && storedBytes(tx, request) > most;
+  return wasLarger ? parseJson(request.specJson) : parseDocument(request);
+}
+
+function limitOf(kind: string): number {
+  return kind === "secret" || kind === "config" ? MAX_FILE_DOCUMENT_BYTES : MAX_DOCUMENT_BYTES;
+}
+
+/** No release stored a service above the limit, or a volume. */
+function storedBytes(tx: ReadTx, { kind, id }: UpdateRequest): number {
+  if (kind === "service" || kind === "volume") return 0;
+  const stored = tx.get(kind, id as NodeId & ClusterId & SecretId & ConfigId);
+  if (stored === undefined) return 0;
+  const base64 = "data" in stored ? (stored.data.length * 4) / 3 : 0;
+  return jsonBytes(stored.spec).length + base64;
+}

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { SERVICE_LABELS } from "./service-labels.ts";
+import { nearMissOf, unknownLabelWarning } from "./unknown-labels.ts";
+
+test.each([
+  ...[
+    "Skep.cron",
+    "SKEP.CRON",
+    "skep.Cron",
+    " skep.cron",
+    "skep.cron ",
+    "skep_cron",
+    "skep-cron",
+  ].map((label) => [label, "skep.cron"]),
+  ['"skep.cron', "skep.cron"],
+  ["skep.corn", "skep.cron"],
+  ["skep.crons", "skep.cron"],
+  ["skpe.cron", "skep.cron"],
+  ["skep.volumes", "skep.volume"],
+  ["skep.fail-over", "skep.failover"],
+  ["skep.fallover", "skep.failover"],
+  ["skep.lb.stiky", "skep.lb.sticky"],
+  ["skep.ingress.clientip", "skep.ingress.client-ip"],
+  ["skep.update.cannery", "skep.update.canary"],
+  ["skep.update.canary-wait", "skep.update.canary.wait"],
+  ["skep.publish.adress", "skep.publish.address"],
+])("%j is a near miss of %s", (label, meant) => {
+  expect(nearMissOf(label)).toBe(meant);
+});
+
+test.each([
+  ...Object.keys(SERVICE_LABELS),
+  ...["skep.owner", "skep.team", "skep.core", "skep.value", "skep.tier", "skep.", "skep", ""],
+  ...["skep.cron.owner", "skep.update.note", "skep.schedule", "skep.volume.size", "skep.cron.名前"],
+  ...["step.cron", "keep.volume", "skeptic.cron", "com.example.skep.cron", "cron", "constructor"],
+])("%j is no near miss", (label) => {
+  expect(nearMissOf(label)).toBeUndefined();
+});
+
+test.each([
+  ["skep.schedule", ". Did you mean skep.cron?"],
+  ["skep.depends_on", ". Did you mean skep.after?"],
+  ["skep.timezone", ". Did you mean skep.cron.timezone?"],
+  ["skep.owner", ""],
+])("the warning for %s ends with %j", (label, hint) => {
+  expect(unknownLabelWarning(label)).toBe(
+    `Skep does not know this label, so it has no effect${hint}`,
+  );
+});
