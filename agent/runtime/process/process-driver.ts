@@ -45,6 +45,7 @@ import { portEnv } from "./process-plan.ts";
 import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
+import { errorOf } from "./unseen-files.ts";
 import { volumeIdentity } from "./volume-identity-driver.ts";
 
 export interface ProcessRuntimeOptions {
@@ -148,6 +149,7 @@ export class ProcessRuntime implements Runtime {
       files: this.#options.files,
       isRoot: this.#isRoot,
       cgroups: this.#hasCgroups,
+      signal,
     });
     if ((await readDocument(folder, "launch.json")) === null) {
       writeDocument(folder, "launch.json", launch);
@@ -412,7 +414,7 @@ function observed(
     health: state === "running" && launch.health !== null ? health : "none",
     exitCode: exit?.exitCode ?? 0,
     oomKilled: exit?.oomKilled ?? false,
-    error: exit?.error ?? "",
+    error: exit === null ? "" : errorOf(launch, exit),
     startedMs: started?.startedMs ?? null,
     finishedMs: exit?.finishedMs ?? null,
     ports:
