@@ -23,6 +23,7 @@ import { registerTaskLimit } from "./commands/task-limit.ts";
 import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
+import { registerVolume } from "./commands/volume.ts";
 import type { CliContext } from "./context.ts";
 import {
   currentContext,
@@ -47,7 +48,14 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerExec, registerFiles, registerImages],
   ],
   "Questions:": [registerPlan, registerTrace, registerObserve, registerUi],
-  "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup, registerTaskLimit],
+  "Cluster:": [
+    registerCluster,
+    registerNode,
+    registerNetwork,
+    registerVolume,
+    registerBackup,
+    registerTaskLimit,
+  ],
   "Other:": [registerLocal],
 };
 

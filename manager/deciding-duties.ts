@@ -9,6 +9,7 @@ import { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
 import type { DutyOptions } from "./store/duty.ts";
 import type { MemoryOption } from "./task-limit/limit.ts";
 import { startTaskLimit } from "./task-limit/limit-loop.ts";
+import { startHomes } from "./volumes/homes-loop.ts";
 
 export interface DecidingOptions extends DutyOptions, MemoryOption {
   readonly rng: Rng;
@@ -23,6 +24,7 @@ export function startDeciding(options: DecidingOptions, signal: AbortSignal): Sc
   new AllocatorLoop(options).start(signal);
   const scheduler = new SchedulerLoop(options);
   scheduler.start(signal);
+  startHomes(options, signal);
   startFileRollout(options, signal);
   startOrphaning(options, signal);
   return scheduler;

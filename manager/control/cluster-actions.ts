@@ -4,6 +4,7 @@ import type { Instant } from "../../shared/clock.ts";
 import { parseJson, refuse } from "../../shared/document.ts";
 import type { WriteTx } from "../store/types.ts";
 import { setTaskLimit } from "../task-limit/limit-writes.ts";
+import { forgetVolumes, setVolumePolicy } from "../volumes/actions.ts";
 import type { DecodedRequest } from "./requests.ts";
 
 export type ClusterActionRequest = DecodedRequest<skep.v1.ClusterActionRequest.$Properties>;
@@ -15,6 +16,8 @@ export type ClusterAction = (document: unknown) => Act;
 
 const ACTIONS: ReadonlyMap<string, ClusterAction> = new Map<string, ClusterAction>([
   ["task-limit", setTaskLimit],
+  ["forget-volumes", forgetVolumes],
+  ["set-volume-policy", setVolumePolicy],
 ]);
 
 export function parseClusterAction({ action, argumentsJson }: ClusterActionRequest): Act {

@@ -16,6 +16,7 @@ import { SWARM_ROUTES } from "./swarm-routes.ts";
 import { SYSTEM_ROUTES } from "./system-routes.ts";
 import { TASK_LIMIT_ROUTES } from "./task-limit-routes.ts";
 import { UI_TOKEN_ROUTES } from "./ui-token-routes.ts";
+import { VOLUME_ROUTES } from "./volume-routes.ts";
 
 export const ROUTES: readonly Route[] = [
   ...SWARM_ROUTES,
@@ -30,6 +31,7 @@ export const ROUTES: readonly Route[] = [
   ...REBALANCE_ROUTES,
   ...TASK_LIMIT_ROUTES,
   ...UI_TOKEN_ROUTES,
+  ...VOLUME_ROUTES,
 ];
 
 type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promise<ApiAnswer>;

@@ -19,6 +19,8 @@ export interface PlanContext {
   readonly historyLimit: number | undefined;
   /** The service's share of the limit on tasks, if it asks for more. */
   readonly maxSlots?: number | undefined;
+  /** `Cluster.waitsForVolumes`. */
+  readonly waitsForVolumes: boolean;
 }
 
 /** Checks one slot again, or the whole service without a key. */
