@@ -3,17 +3,19 @@
 import type { Instant } from "../../shared/clock.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
-import type { Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
+import type { FoundVolume, Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
+import { noteVolumes } from "../volumes/reports.ts";
 
 export interface ReportedStatus {
   readonly taskId: TaskId;
   readonly status: TaskStatus;
   /** Earlier states that the agent did not report by themselves. */
   readonly skipped?: readonly StateTime[];
+  readonly volumes?: readonly FoundVolume[];
 }
 
 export interface StatusBatch {
@@ -57,7 +59,7 @@ export function applyStatuses(
   { nodeId, updates }: Pick<StatusBatch, "nodeId" | "updates">,
   now: Instant,
 ): void {
-  for (const { taskId, status, skipped = [] } of updates) {
+  for (const { taskId, status, skipped = [], volumes } of updates) {
     const task = tx.get("task", taskId);
     if (task === undefined || task.nodeId !== nodeId || !counts(task.status, status)) continue;
     const after = copyTask(task);
@@ -65,6 +67,7 @@ export function applyStatuses(
     const milestones = milestonesAfter(task, [...skipped, status], now);
     if (milestones.length > 0) after.milestonesMs = milestones;
     tx.update("task", after);
+    if (task.volumes !== undefined) noteVolumes(tx, task, after, volumes);
   }
 }
 
@@ -73,7 +76,7 @@ function ownStatus(task: Task, status: TaskStatus, now: Instant): TaskStatus {
   const { ports, timestampMs } = status;
   if (ports === undefined && timestampMs <= now) return status;
   const { ports: _, ...rest } = status;
-  const own = (ports ?? []).filter((port) => mayHave(task, port));
+  const own = ownPorts(task, ports ?? []);
   return {
     ...rest,
     timestampMs: Math.min(timestampMs, now),
@@ -81,15 +84,24 @@ function ownStatus(task: Task, status: TaskStatus, now: Instant): TaskStatus {
   };
 }
 
-function mayHave({ endpointPorts, networks }: Task, port: Port): boolean {
+function ownPorts({ endpointPorts, networks }: Task, ports: readonly Port[]): readonly Port[] {
   // A host process that publishes nothing has one port, for lookups by name.
-  if (endpointPorts.length === 0) return networks.length > 0 && port.protocol === "tcp";
-  return endpointPorts.some(
-    ({ protocol, targetPort, publishedPort, publishMode }) =>
-      protocol === port.protocol &&
-      targetPort === port.targetPort &&
-      (publishMode === "ingress" || publishedPort === 0 || publishedPort === port.publishedPort),
+  if (endpointPorts.length === 0) {
+    return networks.length > 0
+      ? ports.filter(({ protocol }) => protocol === "tcp").slice(0, 1)
+      : [];
+  }
+  const keyOf = (port: Port, published: number): string =>
+    `${published}:${port.targetPort}/${port.protocol}`;
+  // 0: the node chooses the port.
+  const asked = new Set(
+    endpointPorts.map((port) => keyOf(port, port.publishMode === "host" ? port.publishedPort : 0)),
   );
+  const own = ports.filter((port) =>
+    [0, port.publishedPort].some((n) => asked.has(keyOf(port, n))),
+  );
+  // An engine may choose one port for IPv4 and another for IPv6.
+  return own.slice(0, 2 * endpointPorts.length);
 }
 
 /** Only forward, and no earlier than ACCEPTED. */

@@ -1,9 +1,11 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
 import { isOwnFailure } from "../../shared/domain/interrupted.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
+import { hasOneWriter } from "../volumes/policy.ts";
 
 const NANOS_A_MS = 1e6;
 const DEFAULT_HISTORY_LIMIT = 5;
@@ -40,7 +42,7 @@ export function isJob(mode: Mode): boolean {
 
 /** Such a job runs as its schedule says, and not when its spec changes. */
 export function isScheduled(spec: ServiceSpec): boolean {
-  return isJob(modeOf(spec)) && spec.Labels?.["skep.cron"] !== undefined;
+  return labelOf(spec, "skep.cron") !== undefined;
 }
 
 export interface RestartRules {
@@ -100,7 +102,8 @@ export interface UpdateRules {
   readonly timeoutMs: number | undefined;
 }
 
-export function updateRulesOf(service: Service): UpdateRules {
+/** @param waitsForVolumes the cluster's, which can turn start-first into stop-first */
+export function updateRulesOf(service: Service, waitsForVolumes = false): UpdateRules {
   const field =
     service.updateStatus?.state === "rollback_started" ? "RollbackConfig" : "UpdateConfig";
   const config = service.spec[field] ?? DEFAULTS.service[field];
@@ -110,8 +113,10 @@ export function updateRulesOf(service: Service): UpdateRules {
     failureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
     monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NANOS_A_MS,
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
-    startFirst: (config.Order ?? DEFAULTS.update.Order) === "start-first",
-    timeoutMs: parseDuration(service.spec.Labels?.["skep.update.timeout"] ?? ""),
+    startFirst:
+      (config.Order ?? DEFAULTS.update.Order) === "start-first" &&
+      !hasOneWriter(service, waitsForVolumes),
+    timeoutMs: parseDuration(labelOf(service.spec, "skep.update.timeout") ?? ""),
   };
 }
 

@@ -2,6 +2,7 @@
  * The runtime for machines without a container engine. A task is a process whose parent is the
  * shim, so it survives the agent. See README.md.
  */
+
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as os from "node:os";
 import { join } from "node:path";
@@ -44,6 +45,8 @@ import { portEnv } from "./process-plan.ts";
 import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
+import { errorOf } from "./unseen-files.ts";
+import { volumeIdentity } from "./volume-identity-driver.ts";
 
 export interface ProcessRuntimeOptions {
   readonly dataRoot: string;
@@ -147,6 +150,7 @@ export class ProcessRuntime implements Runtime {
       files: this.#options.files,
       isRoot: this.#isRoot,
       cgroups: this.#hasCgroups,
+      signal,
     });
     if ((await readDocument(folder, "launch.json")) === null) {
       writeDocument(folder, "launch.json", launch);
@@ -312,6 +316,10 @@ export class ProcessRuntime implements Runtime {
     return found;
   }
 
+  async volumeIdentity(name: string): Promise<string> {
+    return volumeIdentity(this.#options.dataRoot, name);
+  }
+
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void } {
     this.#watchers.add(onEvent);
     // The shim reports exits. Without a shim nothing runs.
@@ -407,7 +415,7 @@ function observed(
     health: state === "running" && launch.health !== null ? health : "none",
     exitCode: exit?.exitCode ?? 0,
     oomKilled: exit?.oomKilled ?? false,
-    error: exit?.error ?? "",
+    error: exit === null ? "" : errorOf(launch, exit),
     ...(exit?.error === WENT_DOWN && { engineEndedSince: true }),
     startedMs: started?.startedMs ?? null,
     finishedMs: exit?.finishedMs ?? null,
