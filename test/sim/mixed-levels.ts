@@ -18,7 +18,16 @@ const CLUSTER = clusterForTest();
 
 /** A kind, a field and a label of the new level. */
 const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
-  (tx, count) => tx.create("volumeHome", { id: `v${count}`, meta: META, nodeId: "m1" as NodeId }),
+  (tx, count) =>
+    tx.create("volumeHome", {
+      id: `v${count}`,
+      meta: META,
+      nodeId: "m1" as NodeId,
+      hostname: "",
+      engine: "",
+      used: true,
+      identity: "",
+    }),
   (tx, maxTasks) =>
     tx.update("cluster", { ...(tx.get("cluster", CLUSTER.id) ?? CLUSTER), maxTasks }),
   (tx, count) => tx.create("service", service(`s${count}`, { Labels: { "skep.failover": "5m" } })),
