@@ -7,7 +7,7 @@ import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";
 import { raisedLevel, raisingEntry } from "./entry-level.ts";
 import { imageChunks, readImage } from "./image.ts";
-import { managersLevel } from "./managers-level.ts";
+import { checkMayManage, levelWarnings, managersLevel } from "./managers-level.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { State } from "./state.ts";
 import { type StoreForTest, storeForTest } from "./testing.ts";
@@ -123,6 +123,20 @@ test("the level stays in use after the last such object has gone", async () => {
   expect(store.view(managersLevel)).toBe(3);
   await store.update(addHome);
   expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toHaveLength(1);
+});
+
+test("only a node of the level in use may manage, and `docker info` names one below it", async () => {
+  const { store } = await clusterOf(running("a", "0.3.0"));
+  const admit = (version: string) => () =>
+    store.view((tx) => checkMayManage(tx, "node b", version));
+  expect(admit("0.2.0")).not.toThrow();
+  await store.update(addHome);
+  expect(admit("0.4.1")).not.toThrow();
+  expect(admit("0.2.0")).toThrow("node b runs Skep 0.2.0 (level 2) and cannot be a manager");
+  expect(admit("")).toThrow("node b has not reported its version");
+  expect(store.view(levelWarnings)).toEqual([]);
+  await store.update((tx) => tx.create("node", running("b", "0.2.0")));
+  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.2.0")]);
 });
 
 test("a closure that throws raises no level", async () => {

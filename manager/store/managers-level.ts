@@ -68,6 +68,18 @@ export function checkMayManage(
   );
 }
 
+/** For `docker info`: managers that were downgraded below the level in use, and get no writes. */
+export function levelWarnings(tx: ReadTx): readonly string[] {
+  return managers(tx)
+    .filter((node) => node.description?.skepVersion && levelOf(node) < tx.level)
+    .map(
+      (node) =>
+        `WARNING: The manager ${nameOf(node)} ${runsVersion(node.description?.skepVersion)}, and ` +
+        `this swarm uses feature level ${tx.level}. It does not count for the quorum of writes: ` +
+        `upgrade it to ${releasesWith(tx.level)}, or demote it.`,
+    );
+}
+
 export function nameOf({ id, description }: Node): string {
   return description?.hostname || id;
 }

@@ -15,6 +15,7 @@ const LABELLED = [...CREATE, "--label", "skep.failover=5m", "--constraint", "nod
 const SLEEP = ["host", "sleep", "1000"];
 const NO_MANAGER =
   "runs Skep 0.2.0 (level 2) and cannot be a manager of this swarm, which uses feature level 3";
+const NEEDS_NEW = "uses feature level 3: this manager needs Skep 0.3.0 or later";
 
 const skipped = unavailable("docker") || releaseUnavailable("0.2.0");
 
@@ -80,6 +81,10 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await logs(manager(3), "can't be read");
     await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
     expect(manager(3).log()).not.toContain("every manager skips it");
+    await eventually("docker info warns", WAIT_MS, async () => {
+      const { stdout, stderr } = await manager(2).docker("info");
+      return (stdout + stderr).includes("WARNING: The manager manager-3 runs Skep 0.2.0");
+    });
     await upgrade(manager(3));
     const labels = ["service", "inspect", "--format", "{{json .Spec.Labels}}", "db"];
     expect(JSON.parse(await manager(3).dockerOk(...labels))).toEqual({
@@ -102,10 +107,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await node.stop();
     const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
     await restart(node, release);
-    await eventually("docker info says why", WAIT_MS, async () => {
-      const { Swarm } = await node.api<{ Swarm: { Error: string } }>("/info");
-      return Swarm.Error.includes("uses feature level 3: this manager needs Skep 0.3.0 or later");
-    });
+    await logs(node, NEEDS_NEW);
     await node.stop();
     expect(digests(join(node.plan.dataRoot, "swarm", "raft"))).toEqual(before);
     await upgrade(node);
@@ -139,7 +141,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await restart(worker(), SKEPD);
     await worker().skepOk(...restore);
     await restart(worker(), release);
-    await logs(worker(), "uses feature level 3: this manager needs Skep 0.3.0 or later");
+    await logs(worker(), NEEDS_NEW);
   });
 });
 

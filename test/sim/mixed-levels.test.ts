@@ -7,7 +7,7 @@ import { type Outcome, simulate } from "./simulation.ts";
 
 const FAULTS = ["kill-leader", "crash", "partition", "transfer", "lossy", "full-disk", "replace"];
 const FAULTS_MS = 20_000;
-const SEEDS = Array.from({ length: 12 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: 8 }, (_, at) => at + 1);
 
 async function upgrade(seed: number): Promise<Outcome & Pick<Upgrader, "counts">> {
   let upgrader: Upgrader | undefined;

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { ClusterError } from "../../shared/errors.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import { node, service } from "../../test/lib/objects.ts";
+import { State } from "../store/state.ts";
+import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
+
+const LEADER = "a" as NodeId;
+const UNKNOWN_CALL = new ClusterError(
+  "UNIMPLEMENTED",
+  "/skep.v1.Control/ActOnCluster is not known here",
+);
+
+function ledBy(skepVersion: string): State {
+  const state = new State();
+  const { description = expect.unreachable(), ...rest } = node(LEADER);
+  state.put("node", { ...rest, role: "manager", description: { ...description, skepVersion } });
+  state.put("service", service("db", { Labels: { "skep.volume": "ssd" } }));
+  return state;
+}
+
+function forward(state: State, document: object, id?: string): () => void {
+  const specJson = new TextEncoder().encode(JSON.stringify(document));
+  const request = { kind: "service", specJson, ...(id !== undefined && { id }) };
+  return () => checkLeaderKnows(state, LEADER, "b" as NodeId, request);
+}
+
+test("a label that the leader does not know is not forwarded, however the spec is spelt", () => {
+  const document = { labels: { "skep.failover": "never" } };
+  expect(forward(ledBy("0.2.0"), document)).toThrow(
+    "the label skep.failover needs feature level 3 on every manager, but the manager host-a runs",
+  );
+  expect(forward(ledBy("0.3.0"), document)).not.toThrow();
+});
+
+test("other labels, and those that the service has already, are left to the leader", () => {
+  expect(forward(ledBy("0.2.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
+  expect(forward(ledBy("0.2.0"), { Labels: { "skep.volume": "ssd" } }, "db")).not.toThrow();
+});
+
+test("an unknown call names the older leader, and other errors stay as they are", () => {
+  expect(explainRefusal(ledBy("0.2.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
+    code: "FAILED_PRECONDITION",
+    message: expect.stringContaining("manager host-a runs Skep 0.2.0 (level 2) and does not know"),
+  });
+  expect(explainRefusal(ledBy("0.3.0"), LEADER, UNKNOWN_CALL)).toBe(UNKNOWN_CALL);
+  const other = new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
+  expect(explainRefusal(ledBy("0.2.0"), LEADER, other)).toBe(other);
+});
