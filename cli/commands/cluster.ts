@@ -26,6 +26,7 @@ interface Info {
     readonly Error: string;
     readonly Nodes?: number;
     readonly Managers?: number;
+    readonly FeatureLevel?: number;
     readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
     readonly Cluster?: { readonly ID: string } | null;
   };
@@ -264,6 +265,7 @@ function infoText({ Name, ServerVersion, Swarm: local }: Info): string {
     ["Manager", member ? answer : undefined],
     ["Cluster", manager ? (local.Cluster?.ID ?? "") : undefined],
     ["Nodes", manager ? `${local.Nodes ?? 0} (${local.Managers ?? 0} managers)` : undefined],
+    ["Level", local.FeatureLevel?.toString()],
     ...(local.RemoteManagers ?? []).map((peer): Fact => ["Manager", `${peer.Addr} ${peer.NodeID}`]),
   ]);
 }

@@ -4,6 +4,7 @@ import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import { onlyCluster } from "../control/node-writes.ts";
 import { updateRequest } from "../control/requests.ts";
+import { levelWarnings } from "../store/managers-level.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
 import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./list-filters.ts";
 import { lookUpNode } from "./lookup.ts";
@@ -85,16 +86,18 @@ const swarmInfo: Handler = (request, ports) =>
     const cluster = onlyCluster(tx);
     let managers = 0;
     for (const node of tx.all("node")) if (node.spec.Role === "manager") managers++;
+    const warnings = [...managerWarning(managers), ...levelWarnings(tx)];
     return json({
       Nodes: tx.count("node"),
       Managers: managers,
       Cluster: renderClusterInfo(cluster, ports.issuerOf(signerOf(cluster))),
-      Warnings: managerWarning(managers),
+      FeatureLevel: tx.level,
+      Warnings: warnings.length > 0 ? warnings : null,
     });
   });
 
-function managerWarning(managers: number): readonly string[] | null {
-  if (managers !== 2) return null;
+function managerWarning(managers: number): readonly string[] {
+  if (managers !== 2) return [];
   return [
     "WARNING: Running Swarm in a two-manager configuration. This configuration provides no fault " +
       "tolerance, and poses a high risk to lose control over the cluster.",
