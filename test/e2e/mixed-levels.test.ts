@@ -82,8 +82,8 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
     expect(manager(3).log()).not.toContain("every manager skips it");
     await eventually("docker info warns", WAIT_MS, async () => {
-      const { stdout, stderr } = await manager(2).docker("info");
-      return (stdout + stderr).includes("WARNING: The manager manager-3 runs Skep 0.2.0");
+      const warnings = await manager(2).dockerOk("info", "--format", "{{.Swarm.Warnings}}");
+      return warnings.includes("WARNING: The manager manager-3 runs Skep 0.2.0");
     });
     await upgrade(manager(3));
     const labels = ["service", "inspect", "--format", "{{json .Spec.Labels}}", "db"];
