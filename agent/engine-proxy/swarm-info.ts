@@ -19,6 +19,9 @@ function refusalText(status: LocalNodeStatus): string {
     case "error":
       return SWARM_TEXTS.broken;
     case "active":
+      if (status.isManager && status.error !== "") {
+        return `This node's manager is not running: ${status.error}`;
+      }
       // A manager that is still starting.
       return status.isManager ? SWARM_TEXTS.joining : SWARM_TEXTS.notManager;
   }
