@@ -5,6 +5,8 @@
 import { skep } from "../../proto/messages.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import { whyLater } from "./entry-form.ts";
 import { batchOf, raisedLevel } from "./entry-level.ts";
 import type { Origin, StoreAction, WrittenEntry } from "./entry-writer.ts";
 import type { Row } from "./schema.ts";
@@ -31,10 +33,15 @@ export interface AppliedEntry {
 }
 
 export function applyBatch(state: State, data: Uint8Array, index: number): AppliedEntry {
-  const applied = allOrNothing(state, (changes) =>
-    applyBytes(state, batchOf(data), index, changes),
-  );
-  state.level = Math.max(state.level, raisedLevel(data));
+  const level = raisedLevel(data);
+  const applied = allOrNothing(state, (changes) => {
+    const { origin, actions } = applyBytes(state, batchOf(data), index, changes);
+    // An unknown action changes nothing, so most entries need no second look.
+    const later = level > 0 || changes.length < actions ? whyLater(data) : undefined;
+    if (later !== undefined) throw new ClusterError("FAILED_PRECONDITION", later);
+    return origin;
+  });
+  state.level = Math.max(state.level, level);
   return applied;
 }
 
@@ -77,13 +84,18 @@ function allOrNothing(state: State, apply: (changes: Change[]) => Origin): Appli
   }
 }
 
-function applyBytes(state: State, bytes: Uint8Array, index: number, changes: Change[]): Origin {
+function applyBytes(
+  state: State,
+  bytes: Uint8Array,
+  index: number,
+  changes: Change[],
+): { readonly origin: Origin; readonly actions: number } {
   const { actions, writtenMs, raftId } = skep.v1.StoreBatch.decode(bytes);
   for (const action of actions) {
     const change = applyAction(state, action, index);
     if (change !== undefined) changes.push(change);
   }
-  return { writtenMs, raftId };
+  return { origin: { writtenMs, raftId }, actions: actions.length };
 }
 
 function applyAction(state: State, action: StoreAction, index: number): Change | undefined {

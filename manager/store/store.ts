@@ -112,16 +112,17 @@ export class RaftStore implements Store, StateMachine {
     // After any other entry, the proposal's objects are outdated.
     const proposed = this.#proposed;
     this.#proposed = undefined;
-    // Equal bytes on an equal state have the same effect.
-    const own = proposed !== undefined && sameBytes(proposed.bytes, data);
-    const later = own ? undefined : whyLater(data);
-    if (later !== undefined)
-      throw new ClusterError("FAILED_PRECONDITION", `entry ${index} ${later}`);
     try {
+      // Equal bytes on an equal state have the same effect.
+      const own = proposed !== undefined && sameBytes(proposed.bytes, data);
       return own
         ? applyWritten(this.#state, proposed, index)
         : applyBatch(this.#state, data, index);
     } catch (error) {
+      const later = whyLater(data);
+      if (later !== undefined) {
+        throw new ClusterError("FAILED_PRECONDITION", `entry ${index} ${later}`, { cause: error });
+      }
       this.#onUnreadable?.(entry, error);
       return undefined;
     }
