@@ -5,6 +5,7 @@ import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import { onlyCluster } from "../control/node-writes.ts";
 import { updateRequest } from "../control/requests.ts";
+import { levelWarnings } from "../store/managers-level.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
 import { policyWarnings } from "../volumes/warnings.ts";
 import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./list-filters.ts";
@@ -90,6 +91,7 @@ const swarmInfo: Handler = (request, ports) =>
     for (const node of tx.all("node")) if (node.spec.Role === "manager") managers++;
     const warnings = [
       ...managerWarning(managers),
+      ...levelWarnings(tx),
       ...policyWarnings(tx),
       ...taskLimitWarnings(tx, ports),
     ];
@@ -97,6 +99,7 @@ const swarmInfo: Handler = (request, ports) =>
       Nodes: tx.count("node"),
       Managers: managers,
       Cluster: renderClusterInfo(cluster, ports.issuerOf(signerOf(cluster))),
+      FeatureLevel: tx.level,
       Warnings: warnings.length > 0 ? warnings : null,
     });
   });
