@@ -64,5 +64,6 @@ export interface Consensus {
   /** Leader only. Rejects with FAILED_PRECONDITION if the quorum would be lost. */
   removeMember(raftId: number): Promise<void>;
   canRemoveMember(raftId: number): boolean;
-  transferLeadership(): Promise<void>;
+  /** @param to a voter's raft id; default: the one that is least behind */
+  transferLeadership(to?: number): Promise<void>;
 }

@@ -57,7 +57,7 @@ export function toWireError(error: unknown): WireError {
 export type Operation =
   | { readonly kind: "join"; readonly request: JoinRequest }
   | { readonly kind: "remove-member"; readonly raftId: number }
-  | { readonly kind: "transfer-leadership" }
+  | { readonly kind: "transfer-leadership"; readonly to?: number | undefined }
   | { readonly kind: "change-keys"; readonly change: KeyChange }
   | { readonly kind: "update-tls"; readonly tls: TlsMaterial }
   | { readonly kind: "stop" };

@@ -161,6 +161,17 @@ export class OverlayTx implements WriteTx {
     this.#write(table, id, null, -1);
   }
 
+  rewrite(table: TableName, id: string): void {
+    const object = this.get(table, id);
+    if (object === undefined) {
+      this.#entry.add({ remove: { table, id } });
+      return;
+    }
+    const after = withMeta(object, { ...object.meta, versionIndex: this.#nextPendingVersion() });
+    this.#entry.add({ update: encodeStoreObject(table, after) });
+    this.#write(table, id, after, 0);
+  }
+
   #meta(createdMs: number): Meta {
     return { versionIndex: this.#nextPendingVersion(), createdMs, updatedMs: this.#nowMs };
   }

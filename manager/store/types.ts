@@ -72,6 +72,11 @@ export interface WriteTx extends ReadTx {
   /** Throws UNKNOWN "update out of sequence" unless `object.meta` has the stored version. */
   update<T extends TableName>(table: T, object: Tables[T]): void;
   remove(table: TableName, id: string): void;
+  /**
+   * Logs the whole object as it is, or its removal if there is none. On this manager only its
+   * version changes; a manager whose state differs gets the same object.
+   */
+  rewrite(table: TableName, id: string): void;
 }
 
 export type Change = {

@@ -138,8 +138,8 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
     return survivesRemoval({ members, removed: [] }, raftId, reachable);
   }
 
-  async transferLeadership(): Promise<void> {
-    await this.#operate({ kind: "transfer-leadership" });
+  async transferLeadership(to?: number): Promise<void> {
+    await this.#operate({ kind: "transfer-leadership", to });
   }
 
   // ---- RunningConsensus ----

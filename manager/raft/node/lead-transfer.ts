@@ -11,9 +11,10 @@ export async function transferLead(
   loop: LoopContext,
   members: MembershipDriver,
   forMs: number,
+  to?: number,
 ): Promise<void> {
   if (!isLeader(loop)) return;
-  const successor = members.bestSuccessor();
+  const successor = to ?? members.bestSuccessor();
   if (successor === undefined) {
     const message = "there is no other manager that could take the lead";
     throw new ClusterError("FAILED_PRECONDITION", message);

@@ -145,7 +145,7 @@ export class RaftLoop {
       case "update-tls":
         return transport.updateTls(operation.tls);
       case "transfer-leadership":
-        return this.#transferLead(2 * timing.electionTicks * timing.tickMs);
+        return this.#transferLead(2 * timing.electionTicks * timing.tickMs, operation.to);
       case "stop":
         await this.#transferLead(STOP_TRANSFER_MS).catch(() => {});
         return this.#close("stopped");
@@ -160,8 +160,8 @@ export class RaftLoop {
     );
   }
 
-  #transferLead(forMs: number): Promise<void> {
-    return transferLead(this.#loop, this.#members, forMs);
+  #transferLead(forMs: number, to?: number): Promise<void> {
+    return transferLead(this.#loop, this.#members, forMs, to);
   }
 
   #onApplied(index: number): void {
