@@ -50,13 +50,22 @@ async function create(context: CliContext, file: string, force: boolean): Promis
   if (!force && existsSync(file)) {
     throw new CliError(EXIT.failed, `${file}: the file already exists (--force replaces it)`);
   }
+  context.write(describe(await saveBackup(context, "/skep/v1/backup", file)));
+  context.note(SECRET_WARNING);
+}
+
+/** The file appears once it is whole, verified and on disk. */
+export async function saveBackup(
+  context: CliContext,
+  route: string,
+  file: string,
+): Promise<BackupFacts> {
   const part = `${file}.part`;
   try {
-    const facts = await receive(context, part);
+    const facts = await receive(context, route, part);
     await rename(part, file);
     await syncDirectory(dirname(file));
-    context.write(describe(facts));
-    context.note(SECRET_WARNING);
+    return facts;
   } catch (error) {
     await rm(part, { force: true });
     if (error instanceof CliError) throw error;
@@ -65,12 +74,12 @@ async function create(context: CliContext, file: string, force: boolean): Promis
 }
 
 /** Verifies the backup while writing it, in case the download breaks. */
-async function receive(context: CliContext, part: string): Promise<BackupFacts> {
+async function receive(context: CliContext, route: string, part: string): Promise<BackupFacts> {
   await rm(part, { force: true });
   // Open the file first: an unread answer would keep this process alive.
   const out = await open(part, "wx", 0o600);
   try {
-    const answer = await context.api().stream("/skep/v1/backup", { signal: context.signal });
+    const answer = await context.api().stream(route, { signal: context.signal });
     const facts = await verifyBackup(writeThrough(answer, out));
     await out.sync();
     return facts;

@@ -1,14 +1,12 @@
-/** `skep top`, `skep events` and `skep raft status`. */
+/** `skep top` and `skep events`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, parsed, withFilter, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import type { OutputOptions, OutputRow } from "../output.ts";
-import { expand, factLines, renderObject, renderRows } from "../output.ts";
+import { expand, renderRows } from "../output.ts";
 import { formatBytes, parseCount } from "../units.ts";
-import type { ApiNode } from "./api-types.ts";
 
 export interface TopEntry {
   readonly Name: string;
@@ -25,8 +23,6 @@ export interface TopEntry {
   readonly IoWriteBytes: number;
   readonly Pids: number;
 }
-
-const HOSTNAMES_TIMEOUT_MS = 2000;
 
 const COLUMNS = {
   Name: "NAME",
@@ -55,11 +51,6 @@ export function registerObserve(program: Command, context: CliContext): void {
     .action((options: ListOptions & { since?: string; until?: string }) =>
       events(context, options),
     );
-  const raft = program.command("raft").description("Show the state of the managers' consensus");
-  withOutput(
-    raft.command("status").description("Show members, lag, terms, log and snapshots"),
-    false,
-  ).action((options: OutputOptions) => raftStatus(context, options));
 }
 
 async function top(
@@ -142,70 +133,4 @@ function eventLine(event: SwarmEvent): string {
     .join(", ");
   const when = new Date(event.timeNano / 1e6).toISOString();
   return `${when} ${event.Type} ${event.Action} ${event.Actor.ID} (${attributes})\n`;
-}
-
-interface RaftStatus {
-  readonly Role: string;
-  readonly Leader: string;
-  readonly Term: number;
-  readonly Commit: number;
-  readonly Applied: number;
-  readonly FirstIndex: number;
-  readonly LastIndex: number;
-  readonly LogBytes: number;
-  readonly SnapshotIndex: number;
-  readonly SnapshotBytes: number;
-  readonly Elections: number;
-  readonly LeaderChanges: number;
-  readonly DiskFull: boolean;
-  readonly Members: readonly {
-    readonly NodeID: string;
-    readonly RaftID: string;
-    readonly Addr: string;
-    readonly Role: string;
-    readonly Reachable: boolean;
-    readonly Lag?: number;
-  }[];
-}
-
-const MEMBER_COLUMNS = {
-  NodeID: "NODE",
-  Hostname: "HOSTNAME",
-  Addr: "ADDRESS",
-  Role: "ROLE",
-  Reachable: "REACHABLE",
-  Lag: "LAG",
-};
-
-async function raftStatus(context: CliContext, options: OutputOptions): Promise<void> {
-  const api = context.api();
-  const status = await api.call<RaftStatus>("/skep/v1/raft/status");
-  context.write(renderObject(status, options, () => `${raftFacts(status)}\n`));
-  if (options.json === true || options.format !== undefined) return;
-  // Don't wait for the quorum that /nodes needs.
-  const signal = withTimeout(context.signal, HOSTNAMES_TIMEOUT_MS);
-  const nodes = await api.call<ApiNode[]>("/nodes", { signal }).catch(() => []);
-  const hostnames = new Map(nodes.map((node) => [node.ID, node.Description?.Hostname ?? ""]));
-  const rows = status.Members.map((member) => ({
-    ...member,
-    Hostname: hostnames.get(member.NodeID) ?? "",
-    Reachable: member.Reachable ? "yes" : "no",
-    Lag: member.Lag ?? "",
-  }));
-  context.write(renderRows(rows, MEMBER_COLUMNS, status.Members, {}));
-}
-
-function raftFacts(status: RaftStatus): string {
-  const { Commit, Applied, SnapshotIndex, SnapshotBytes } = status;
-  const snapshot = `${formatBytes(SnapshotBytes)}, at ${SnapshotIndex}`;
-  return factLines(15, [
-    ["This manager", status.Role],
-    ["Term", String(status.Term)],
-    ["Elections", `${status.Elections} started here, ${status.LeaderChanges} leaders seen`],
-    ["Committed", String(Commit)],
-    ["Applied", `${Applied} (lag ${Math.max(0, Commit - Applied)})`],
-    ["Log", `${formatBytes(status.LogBytes)}, ${status.FirstIndex} to ${status.LastIndex}`],
-    ["Snapshot", SnapshotIndex === 0 ? "none yet" : snapshot],
-    ["Disk", status.DiskFull ? "FULL: writes are refused until there is room" : undefined],
-  ]);
 }

@@ -1,22 +1,30 @@
-/** Raft's status and backups, beyond Docker's API. */
-import { BACKUP_CONTENT_TYPE, encodeBackup } from "../../shared/node/backup-file.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
-import { onlyCluster } from "../control/node-writes.ts";
+/** Raft's status, the comparison and repair of states, and backups: beyond Docker's API. */
+import { boolean, conform, list, object, parseJson, string } from "../../shared/document.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import { levelOf } from "../../shared/feature-level.ts";
+import { BACKUP_CONTENT_TYPE } from "../../shared/node/backup-file.ts";
+import { takeBackup } from "../backup/backup-driver.ts";
+import type { Consistency } from "../consistency/consistency-loop.ts";
+import { renderComparison } from "../consistency/render-comparison.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
-import { type Handler, json, type Route, read } from "./route.ts";
+import type { ReadTx } from "../store/types.ts";
+import type { GatewayPorts } from "./ports.ts";
+import { type Handler, idOf, json, type Route, read } from "./route.ts";
+
+const REPAIR = object({ From: string, DryRun: boolean, BackedUp: list(string) });
 
 /** Must also work without a quorum. */
-const raftStatus: Handler = async (_request, ports) =>
-  json(
-    renderRaft(
-      ports.consensus.status(),
-      ports.details(),
-      ports.consensus.leadership() !== undefined,
-    ),
-  );
+const raftStatus: Handler = async (_request, { store, consensus, details, consistency }) => {
+  const leads = consensus.leadership() !== undefined;
+  const last = consistency?.last;
+  return json({
+    ...store.view((tx) => renderRaft(tx, consensus.status(), details(), leads)),
+    Comparison: last === undefined ? null : renderComparison(last),
+  });
+};
 
-export function renderRaft(status: RaftStatus, details: RaftDetails, leads: boolean): object {
+function renderRaft(tx: ReadTx, status: RaftStatus, details: RaftDetails, leads: boolean): object {
   const matchOf = new Map(details.matches.map(({ raftId, match }) => [raftId, match]));
   return {
     RaftID: String(status.raftId),
@@ -39,8 +47,14 @@ export function renderRaft(status: RaftStatus, details: RaftDetails, leads: bool
     DiskFull: details.diskFull,
     Members: status.members.map((member) => {
       const match = matchOf.get(member.raftId);
+      const node = tx.get("node", member.nodeId);
       return {
         NodeID: member.nodeId,
+        ...(node?.description && {
+          Hostname: node.description.hostname,
+          Version: node.description.skepVersion,
+          Level: levelOf(node),
+        }),
         RaftID: String(member.raftId),
         Addr: member.addr,
         Role: member.leader ? "leader" : member.learner ? "learner" : "follower",
@@ -54,30 +68,36 @@ export function renderRaft(status: RaftStatus, details: RaftDetails, leads: bool
   };
 }
 
-/** Contains all writes acknowledged before the request. */
-const backup: Handler = (request, ports) =>
-  read(ports, request.signal, (tx) => {
-    const image = ports.image();
-    const facts = {
-      clusterId: onlyCluster(tx).id,
-      index: image.index,
-      term: ports.consensus.status().term,
-      createdMs: request.now,
-      skepVersion: SKEP_VERSION,
-    };
-    const chunks = inTurns(encodeBackup(facts, image.chunks()));
-    return { kind: "stream", contentType: BACKUP_CONTENT_TYPE, chunks };
-  });
-
-/** Lets other work run between frames, because encoding is synchronous. */
-async function* inTurns(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  for (const chunk of chunks) {
-    yield chunk;
-    await new Promise<void>((resolve) => setImmediate(resolve));
-  }
+function consistencyOf({ consistency }: GatewayPorts): Consistency {
+  if (consistency === undefined) throw new ClusterError("NOT_FOUND", "page not found");
+  return consistency;
 }
+
+const check: Handler = async ({ signal }, ports) =>
+  json(renderComparison(await consistencyOf(ports).check(signal)));
+
+const repair: Handler = async ({ body, signal }, ports) => {
+  const { From = "", DryRun = false, BackedUp = [] } = conform(parseJson(body), REPAIR, "");
+  const request = { dryRun: DryRun, backedUp: [...BackedUp] };
+  const { repaired, report } = await consistencyOf(ports).repair(From, request, signal);
+  return json({ Repaired: repaired, Comparison: renderComparison({ report, atMs: ports.now() }) });
+};
+
+const memberBackup: Handler = async (request, ports) => {
+  const chunks = await consistencyOf(ports).backupOf(idOf(request), request.signal);
+  return { kind: "stream", contentType: BACKUP_CONTENT_TYPE, chunks };
+};
+
+/** Contains all writes acknowledged before the request. */
+const backup: Handler = async ({ signal, now }, ports) => {
+  const chunks = await read(ports, signal, () => takeBackup(ports, now));
+  return { kind: "stream", contentType: BACKUP_CONTENT_TYPE, chunks };
+};
 
 export const OPERATIONS_ROUTES: readonly Route[] = [
   { method: "GET", path: "/skep/v1/raft/status", handler: raftStatus },
+  { method: "POST", path: "/skep/v1/raft/check", handler: check },
+  { method: "POST", path: "/skep/v1/raft/repair", handler: repair },
+  { method: "GET", path: "/skep/v1/raft/members/:id/backup", handler: memberBackup },
   { method: "GET", path: "/skep/v1/backup", handler: backup },
 ];

@@ -3,6 +3,14 @@ import { skep } from "../messages.ts";
 import type { Method } from "../method.ts";
 import { method } from "../method.ts";
 
+export const consistencyService: {
+  readonly examine: Method<skep.v1.StateQuestion.$Properties, skep.v1.StateAnswer.$Properties>;
+  readonly repair: Method<skep.v1.RepairRequest.$Properties, skep.v1.RepairResponse.$Properties>;
+} = {
+  examine: method("/skep.v1.Consistency/Examine", skep.v1.StateQuestion, skep.v1.StateAnswer, true, true),
+  repair: method("/skep.v1.Consistency/Repair", skep.v1.RepairRequest, skep.v1.RepairResponse, false, false),
+};
+
 export const controlService: {
   readonly create: Method<skep.v1.CreateRequest.$Properties, skep.v1.CreateResponse.$Properties>;
   readonly update: Method<skep.v1.UpdateRequest.$Properties, skep.v1.UpdateResponse.$Properties>;

@@ -2523,6 +2523,570 @@ export namespace skep {
             type $Shape = skep.v1.GetUnlockKeyResponse.$Properties;
         }
 
+        interface IStateQuestion extends skep.v1.StateQuestion.$Properties {
+        }
+
+        class StateQuestion {
+
+            constructor(properties?: skep.v1.StateQuestion.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            hold?: (boolean|null);
+
+            hash?: (skep.v1.HashQuestion.$Properties|null);
+
+            list?: (skep.v1.StateKeys.$Properties|null);
+
+            describe?: (skep.v1.StateKeys.$Properties|null);
+
+            report?: (skep.v1.StateReport.$Properties|null);
+
+            backup?: (boolean|null);
+
+            handOverTo?: (number|null);
+
+            more?: (boolean|null);
+
+            question?: ("hold"|"hash"|"list"|"describe"|"report"|"backup"|"handOverTo"|"more");
+
+            static create(properties: skep.v1.StateQuestion.$Shape): skep.v1.StateQuestion & skep.v1.StateQuestion.$Shape;
+            static create(properties?: skep.v1.StateQuestion.$Properties): skep.v1.StateQuestion;
+
+            static encode(message: skep.v1.StateQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateQuestion & skep.v1.StateQuestion.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateQuestion {
+
+            interface $Properties {
+
+                hold?: (boolean|null);
+
+                hash?: (skep.v1.HashQuestion.$Properties|null);
+
+                list?: (skep.v1.StateKeys.$Properties|null);
+
+                describe?: (skep.v1.StateKeys.$Properties|null);
+
+                report?: (skep.v1.StateReport.$Properties|null);
+
+                backup?: (boolean|null);
+
+                handOverTo?: (number|null);
+
+                more?: (boolean|null);
+
+                question?: ("hold"|"hash"|"list"|"describe"|"report"|"backup"|"handOverTo"|"more");
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = {
+              hold?: boolean|null;
+              hash?: skep.v1.HashQuestion.$Shape|null;
+              list?: skep.v1.StateKeys.$Shape|null;
+              describe?: skep.v1.StateKeys.$Shape|null;
+              report?: skep.v1.StateReport.$Shape|null;
+              backup?: boolean|null;
+              handOverTo?: number|null;
+              more?: boolean|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ question?: undefined; hold?: null; hash?: null; list?: null; describe?: null; report?: null; backup?: null; handOverTo?: null; more?: null }|{ question?: "hold"; hold: boolean; hash?: null; list?: null; describe?: null; report?: null; backup?: null; handOverTo?: null; more?: null }|{ question?: "hash"; hold?: null; hash: skep.v1.HashQuestion.$Shape; list?: null; describe?: null; report?: null; backup?: null; handOverTo?: null; more?: null }|{ question?: "list"; hold?: null; hash?: null; list: skep.v1.StateKeys.$Shape; describe?: null; report?: null; backup?: null; handOverTo?: null; more?: null }|{ question?: "describe"; hold?: null; hash?: null; list?: null; describe: skep.v1.StateKeys.$Shape; report?: null; backup?: null; handOverTo?: null; more?: null }|{ question?: "report"; hold?: null; hash?: null; list?: null; describe?: null; report: skep.v1.StateReport.$Shape; backup?: null; handOverTo?: null; more?: null }|{ question?: "backup"; hold?: null; hash?: null; list?: null; describe?: null; report?: null; backup: boolean; handOverTo?: null; more?: null }|{ question?: "handOverTo"; hold?: null; hash?: null; list?: null; describe?: null; report?: null; backup?: null; handOverTo: number; more?: null }|{ question?: "more"; hold?: null; hash?: null; list?: null; describe?: null; report?: null; backup?: null; handOverTo?: null; more: boolean })
+            );
+        }
+
+        interface IHashQuestion extends skep.v1.HashQuestion.$Properties {
+        }
+
+        class HashQuestion {
+
+            constructor(properties?: skep.v1.HashQuestion.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            index: number;
+
+            fresh: boolean;
+
+            static create(properties: skep.v1.HashQuestion.$Shape): skep.v1.HashQuestion & skep.v1.HashQuestion.$Shape;
+            static create(properties?: skep.v1.HashQuestion.$Properties): skep.v1.HashQuestion;
+
+            static encode(message: skep.v1.HashQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HashQuestion & skep.v1.HashQuestion.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace HashQuestion {
+
+            interface $Properties {
+
+                index?: (number|null);
+
+                fresh?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.HashQuestion.$Properties;
+        }
+
+        interface IStateKeys extends skep.v1.StateKeys.$Properties {
+        }
+
+        class StateKeys {
+
+            constructor(properties?: skep.v1.StateKeys.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            keys: string[];
+
+            static create(properties: skep.v1.StateKeys.$Shape): skep.v1.StateKeys & skep.v1.StateKeys.$Shape;
+            static create(properties?: skep.v1.StateKeys.$Properties): skep.v1.StateKeys;
+
+            static encode(message: skep.v1.StateKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateKeys & skep.v1.StateKeys.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateKeys {
+
+            interface $Properties {
+
+                keys?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StateKeys.$Properties;
+        }
+
+        interface IStateAnswer extends skep.v1.StateAnswer.$Properties {
+        }
+
+        class StateAnswer {
+
+            constructor(properties?: skep.v1.StateAnswer.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            index: number;
+
+            level: number;
+
+            version: string;
+
+            digests: skep.v1.StateDigest.$Properties[];
+
+            objects: skep.v1.ObjectFacts.$Properties[];
+
+            backup: Uint8Array;
+
+            more: boolean;
+
+            static create(properties: skep.v1.StateAnswer.$Shape): skep.v1.StateAnswer & skep.v1.StateAnswer.$Shape;
+            static create(properties?: skep.v1.StateAnswer.$Properties): skep.v1.StateAnswer;
+
+            static encode(message: skep.v1.StateAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateAnswer & skep.v1.StateAnswer.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateAnswer {
+
+            interface $Properties {
+
+                index?: (number|null);
+
+                level?: (number|null);
+
+                version?: (string|null);
+
+                digests?: (skep.v1.StateDigest.$Properties[]|null);
+
+                objects?: (skep.v1.ObjectFacts.$Properties[]|null);
+
+                backup?: (Uint8Array|null);
+
+                more?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StateAnswer.$Properties;
+        }
+
+        interface IStateDigest extends skep.v1.StateDigest.$Properties {
+        }
+
+        class StateDigest {
+
+            constructor(properties?: skep.v1.StateDigest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            key: string;
+
+            hash: string;
+
+            static create(properties: skep.v1.StateDigest.$Shape): skep.v1.StateDigest & skep.v1.StateDigest.$Shape;
+            static create(properties?: skep.v1.StateDigest.$Properties): skep.v1.StateDigest;
+
+            static encode(message: skep.v1.StateDigest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateDigest & skep.v1.StateDigest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateDigest {
+
+            interface $Properties {
+
+                key?: (string|null);
+
+                hash?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StateDigest.$Properties;
+        }
+
+        interface IObjectFacts extends skep.v1.ObjectFacts.$Properties {
+        }
+
+        class ObjectFacts {
+
+            constructor(properties?: skep.v1.ObjectFacts.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            key: string;
+
+            name: string;
+
+            versionIndex: number;
+
+            fields: skep.v1.StateDigest.$Properties[];
+
+            static create(properties: skep.v1.ObjectFacts.$Shape): skep.v1.ObjectFacts & skep.v1.ObjectFacts.$Shape;
+            static create(properties?: skep.v1.ObjectFacts.$Properties): skep.v1.ObjectFacts;
+
+            static encode(message: skep.v1.ObjectFacts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ObjectFacts & skep.v1.ObjectFacts.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ObjectFacts {
+
+            interface $Properties {
+
+                key?: (string|null);
+
+                name?: (string|null);
+
+                versionIndex?: (number|null);
+
+                fields?: (skep.v1.StateDigest.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ObjectFacts.$Properties;
+        }
+
+        interface IStateReport extends skep.v1.StateReport.$Properties {
+        }
+
+        class StateReport {
+
+            constructor(properties?: skep.v1.StateReport.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            index: number;
+
+            compared: string[];
+
+            skipped: skep.v1.SkippedManager.$Properties[];
+
+            differenceCount: number;
+
+            differences: skep.v1.StateDifference.$Properties[];
+
+            static create(properties: skep.v1.StateReport.$Shape): skep.v1.StateReport & skep.v1.StateReport.$Shape;
+            static create(properties?: skep.v1.StateReport.$Properties): skep.v1.StateReport;
+
+            static encode(message: skep.v1.StateReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateReport & skep.v1.StateReport.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateReport {
+
+            interface $Properties {
+
+                index?: (number|null);
+
+                compared?: (string[]|null);
+
+                skipped?: (skep.v1.SkippedManager.$Properties[]|null);
+
+                differenceCount?: (number|null);
+
+                differences?: (skep.v1.StateDifference.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StateReport.$Properties;
+        }
+
+        interface ISkippedManager extends skep.v1.SkippedManager.$Properties {
+        }
+
+        class SkippedManager {
+
+            constructor(properties?: skep.v1.SkippedManager.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            nodeId: string;
+
+            reason: string;
+
+            static create(properties: skep.v1.SkippedManager.$Shape): skep.v1.SkippedManager & skep.v1.SkippedManager.$Shape;
+            static create(properties?: skep.v1.SkippedManager.$Properties): skep.v1.SkippedManager;
+
+            static encode(message: skep.v1.SkippedManager.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SkippedManager & skep.v1.SkippedManager.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace SkippedManager {
+
+            interface $Properties {
+
+                nodeId?: (string|null);
+
+                reason?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.SkippedManager.$Properties;
+        }
+
+        interface IStateDifference extends skep.v1.StateDifference.$Properties {
+        }
+
+        class StateDifference {
+
+            constructor(properties?: skep.v1.StateDifference.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            kind: string;
+
+            id: string;
+
+            name: string;
+
+            fields: string[];
+
+            variants: skep.v1.ObjectVariant.$Properties[];
+
+            static create(properties: skep.v1.StateDifference.$Shape): skep.v1.StateDifference & skep.v1.StateDifference.$Shape;
+            static create(properties?: skep.v1.StateDifference.$Properties): skep.v1.StateDifference;
+
+            static encode(message: skep.v1.StateDifference.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateDifference & skep.v1.StateDifference.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StateDifference {
+
+            interface $Properties {
+
+                kind?: (string|null);
+
+                id?: (string|null);
+
+                name?: (string|null);
+
+                fields?: (string[]|null);
+
+                variants?: (skep.v1.ObjectVariant.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StateDifference.$Properties;
+        }
+
+        interface IObjectVariant extends skep.v1.ObjectVariant.$Properties {
+        }
+
+        class ObjectVariant {
+
+            constructor(properties?: skep.v1.ObjectVariant.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            nodeIds: string[];
+
+            missing: boolean;
+
+            versionIndex: number;
+
+            lacks: string[];
+
+            static create(properties: skep.v1.ObjectVariant.$Shape): skep.v1.ObjectVariant & skep.v1.ObjectVariant.$Shape;
+            static create(properties?: skep.v1.ObjectVariant.$Properties): skep.v1.ObjectVariant;
+
+            static encode(message: skep.v1.ObjectVariant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ObjectVariant & skep.v1.ObjectVariant.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ObjectVariant {
+
+            interface $Properties {
+
+                nodeIds?: (string[]|null);
+
+                missing?: (boolean|null);
+
+                versionIndex?: (number|null);
+
+                lacks?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ObjectVariant.$Properties;
+        }
+
+        interface IRepairRequest extends skep.v1.RepairRequest.$Properties {
+        }
+
+        class RepairRequest {
+
+            constructor(properties?: skep.v1.RepairRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            dryRun: boolean;
+
+            backedUp: string[];
+
+            static create(properties: skep.v1.RepairRequest.$Shape): skep.v1.RepairRequest & skep.v1.RepairRequest.$Shape;
+            static create(properties?: skep.v1.RepairRequest.$Properties): skep.v1.RepairRequest;
+
+            static encode(message: skep.v1.RepairRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RepairRequest & skep.v1.RepairRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace RepairRequest {
+
+            interface $Properties {
+
+                dryRun?: (boolean|null);
+
+                backedUp?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.RepairRequest.$Properties;
+        }
+
+        interface IRepairResponse extends skep.v1.RepairResponse.$Properties {
+        }
+
+        class RepairResponse {
+
+            constructor(properties?: skep.v1.RepairResponse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            repaired: number;
+
+            report?: (skep.v1.StateReport.$Properties|null);
+
+            static create(properties: skep.v1.RepairResponse.$Shape): skep.v1.RepairResponse & skep.v1.RepairResponse.$Shape;
+            static create(properties?: skep.v1.RepairResponse.$Properties): skep.v1.RepairResponse;
+
+            static encode(message: skep.v1.RepairResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RepairResponse & skep.v1.RepairResponse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace RepairResponse {
+
+            interface $Properties {
+
+                repaired?: (number|null);
+
+                report?: (skep.v1.StateReport.$Properties|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.RepairResponse.$Properties;
+        }
+
         interface ICreateRequest extends skep.v1.CreateRequest.$Properties {
         }
 

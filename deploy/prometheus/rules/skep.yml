@@ -25,6 +25,15 @@ groups:
           summary: "Manager {{ $labels.addr }} is unreachable."
           description: A manager was not heard from for 30 seconds. The quorum is smaller by one.
 
+      - alert: SkepStatesDiffer
+        expr: max(skep_raft_state_differences) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The managers' states differ in {{ $value }} object(s)."
+          description: >-
+            Answers depend on the manager, and a new leader may undo changes. `skep raft status`
+            lists the objects, and `skep raft repair` gives all managers one state.
+
       - alert: SkepNodeDown
         expr: max(swarm_manager_nodes{state="down"}) > 0
         for: 1m

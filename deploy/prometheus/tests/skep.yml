@@ -59,3 +59,26 @@ tests:
             exp_annotations:
               summary: The job backup has failed a run.
               description: The schedule continues; `skep cron history` lists the last runs.
+  - interval: 1m
+    input_series:
+      - series: skep_raft_state_differences{instance="a"}
+        values: 0x4 3x5 0x5
+      # Restarted, and not compared yet.
+      - series: skep_raft_state_differences{instance="b"}
+        values: 0x16
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SkepStatesDiffer
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: SkepStatesDiffer
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: The managers' states differ in 3 object(s).
+              description: >-
+                Answers depend on the manager, and a new leader may undo changes. `skep raft status`
+                lists the objects, and `skep raft repair` gives all managers one state.
+      - eval_time: 12m
+        alertname: SkepStatesDiffer
+        exp_alerts: []

@@ -1,0 +1,149 @@
+/** `skep raft`: shows the managers' consensus, compares their states, and repairs a difference. */
+import { mkdir, mkdtemp } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { json as readJson } from "node:stream/consumers";
+import type { Command } from "commander";
+import { messageOf } from "../../shared/errors.ts";
+import { syncDirectory } from "../../shared/node/atomic-file.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { ApiComparison } from "../../shared/state-comparison.ts";
+import { type CliContext, withOutput } from "../context.ts";
+import { CliError, EXIT } from "../exit.ts";
+import { type OutputOptions, renderObject } from "../output.ts";
+import type { ApiNode } from "./api-types.ts";
+import { saveBackup } from "./backup.ts";
+import {
+  comparisonText,
+  nameIn,
+  objectCount,
+  type RaftMember,
+  type RaftStatus,
+  statusText,
+} from "./raft-status.ts";
+
+interface RepairOptions {
+  readonly from: string;
+  readonly backupDir: string;
+}
+
+interface RepairAnswer {
+  readonly Repaired: number;
+  readonly Comparison: ApiComparison;
+}
+
+const HOSTNAMES_TIMEOUT_MS = 2000;
+
+export function registerRaft(program: Command, context: CliContext): void {
+  const raft = program.command("raft").description("Show and repair the managers' consensus");
+  withOutput(
+    raft.command("status").description("Show members, lag, log, and whether the states are equal"),
+    false,
+  ).action((options: OutputOptions) => status(context, options));
+  withOutput(
+    raft.command("check").description("Compare the managers' states now; fails if they differ"),
+    false,
+  ).action((options: OutputOptions) => check(context, options));
+  raft
+    .command("repair")
+    .description("Back up each manager's state, then give all managers the state of one")
+    .requiredOption("--from <manager>", "The manager whose state is right: hostname or ID")
+    .option("--backup-dir <directory>", "Where to make the folder for the backups", ".")
+    .action((options: RepairOptions) => repair(context, options));
+}
+
+function statusOf(context: CliContext): Promise<RaftStatus> {
+  return context.api().call<RaftStatus>("/skep/v1/raft/status");
+}
+
+/** Sets no time limit: a large state takes a while, and the managers bound their waits. */
+async function post<Answer>(context: CliContext, path: string, body?: object): Promise<Answer> {
+  const answer = await context.api().stream(path, { method: "POST", body, signal: context.signal });
+  return (await readJson(answer)) as Answer;
+}
+
+async function status(context: CliContext, options: OutputOptions): Promise<void> {
+  const found = await statusOf(context);
+  const isText = options.json !== true && options.format === undefined;
+  const Members = isText ? await withHostnames(context, found.Members) : found.Members;
+  context.write(
+    renderObject(found, options, () => statusText({ ...found, Members }, context.now())),
+  );
+}
+
+/** A manager of 0.2.0 leaves the hostnames out. */
+async function withHostnames(
+  context: CliContext,
+  members: readonly RaftMember[],
+): Promise<readonly RaftMember[]> {
+  if (members.some(({ Hostname }) => Hostname !== undefined)) return members;
+  // Don't wait for the quorum that /nodes needs.
+  const signal = withTimeout(context.signal, HOSTNAMES_TIMEOUT_MS);
+  const nodes = await context
+    .api()
+    .call<ApiNode[]>("/nodes", { signal })
+    .catch(() => []);
+  const hostnames = new Map(nodes.map((node) => [node.ID, node.Description?.Hostname]));
+  return members.map((member) => ({ ...member, Hostname: hostnames.get(member.NodeID) ?? "" }));
+}
+
+/** For the commands that a manager of 0.2.0 would answer with "page not found". */
+async function membersOf(context: CliContext): Promise<readonly RaftMember[]> {
+  const { Members, Comparison } = await statusOf(context);
+  if (Comparison !== undefined) return Members;
+  throw new CliError(EXIT.failed, "this manager runs an older Skep: upgrade it, or ask another");
+}
+
+async function check(context: CliContext, options: OutputOptions): Promise<void> {
+  const members = await membersOf(context);
+  const comparison = await post<ApiComparison>(context, "/skep/v1/raft/check");
+  context.write(renderObject(comparison, options, () => comparisonText(comparison, members)));
+  failUnlessEqual(comparison);
+}
+
+function failUnlessEqual({ DifferenceCount, Skipped }: ApiComparison): void {
+  if (DifferenceCount > 0) throw new CliError(EXIT.failed, "the managers' states differ");
+  if (Skipped.length > 0) throw new CliError(EXIT.unavailable, "not every manager was compared");
+}
+
+async function repair(context: CliContext, { from, backupDir }: RepairOptions): Promise<void> {
+  const members = await membersOf(context);
+  const ask = (body: object): Promise<RepairAnswer> =>
+    post(context, "/skep/v1/raft/repair", { From: from, ...body });
+  const { Comparison: before } = await ask({ DryRun: true });
+  if (before.DifferenceCount === 0) {
+    context.write(`${comparisonText(before, members)}There is nothing to repair.\n`);
+    return;
+  }
+  await saveAll(context, backupDir, before.Compared, members).catch((error: unknown) => {
+    const code = error instanceof CliError ? error.exitCode : EXIT.failed;
+    throw new CliError(code, `nothing was repaired: a backup failed: ${messageOf(error)}`);
+  });
+  const { Repaired, Comparison: after } = await ask({ BackedUp: before.Compared });
+  context.write(`Repaired ${objectCount(Repaired)} from ${from}.\n`);
+  context.write(comparisonText(after, members));
+  failUnlessEqual(after);
+}
+
+/** Saves the chosen state too: if its manager fails midway, another leader may overwrite it. */
+async function saveAll(
+  context: CliContext,
+  parent: string,
+  nodeIds: readonly string[],
+  members: readonly RaftMember[],
+): Promise<void> {
+  await mkdir(parent, { recursive: true });
+  const time = new Date(context.now()).toISOString().replaceAll(/[-:]|\.\d+/g, "");
+  const folder = await mkdtemp(resolve(parent, `skep-repair-${time}-`));
+  await syncDirectory(parent);
+  for (const nodeId of nodeIds) {
+    const name = nameIn(members, nodeId);
+    // A node chooses its hostname, which must not become a path.
+    const file = join(folder, `${name.slice(0, 64)}-${nodeId}.backup`.replaceAll(/[^\w.-]/g, "_"));
+    await saveBackup(context, `/skep/v1/raft/members/${encodeURIComponent(nodeId)}/backup`, file);
+    context.write(`Saved the state of ${name} in ${file}\n`);
+  }
+  context.note(
+    "The backups hold the root certificate's key, the join tokens and every secret, " +
+      "unencrypted: keep them as safe as the managers.\n",
+  );
+}
