@@ -16,6 +16,7 @@ import { registerNetwork } from "./commands/network.ts";
 import { registerNode } from "./commands/node.ts";
 import { registerObserve } from "./commands/observe.ts";
 import { registerPlan } from "./commands/plan.ts";
+import { registerRaft } from "./commands/raft.ts";
 import { registerRebalance } from "./commands/rebalance.ts";
 import { registerService } from "./commands/service.ts";
 import { registerStack } from "./commands/stack.ts";
@@ -45,7 +46,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerService, registerUpdate, registerCron, registerRebalance, registerStack],
     ...[registerExec, registerFiles, registerImages],
   ],
-  "Questions:": [registerPlan, registerTrace, registerObserve, registerUi],
+  "Questions:": [registerPlan, registerTrace, registerObserve, registerRaft, registerUi],
   "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup],
   "Other:": [registerLocal],
 };

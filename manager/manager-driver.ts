@@ -28,6 +28,8 @@ import { prepareRotation } from "./ca/next-root.ts";
 import { startRoleLoop } from "./ca/role-loop.ts";
 import { mustRenew } from "./ca/root-rotation.ts";
 import { startRotationLoop } from "./ca/rotation-loop.ts";
+import { Consistency } from "./consistency/consistency-loop.ts";
+import { managersOverGrpc, serveConsistency } from "./consistency/consistency-server.ts";
 import { serveAttachments } from "./control/adapters/attachment-server.ts";
 import { createLeaderControl } from "./control/adapters/leader-control.ts";
 import { serveControl } from "./control/adapters/remote-control-server.ts";
@@ -206,6 +208,7 @@ class Manager implements RunningManager {
       telemetry: telemetry.store,
       sessions: () => dispatcher.leading?.sessionCount,
       openPlans: () => plans.count,
+      comparison: () => consistency.last,
       taskStreams: () => taskStreams.counts,
     });
     const common = { store: metrics.store, consensus, clock, rng, logger };
@@ -238,6 +241,10 @@ class Manager implements RunningManager {
       agents: () => dispatcher.leading,
       openRead: readOverGrpc(tls),
     });
+    const consistency = new Consistency(
+      { ...common, image: () => this.#store.image(), managers: managersOverGrpc(tls) },
+      this.#life.signal,
+    );
     const server = new GrpcServer({
       identity: tls,
       ...accessRules(authorizationFacts(this.#store, consensus)),
@@ -251,6 +258,7 @@ class Manager implements RunningManager {
     serveControl(server, control, consensus);
     serveAttachments(server, common);
     serveJoin(server, consensus);
+    serveConsistency(server, consistency);
     port.serve(server);
     const plans = new PlanThreads({
       ...common,
@@ -262,6 +270,7 @@ class Manager implements RunningManager {
       ...common,
       control,
       plans,
+      consistency,
       logs,
       events: telemetry.store,
       metrics: () => metrics.text(),
@@ -307,7 +316,7 @@ class Manager implements RunningManager {
   }
 
   #openMetrics(
-    parts: Pick<ManagerMetricsOptions, "telemetry" | "sessions" | "openPlans" | "taskStreams">,
+    parts: Omit<ManagerMetricsOptions, "store" | "consensus" | "now" | "scheduler">,
   ): ManagerMetrics {
     const metrics = new ManagerMetrics({
       store: this.#store,

@@ -1,6 +1,7 @@
 /** What the gateway needs from the rest of the manager. */
 import type { Instant } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
+import type { Consistency } from "../consistency/consistency-loop.ts";
 import type { Control } from "../control/control-server.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
@@ -84,6 +85,8 @@ export interface GatewayPorts {
   readonly metrics?: () => Promise<string>;
   /** A plan has no plans. */
   readonly plans?: Plans;
+  /** A plan has no other managers. */
+  readonly consistency?: Consistency;
   readonly details: () => RaftDetails;
   readonly image: () => StateImage;
   readonly issuerOf: (rootCertPem: string) => IssuerInfo;

@@ -9,6 +9,8 @@ import {
   type Sample,
 } from "../../../shared/metrics.ts";
 import { ProcessMetrics } from "../../../shared/node/metrics/process-metrics.ts";
+import { comparisonFamilies } from "../../consistency/comparison-metrics.ts";
+import type { LastComparison } from "../../consistency/messages.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import { BUCKET_BOUNDS, Histogram } from "../../raft/histogram.ts";
 import type { RaftDetails } from "../../raft/options.ts";
@@ -31,6 +33,7 @@ export interface ManagerMetricsOptions {
   readonly scheduler?: () => SchedulerCounters | undefined;
   readonly sessions?: () => number | undefined;
   readonly openPlans?: () => number;
+  readonly comparison?: () => LastComparison | undefined;
   readonly taskStreams?: () => { readonly open: number; readonly opened: number };
 }
 
@@ -99,6 +102,7 @@ export class ManagerMetrics {
       ...this.#scheduleFamilies(),
       ...statusFamilies(consensus.status()),
       ...(details === undefined ? [] : detailFamilies(details)),
+      ...comparisonFamilies(this.#options.comparison?.()),
       ...this.#latencies(),
       ...this.#callFamilies(),
       ...telemetryFamilies(telemetry.state()),
