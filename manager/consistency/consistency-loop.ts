@@ -1,6 +1,6 @@
 /** One manager's part in comparing states: its timer, the last report, and users' requests. */
 import type { Clock, Timer } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { asClusterError, ClusterError, messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import type { Rng } from "../../shared/rng.ts";
@@ -88,7 +88,8 @@ export class Consistency {
     const parts = partsOf(this.#examine(member, over.signal), { backup: true });
     const first = await parts.next().catch((cause: unknown) => {
       over.abort();
-      throw this.#noAnswer(member, cause);
+      const message = `${this.#nameOf(member.nodeId)} sent no backup: ${messageOf(cause)}`;
+      throw new ClusterError("UNAVAILABLE", message, { cause });
     });
     return (async function* (): AsyncGenerator<Uint8Array> {
       try {
@@ -103,11 +104,12 @@ export class Consistency {
     const member = this.#find(from);
     if (this.#isSelf(member)) return this.repairHere(request, signal);
     return this.#options.managers.repair(member, request, signal).catch((cause: unknown) => {
-      if (cause instanceof ClusterError && cause.code === "FAILED_PRECONDITION") throw cause;
-      if (cause instanceof ClusterError && cause.code === "UNIMPLEMENTED") {
-        throw refused(`${this.#nameOf(member.nodeId)} runs an older Skep: upgrade it first`);
-      }
-      throw this.#noAnswer(member, cause);
+      const name = this.#nameOf(member.nodeId);
+      const { code, message } = asClusterError(cause);
+      if (code === "FAILED_PRECONDITION") throw cause;
+      if (code === "UNIMPLEMENTED") throw refused(`${name} runs an older Skep: upgrade it first`);
+      const outcome = request.dryRun ? "nothing was repaired" : "the repair may be unfinished";
+      throw new ClusterError("UNAVAILABLE", `${outcome}: ${name}: ${message}`, { cause });
     });
   }
 
@@ -210,10 +212,5 @@ export class Consistency {
 
   #nameOf(nodeId: string): string {
     return this.#options.store.view((tx) => managerName(tx, nodeId));
-  }
-
-  #noAnswer({ nodeId }: RaftMember, cause: unknown): ClusterError {
-    const message = `manager ${this.#nameOf(nodeId)}: ${messageOf(cause)}`;
-    return new ClusterError("UNAVAILABLE", message, { cause });
   }
 }

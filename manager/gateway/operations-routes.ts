@@ -19,12 +19,17 @@ const raftStatus: Handler = async (_request, { store, consensus, details, consis
   const leads = consensus.leadership() !== undefined;
   const last = consistency?.last;
   return json({
-    ...store.view((tx) => renderRaft(tx, consensus.status(), details(), leads)),
+    ...store.view((tx) => renderRaft(consensus.status(), details(), leads, tx)),
     Comparison: last === undefined ? null : renderComparison(last),
   });
 };
 
-function renderRaft(tx: ReadTx, status: RaftStatus, details: RaftDetails, leads: boolean): object {
+export function renderRaft(
+  status: RaftStatus,
+  details: RaftDetails,
+  leads: boolean,
+  tx?: ReadTx,
+): object {
   const matchOf = new Map(details.matches.map(({ raftId, match }) => [raftId, match]));
   return {
     RaftID: String(status.raftId),
@@ -47,7 +52,7 @@ function renderRaft(tx: ReadTx, status: RaftStatus, details: RaftDetails, leads:
     DiskFull: details.diskFull,
     Members: status.members.map((member) => {
       const match = matchOf.get(member.raftId);
-      const node = tx.get("node", member.nodeId);
+      const node = tx?.get("node", member.nodeId);
       return {
         NodeID: member.nodeId,
         ...(node?.description && {
