@@ -29,6 +29,8 @@ import { prepareRotation } from "./ca/next-root.ts";
 import { startRoleLoop } from "./ca/role-loop.ts";
 import { mustRenew } from "./ca/root-rotation.ts";
 import { startRotationLoop } from "./ca/rotation-loop.ts";
+import { Consistency } from "./consistency/consistency-loop.ts";
+import { managersOverGrpc, serveConsistency } from "./consistency/consistency-server.ts";
 import { serveAttachments } from "./control/adapters/attachment-server.ts";
 import { createLeaderControl } from "./control/adapters/leader-control.ts";
 import { serveControl } from "./control/adapters/remote-control-server.ts";
@@ -210,6 +212,7 @@ class Manager implements RunningManager {
       telemetry: telemetry.store,
       sessions: () => dispatcher.leading?.sessionCount,
       openPlans: () => plans.count,
+      comparison: () => consistency.last,
       taskStreams: () => taskStreams.counts,
     });
     const memory = new MemoryExchange({
@@ -250,6 +253,10 @@ class Manager implements RunningManager {
       agents: () => dispatcher.leading,
       openRead: readOverGrpc(tls),
     });
+    const consistency = new Consistency(
+      { ...common, image: () => this.#store.image(), managers: managersOverGrpc(tls) },
+      this.#life.signal,
+    );
     const server = new GrpcServer({
       identity: tls,
       ...accessRules(authorizationFacts(this.#store, consensus)),
@@ -266,6 +273,7 @@ class Manager implements RunningManager {
     serveJoin(server, consensus, (version) =>
       this.#store.view((tx) => checkMayManage(tx, "this node", version)),
     );
+    serveConsistency(server, consistency);
     port.serve(server);
     const plans = new PlanThreads({
       ...common,
@@ -277,6 +285,7 @@ class Manager implements RunningManager {
       ...common,
       control,
       plans,
+      consistency,
       logs,
       events: telemetry.store,
       metrics: () => metrics.text(),
@@ -322,7 +331,7 @@ class Manager implements RunningManager {
   }
 
   #openMetrics(
-    parts: Pick<ManagerMetricsOptions, "telemetry" | "sessions" | "openPlans" | "taskStreams">,
+    parts: Omit<ManagerMetricsOptions, "store" | "consensus" | "now" | "scheduler">,
   ): ManagerMetrics {
     const metrics = new ManagerMetrics({
       store: this.#store,
