@@ -20,6 +20,7 @@ import {
   startOf,
 } from "../../shared/node/images/content-server.ts";
 import type { Content, ContentStore, Upload } from "../../shared/node/images/content-store.ts";
+import { HTTP_LIMITS } from "../engine-proxy/adapters/http.ts";
 import { encodeAuth } from "../runtime/docker/adapters/engine-client.ts";
 
 export interface RegistryOptions {
@@ -43,7 +44,8 @@ export class Registry {
   readonly #password = randomBytes(32).toString("base64url");
   readonly #uploads = new Map<string, Upload>();
   #pushed: Digest | undefined;
-  readonly #server = createServer((request, response) => {
+  /** One request carries a whole layer, which takes longer than Node allows by default. */
+  readonly #server = createServer(HTTP_LIMITS, (request, response) => {
     this.#answer(request, response).catch((error: unknown) => this.#fail(response, error));
   });
 

@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import type { Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -43,4 +45,16 @@ test("a layer that arrives damaged leaves nothing on the disk", async () => {
   ]);
   await registry.discardUploads();
   expect(readdirSync(join(folder, "incoming"))).toEqual([]);
+});
+
+test("a layer may take any time to arrive, and the head of a request may not", async () => {
+  let server: Server | undefined;
+  const note = (message: unknown): void => {
+    server = (message as { readonly server: Server }).server;
+  };
+  subscribe("http.server.request.start", note);
+  await ask("POST", "/v2/shop/blobs/uploads/");
+  unsubscribe("http.server.request.start", note);
+  await registry.discardUploads();
+  expect([server?.requestTimeout, server?.headersTimeout]).toEqual([0, 30_000]);
 });
