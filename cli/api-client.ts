@@ -48,6 +48,8 @@ export interface CallOptions {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
+  /** For `call`, if the answer may take longer than usual. */
+  readonly timeoutMs?: number;
 }
 
 /** Longest silence before a request fails; streams have no limit. */
@@ -62,7 +64,7 @@ export class ApiClient {
   }
 
   async call<T>(path: string, options: CallOptions = {}): Promise<T> {
-    const response = await this.#open(path, options, ANSWER_TIMEOUT_MS);
+    const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
     const text = await readText(response);
     return (isJson(response) && text !== "" ? JSON.parse(text) : text) as T;
   }

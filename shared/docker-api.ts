@@ -12,8 +12,10 @@ export const MIN_API_VERSION: ApiVersion = { major: 1, minor: 24 };
 
 /** From skepd's proxy to the gateway: who asks. Replaces what the client sent. */
 export const CLIENT_HEADER = "skep-client";
-/** From skepd to its manager: a warning for the client that writes a service. */
-export const WARNING_HEADER = "skep-warning";
+/** Marks skepd's own calls to its manager below `/agent`, which the proxy passes on for nobody. */
+export const AGENT_HEADER = "skep-agent";
+/** A parameter of a service's create and update: whether skepd pins the image, always or never. */
+export const RESOLVE_IMAGE = "resolveImage";
 
 /** What the body of an error says, also when a proxy wrote it that does not know the API. */
 export function errorMessageIn(body: string, status: number): string {

@@ -1,5 +1,5 @@
 /** /services and /tasks. */
-import { CLIENT_HEADER, isBefore, WARNING_HEADER } from "../../shared/docker-api.ts";
+import { AGENT_HEADER, CLIENT_HEADER, isBefore } from "../../shared/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -76,13 +76,8 @@ function registryAuthOf(request: ApiRequest): Uint8Array {
   return new Uint8Array(bytes);
 }
 
-/** @returns those of the manager and of skepd */
-function allWarnings(request: ApiRequest, warnings: readonly string[]): readonly string[] {
-  return [...warnings, request.header(WARNING_HEADER) ?? ""].filter((warning) => warning !== "");
-}
-
 const createService: Handler = async (request, ports) => {
-  const { id, ...answer } = await write(
+  const { id, warnings } = await write(
     ports.control.create(
       {
         kind: "service",
@@ -92,7 +87,6 @@ const createService: Handler = async (request, ports) => {
       request.signal,
     ),
   );
-  const warnings = allWarnings(request, answer.warnings);
   return json({ ID: id, ...(warnings.length > 0 && { Warnings: warnings }) }, 201);
 };
 
@@ -109,7 +103,7 @@ const updateService: Handler = async (request, ports) => {
     refuse("registryAuthFrom", `${from.slice(0, 40)}: expected spec or previous-spec`);
   }
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
-  const answer = await write(
+  const { warnings } = await write(
     ports.control.update(
       updateRequest({
         kind: "service",
@@ -124,7 +118,6 @@ const updateService: Handler = async (request, ports) => {
       request.signal,
     ),
   );
-  const warnings = allWarnings(request, answer.warnings);
   return json({ Warnings: warnings.length > 0 ? warnings : null });
 };
 
@@ -160,6 +153,17 @@ const usedImages: Handler = (request, ports) =>
     const images = specs.map((spec) => spec?.TaskTemplate?.ContainerSpec?.Image ?? "");
     return json([...new Set(images)].filter((image) => image !== ""));
   });
+
+/** For skepd alone. A plan passes on any path, but not the header. */
+const storedRegistryAuth: Handler = (request, ports) => {
+  if (request.header(AGENT_HEADER) === undefined) {
+    throw new ClusterError("NOT_FOUND", "page not found");
+  }
+  return read(ports, request.signal, (tx) => {
+    const { registryAuth = NO_BYTES } = lookUp(tx, "service", idOf(request));
+    return json({ RegistryAuth: Buffer.from(registryAuth).toString("base64") });
+  });
+};
 
 const listTasks: Handler = (request, ports) => {
   const filters = filtersOf(request.query, TASK_FILTERS);
@@ -212,6 +216,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
   { method: "POST", path: "/skep/v1/services/:id/:action", handler: actOnService },
   { method: "GET", path: "/skep/v1/services/:id/history", handler: serviceHistory },
   { method: "GET", path: "/skep/v1/used-images", handler: usedImages },
+  { method: "GET", path: "/agent/services/:id/registry-auth", handler: storedRegistryAuth },
   { method: "GET", path: "/tasks", handler: listTasks },
   { method: "GET", path: "/tasks/:id", handler: inspectTask },
   { method: "GET", path: "/skep/v1/trace/:id", handler: traceTask },
