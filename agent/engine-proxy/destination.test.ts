@@ -19,6 +19,8 @@ const ROWS: readonly (readonly [method: string, target: string, kind: string])[]
   ["GET", "/nodes", "swarm"],
   ["DELETE", "/services/web", "swarm"],
   ["POST", "/services/create", "service-write"],
+  // The manager has this route for skepd alone.
+  ["GET", "/agent/services/web/registry-auth", "engine"],
   ["POST", "/services/web/update?version=7", "service-write"],
   ["GET", "/tasks/t/logs", "swarm"],
   ["GET", "/secrets", "swarm"],

@@ -80,6 +80,10 @@ const SWARM_ROOTS: ReadonlySet<string> = new Set([
   "skep",
 ]);
 
+/** In the cluster, or in a plan. */
+const SERVICE_WRITE =
+  /^(?:\/skep\/v1\/plans\/[^/]+\/docker(?:\/v[\d.]+)?)?\/services\/(?:create|[^/]+\/update)$/;
+
 /** dockerd accepts only JSON here; Podman does not check. */
 const ENGINE_TAKES_JSON =
   /^\/(?:commit|containers\/create|containers\/[^/]+\/(?:exec|update)|exec\/[^/]+\/start|networks\/create|networks\/[^/]+\/(?:connect|disconnect)|plugins\/(?:pull|.+\/(?:set|upgrade))|volumes\/[^/]+)$/;
@@ -109,9 +113,7 @@ export function destinationOf(method: string, path: string, query: URLSearchPara
   if (imageCall !== undefined) return { kind: "images", call: imageCall };
   if (/^\/skep\/v1\/(?:live|page)(?:\/|$)/.test(clean)) return { kind: "live" };
   const [, root = "", second, third] = clean.split("/");
-  if (root === "services" && method === "POST" && (second === "create" || third === "update")) {
-    return { kind: "service-write" };
-  }
+  if (method === "POST" && SERVICE_WRITE.test(clean)) return { kind: "service-write" };
   if (SWARM_ROOTS.has(root)) return { kind: "swarm" };
   if (root === "events" && second === undefined) return { kind: "merged-events" };
   if (root === "networks") return networkDestination(method, second, third, query);

@@ -1,34 +1,43 @@
+import { json } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
 import { ClusterError } from "../../shared/errors.ts";
-import type { Digest } from "../../shared/ids.ts";
-import type { ClusterImages } from "../images/cluster-images-loop.ts";
-import { engine } from "./testing/answers.ts";
+import type { ServiceWrite } from "../images/service-images-driver.ts";
 import { ask, MANAGER, type ProxyForTest, proxyForTest } from "./testing/fakes.ts";
 
 let proxy: ProxyForTest;
 afterEach(() => proxy.close());
 
-const KEPT: Awaited<ReturnType<ClusterImages["resolve"]>> = {
-  digest: `sha256:${"1".repeat(64)}` as Digest,
-  name: "shop:7",
-  source: "m2",
-  keptMs: 0,
-  mediaType: "application/vnd.oci.image.manifest.v1+json",
-  size: 500,
-  platforms: [],
-};
-
-test("a manager's copy is used when the engine gets no answer from the registry", async () => {
+test.each([
+  ["/v1.50/services/create", undefined],
+  ["/v1.50/services/web/update?version=7", "/services/web"],
+  ["/skep/v1/plans/p1/docker/services/create", undefined],
+  [
+    "/skep/v1/plans/p1/docker/v1.50/services/web/update",
+    "/skep/v1/plans/p1/docker/v1.50/services/web",
+  ],
+])("%s gets its image from one place, with the warnings of both sides", async (path, service) => {
+  const writes: ServiceWrite[] = [];
   proxy = await proxyForTest({
-    engine: (request, response) => {
-      if (request.url === "/_ping") engine(request, response);
-      else request.socket.destroy();
+    manager: (request, response) => {
+      void json(request).then((got) => response.end(JSON.stringify({ got, Warnings: ["first"] })));
     },
-    images: { resolve: async (_name, from) => (from === "any" ? KEPT : undefined) },
+    images: {
+      names: {
+        answer: () => expect.fail(),
+        settle: async (write) => {
+          writes.push(write);
+          return { document: { Name: "pinned" }, warnings: ["built on höst"] };
+        },
+      },
+    },
   });
   proxy.status = MANAGER;
-  const { status, body } = await ask(proxy.socket, "GET", "/v1.50/distribution/shop:7/json");
-  expect([status, JSON.parse(body).Descriptor.digest]).toEqual([200, KEPT?.digest]);
+  const { body } = await ask(proxy.socket, "POST", path, { Name: "web" });
+  expect(writes).toMatchObject([{ document: { Name: "web" }, servicePath: service }]);
+  expect(JSON.parse(body)).toEqual({
+    got: { Name: "pinned" },
+    Warnings: ["first", "built on höst"],
+  });
 });
 
 test("a prune that cannot begin says why", async () => {

@@ -1,13 +1,14 @@
-/** The images of this node's engine: which were built here, and how other nodes get them. */
+/** Pushes the images of this node's engine for other nodes, and removes those that they gave it. */
 import { ClusterError } from "../../shared/errors.ts";
 import type { Digest } from "../../shared/ids.ts";
 import { type EngineClient, jsonLines } from "../runtime/docker/adapters/engine-client.ts";
 import { imagePath, parseImageReference } from "../runtime/docker/image-reference.ts";
 import { isOwn, pushRepository } from "./image-names.ts";
-import type { EngineImage } from "./origin.ts";
 import type { Registry } from "./registry-server.ts";
 
 interface PushLine {
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated since API 1.48. */
   readonly error?: string;
 }
 
@@ -22,37 +23,26 @@ const PUSH_SILENCE_MS = 5 * 60_000;
 
 export class EngineImages {
   readonly #client: EngineClient;
-  /** A push tags the image, which would make it the newest. By its id, and lost with skepd. */
-  readonly #tagged = new Map<string, { readonly at: string; readonly before: string }>();
 
   constructor(client: EngineClient) {
     this.#client = client;
   }
 
-  async inspect(name: string, signal: AbortSignal): Promise<EngineImage | undefined> {
-    const image = await this.#inspect(name, signal);
-    const own = this.#tagged.get(image?.Id ?? "");
-    if (image === undefined || own?.at !== image.Metadata?.LastTagTime) return image;
-    return { ...image, ...(own && { Metadata: { LastTagTime: own.before } }) };
-  }
-
-  #inspect(name: string, signal: AbortSignal): Promise<EngineImage | undefined> {
-    // 400: an invalid name, which the caller's next step explains better.
-    const request = { expected: [404, 400] };
-    return this.#client.call("GET", `${imagePath(name)}/json`, request, signal);
-  }
-
-  /** Pushes an image to this node's registry. @returns the manifest's digest */
-  async push(name: string, registry: Registry, port: number, signal: AbortSignal): Promise<Digest> {
+  /**
+   * Pushes an image to this node's registry. It goes by the id, because the name may move meanwhile.
+   * @returns the manifest's digest
+   */
+  async push(
+    { name, id }: { readonly name: string; readonly id: string },
+    registry: Registry,
+    port: number,
+    signal: AbortSignal,
+  ): Promise<Digest> {
     const repo = pushRepository(port, name);
     const tag = parseImageReference(name).tag ?? "latest";
     const tagged = { query: { repo, tag } };
-    const before = (await this.inspect(name, signal))?.Metadata?.LastTagTime;
-    await this.#client.call("POST", `${imagePath(name)}/tag`, tagged, signal);
+    await this.#client.call("POST", `${imagePath(id)}/tag`, tagged, signal);
     try {
-      const image = await this.#inspect(name, signal);
-      const at = image?.Metadata?.LastTagTime;
-      if (image && before && at) this.#tagged.set(image.Id, { at, before });
       // Podman uses TLS with registries by default.
       const request = {
         query: { tag, tlsVerify: false },
@@ -62,7 +52,8 @@ export class EngineImages {
       const path = `/images/${repo}/push`;
       const response = await this.#client.stream("POST", path, request, signal);
       response.socket.setTimeout(PUSH_SILENCE_MS);
-      for await (const { error } of jsonLines<PushLine>(response)) {
+      for await (const line of jsonLines<PushLine>(response)) {
+        const error = line.errorDetail?.message ?? line.error;
         if (error !== undefined) throw new ClusterError("UNAVAILABLE", `${name}: ${error}`);
       }
       return registry.takePushed();

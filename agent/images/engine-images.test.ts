@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { EngineClient } from "../runtime/docker/adapters/engine-client.ts";
 import { EngineImages } from "./engine-images-driver.ts";
-import type { EngineImage } from "./origin.ts";
 import type { Registry } from "./registry-server.ts";
 
 const digestOf = (digit: string): string => `sha256:${digit.repeat(64)}`;
@@ -24,24 +23,21 @@ test("prune keeps what a service uses, since a pulled image has no container yet
   expect(removed).toEqual([`/images/127.0.0.1:5000/shop@${digestOf("2")}`]);
 });
 
-/** As Docker's classic store: a tag sets the image's time, and the last tag takes digests along. */
+/** As Docker's classic store: the last tag takes digests along. */
 class ClassicEngine {
   readonly names: Set<string>;
-  image: EngineImage = { Id: digestOf("1"), Metadata: { LastTagTime: "2026-01-01T10:00:00Z" } };
 
   constructor(...names: readonly string[]) {
     this.names = new Set(names);
   }
 
   async call(
-    method: string,
+    _method: string,
     path: string,
     { query }: { readonly query?: { readonly repo: string; readonly tag: string } },
   ): Promise<unknown> {
-    if (method === "GET") return this.image;
     if (query !== undefined) {
       this.names.add(`${query.repo}:${query.tag}`);
-      this.image = { ...this.image, Metadata: { LastTagTime: "2026-01-01T12:00:00Z" } };
       return undefined;
     }
     const tag = decodeURIComponent(path.slice("/images/".length));
@@ -57,14 +53,17 @@ class ClassicEngine {
   }
 }
 
-test("a push changes neither the image's age nor the names that tasks use", async () => {
+test("a push leaves the names that tasks use", async () => {
   const names = ["shop:7", `127.0.0.1:5000/shop@${digestOf("2")}`];
   const classic = new ClassicEngine(...names);
   const engine = new EngineImages(classic as unknown as EngineClient);
   const registry = { takePushed: () => digestOf("2"), discardUploads: async () => {} };
   const { signal } = new AbortController();
-  await engine.push("shop:7", registry as unknown as Registry, 5000, signal);
+  await engine.push(
+    { name: "shop:7", id: digestOf("1") },
+    registry as unknown as Registry,
+    5000,
+    signal,
+  );
   expect([...classic.names]).toEqual(names);
-  const image = await engine.inspect("shop:7", signal);
-  expect(image?.Metadata?.LastTagTime).toBe("2026-01-01T10:00:00Z");
 });

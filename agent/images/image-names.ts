@@ -5,12 +5,16 @@ import { parseImageReference } from "../runtime/docker/image-reference.ts";
 /** Engines trust registries on loopback without TLS. */
 const HOST = "127.0.0.1";
 
+/** True if the name begins with the host of a registry. */
+export function hasHost(image: string): boolean {
+  const [first = "", ...rest] = image.split("/");
+  return rest.length > 0 && (/[.:A-Z]/.test(first) || first === "localhost");
+}
+
 /** `registry.example:5000/team/shop:7` is `team/shop`. */
 export function repositoryOf(image: string): string {
   const { name } = parseImageReference(image);
-  const [first = "", ...rest] = name.split("/");
-  const hasHost = rest.length > 0 && (/[.:A-Z]/.test(first) || first === "localhost");
-  return hasHost ? rest.join("/") : name;
+  return hasHost(name) ? name.slice(name.indexOf("/") + 1) : name;
 }
 
 /**
@@ -19,6 +23,11 @@ export function repositoryOf(image: string): string {
  */
 export function pushRepository(port: number, image: string): string {
   return `${HOST}:${port}/push/${repositoryOf(image)}`;
+}
+
+/** True for the names that `pushRepository` makes, whichever port skepd had. */
+export function isPushName(name: string): boolean {
+  return name.startsWith(`${HOST}:`) && name.split("/")[1] === "push";
 }
 
 /** `docker ps` shows the tag. */

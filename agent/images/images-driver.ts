@@ -23,7 +23,9 @@ import type { ClusterImageSource } from "../runtime/docker/pull-driver.ts";
 import type { ClusterContent } from "./cluster-content-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";
 import { ownName } from "./image-names.ts";
-import { type ImageOrigin, isBuiltHere } from "./origin.ts";
+import type { NameReport } from "./name-report.ts";
+import type { Sighting } from "./origin.ts";
+import { Origins } from "./origins-loop.ts";
 import { Registry } from "./registry-server.ts";
 
 /** An image whose whole content is kept here. */
@@ -33,6 +35,10 @@ export interface KeptImage {
   /** The host on which it was built. */
   readonly source: string;
   readonly keptMs: number;
+  /** Its id in this node's engine, if it came from there. */
+  readonly engineId?: string;
+  /** When the image got each of its names on the node that made it. Absent where nobody knows. */
+  readonly namedMs?: Readonly<Record<string, Instant>>;
 }
 
 /** What a client needs to pin an image and to choose nodes for it. */
@@ -60,6 +66,7 @@ export class Images implements ClusterImageSource {
   readonly #registry: Registry;
   /** Undefined where tasks are processes. */
   #engine: EngineImages | undefined;
+  readonly #origins: Origins;
   /** Held during a push, which leaves out the layers that are here, and while content is removed. */
   readonly #pushes = new Slots(1);
   /** Held where `#kept` and the content must agree. */
@@ -70,8 +77,9 @@ export class Images implements ClusterImageSource {
   #cluster: ClusterContent | undefined;
 
   constructor(options: ImagesOptions) {
-    const { dataRoot, logger } = options;
+    const { dataRoot, clock, logger } = options;
     this.#options = options;
+    this.#origins = new Origins({ file: join(dataRoot, "image-origins.json"), clock, logger });
     this.#store = new ContentStore(imagesIn(join(dataRoot, "swarm")));
     this.#registry = new Registry({
       store: this.#store,
@@ -84,6 +92,7 @@ export class Images implements ClusterImageSource {
   /** @param engine must reach this machine's loopback */
   exchangeWith(engine: EngineClient): void {
     this.#engine = new EngineImages(engine);
+    this.#origins.follow(engine);
   }
 
   /** @param cluster undefined after leaving it */
@@ -109,6 +118,7 @@ export class Images implements ClusterImageSource {
 
   close(): void {
     this.#registry.close();
+    this.#origins.close();
   }
 
   families(): readonly MetricFamily[] {
@@ -147,28 +157,47 @@ export class Images implements ClusterImageSource {
     return join(imagesIn(join(this.#options.dataRoot, "swarm")), "kept.json");
   }
 
-  /**
-   * @param from "build": only images that were certainly built or loaded on this node
-   * @returns when this node's engine got the image; undefined: it has none
-   */
-  async ageOf(name: string, from: ImageOrigin, signal: AbortSignal): Promise<Instant | undefined> {
-    const image = await this.#engine?.inspect(name, signal);
-    if (image === undefined || (from === "build" && !isBuiltHere(image, name))) return undefined;
-    const times = [image.Metadata?.LastTagTime, image.Created].map((time) =>
-      Date.parse(time ?? ""),
-    );
-    // Podman does not tell when it was tagged: year 1.
-    return times.find((time) => time > 0) ?? 0;
+  /** @param name as `taggedImage` writes it */
+  async report(name: string, signal: AbortSignal): Promise<NameReport> {
+    const { hostname, clock } = this.#options;
+    const builds = this.kept.flatMap(({ digest, source, namedMs }) => {
+      const atMs = namedMs?.[name];
+      return atMs === undefined ? [] : [{ digest, host: source, atMs }];
+    });
+    const found = await this.#origins.lookUp(name, signal);
+    return { host: hostname, nowMs: clock.now(), builds, ...found };
   }
 
-  /** Copies an image of this node's engine, so that other nodes can read it. */
-  async publish(name: string, signal: AbortSignal): Promise<KeptImage> {
+  noteSighting(name: string, sighting: Sighting): Promise<void> {
+    return this.#origins.noteSighting(name, sighting);
+  }
+
+  /**
+   * Copies an image of this node's engine, so that other nodes can read it.
+   * @param id the image that the name has now, by default
+   */
+  async publish(name: string, id: string | undefined, signal: AbortSignal): Promise<KeptImage> {
     const engine = this.#engine;
     if (engine === undefined) throw new ClusterError("NOT_FOUND", `No such image: ${name}`);
+    const image = { name, source: this.#options.hostname, ...(id && { engineId: id }) };
     return this.#pushes.run(signal, async () => {
-      const digest = await engine.push(name, this.#registry, this.#port, signal);
-      return this.keep({ digest, name, source: this.#options.hostname }, signal);
+      const before = this.kept.find(({ engineId }) => id !== undefined && engineId === id);
+      const digest =
+        before !== undefined && (await this.#isWhole(before.digest, signal))
+          ? before.digest
+          : await engine.push({ name, id: id ?? name }, this.#registry, this.#port, signal);
+      return this.keep({ ...image, digest }, signal);
     });
+  }
+
+  async #isWhole(digest: Digest, signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.#complete(digest, async () => undefined, signal);
+      return true;
+    } catch (error) {
+      if (error instanceof ClusterError && error.code === "NOT_FOUND") return false;
+      throw error;
+    }
   }
 
   /** Reads what is missing from other nodes. */
@@ -181,7 +210,9 @@ export class Images implements ClusterImageSource {
     return this.#index.run(signal, async () => {
       // A prune may have removed layers since.
       await this.#complete(image.digest, read, signal);
-      const kept = { ...image, keptMs: this.#options.clock.now() };
+      const before = this.#kept.get(image.digest);
+      const namedMs = { ...before?.namedMs, ...image.namedMs };
+      const kept = { ...before, ...image, namedMs, keptMs: this.#options.clock.now() };
       this.#kept.set(image.digest, kept);
       await this.#save();
       return kept;

@@ -2,12 +2,14 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { refuse } from "../../shared/document.ts";
+import { taggedImage } from "../../shared/domain/image-name.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
 import { readDocument, sendJson } from "../engine-proxy/adapters/http.ts";
 import type { Images } from "./images-driver.ts";
+import { ageOf, skewOf } from "./name-report.ts";
 
 type Answer = (
   images: Images,
@@ -16,22 +18,29 @@ type Answer = (
   signal: AbortSignal,
 ) => Promise<unknown>;
 
-/** `cluster-images-loop.ts` asks them. */
+/** Managers ask them through `nodes-driver.ts`. */
 const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
+  ["GET /report", async (images, query, _, signal) => images.report(nameOf(query), signal)],
   [
+    // Managers of 0.2.0 ask this instead.
     "GET /age",
     async (images, query, _, signal) =>
-      images.ageOf(nameOf(query), query.get("from") === "build" ? "build" : "any", signal),
+      ageOf(await images.report(taggedImage(nameOf(query)), signal), query.get("from") ?? ""),
   ],
-  ["POST /publish", async (images, query, _, signal) => images.publish(nameOf(query), signal)],
+  [
+    "POST /publish",
+    async (images, query, _, signal) =>
+      images.publish(nameOf(query), query.get("id") || undefined, signal),
+  ],
   [
     "POST /keep",
     async (images, query, _, signal) => {
       const digest = parseDigest(query.get("digest") ?? "") ?? refuse("digest", "expected SHA-256");
-      return images.keep(
-        { digest, name: nameOf(query), source: query.get("source") ?? "" },
-        signal,
-      );
+      const name = nameOf(query);
+      const skewMs = skewOf(Number(query.get("nowMs")), Date.now());
+      const atMs = Number(query.get("namedMs") ?? Number.NaN) - skewMs;
+      const named = Number.isFinite(atMs) && { namedMs: { [name]: atMs } };
+      return images.keep({ digest, name, source: query.get("source") ?? "", ...named }, signal);
     },
   ],
   [

@@ -1,5 +1,6 @@
 /** `skep service` manages services. */
 import type { Command } from "commander";
+import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { CallOptions } from "../api-client.ts";
 import type { FlagValues } from "../apply-flags.ts";
@@ -25,6 +26,9 @@ const COLUMNS = {
   Ports: "PORTS",
 };
 
+/** The answer waits until two managers have the new image. */
+const NEW_IMAGE_TIMEOUT_MS = 30 * 60_000;
+
 export interface WaitOptions {
   readonly detach?: boolean;
   readonly quiet?: boolean;
@@ -34,6 +38,9 @@ export interface WaitOptions {
 
 interface WriteOptions extends WaitOptions {
   readonly withRegistryAuth?: string;
+  /** False with --no-resolve-image. */
+  readonly resolveImage?: boolean;
+  readonly image?: string;
 }
 
 export function registerService(program: Command, context: CliContext): void {
@@ -100,6 +107,7 @@ function addFlags(command: Command, names: "create" | "update"): Command {
       command.option(`--${name}-rm <key>`, `Remove: ${what}`, gather);
     }
   }
+  command.option("--no-resolve-image", "Do not pin the image to its digest");
   return withWait(command).option(
     "--with-registry-auth <base64>",
     "Credentials for the nodes: the value of the API's X-Registry-Auth",
@@ -134,7 +142,7 @@ function registerCreate(service: Command, context: CliContext): void {
   addFlags(create, "create").action(
     async (image: string, args: string[], options: WriteOptions & Record<string, unknown>) => {
       const spec = newServiceSpec({ image, args, flags: flagValues(options) });
-      const { ID } = await write(context, "/services/create", spec, options);
+      const { ID } = await write(context, "/services/create", spec, { ...options, image });
       context.write(`${ID}\n`);
       await settle(context, ID, options);
     },
@@ -252,15 +260,17 @@ async function write(
   context: CliContext,
   path: string,
   body: ServiceSpec,
-  { withRegistryAuth: auth }: WriteOptions,
+  { withRegistryAuth: auth, resolveImage, image }: WriteOptions,
   query: CallOptions["query"] = {},
 ): Promise<{ readonly ID: string }> {
   const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
+  const resolves = image !== undefined && resolveImage !== false;
   const answer = await context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
     method: "POST",
-    query,
+    query: { ...query, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
     body,
     headers,
+    ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
   });
   for (const warning of answer.Warnings ?? []) context.note(`warning: ${warning}\n`);
   return answer;

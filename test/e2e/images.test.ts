@@ -1,39 +1,65 @@
-/** Images that were built on one node run on all, without a registry. */
-import { writeFileSync } from "node:fs";
+/** Images that were built on one node run on all, and no deploy goes back to an older image. */
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
+import { type HostsRegistry, startHostsRegistry } from "../lib/registry.ts";
 import { eventually } from "../lib/wait.ts";
 
 const BOUND_MS = 60_000;
 const FAST = ["--update-parallelism", "0", "--update-monitor", "100ms", "--restart-delay", "100ms"];
 const QUIET = ["--detach", "--quiet", "--stop-signal", "SIGKILL", ...FAST];
 
-describe.skipIf(unavailable(...HOSTS_NEED))("images without a registry", () => {
+describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
   let hosts: Hosts;
   let builder: Host;
   let worker: Host;
+  let registry: HostsRegistry;
 
   beforeAll(async () => {
     const engine = ["docker-28", "docker-28-containerd", "podman", "docker-28"] as const;
     hosts = await startHosts({ count: 4, managers: 3, engine });
     hosts.image();
     await hosts.init();
+    registry = await startHostsRegistry(hosts);
     [builder, worker] = [hosts.node(0), hosts.node(3)];
   }, 300_000);
   afterAll(() => hosts?.stop());
 
-  /** @returns its digest, under which a service pins it */
-  const build = async (host: Host, name: string, version: string): Promise<void> => {
+  const contextOf = async (host: Host, version: string): Promise<string> => {
     const folder = join(host.folder, "context");
     await host.runOk("mkdir", "-p", folder);
     writeFileSync(join(folder, "version"), version);
     const steps = [`FROM ${BUSYBOX_IMAGE}`, "COPY version /version", 'CMD ["sleep", "100000"]'];
     writeFileSync(join(folder, "Dockerfile"), steps.join("\n"));
-    await host.engine("build", "--quiet", "--tag", name, folder);
+    return folder;
+  };
+  const build = async (
+    host: Host,
+    name: string,
+    version: string,
+    ...flags: string[]
+  ): Promise<void> => {
+    await host.engine("build", "--quiet", ...flags, "--tag", name, await contextOf(host, version));
+  };
+  const buildWithoutBuildKit = async (host: Host, name: string, version: string): Promise<void> => {
+    const args = [
+      "-H",
+      host.host,
+      "build",
+      "--quiet",
+      "--tag",
+      name,
+      await contextOf(host, version),
+    ];
+    await host.runOk("env", "DOCKER_BUILDKIT=0", "docker", ...args);
+  };
+  const imageOf = async (service: string, by = builder): Promise<string> => {
+    const { Spec } = await by.api<{ Spec: ServiceSpec }>(`/services/${service}`);
+    return Spec.TaskTemplate?.ContainerSpec?.Image ?? "";
   };
   const create = async (host: Host, name: string, image: string): Promise<void> => {
     const result = await host.docker("service", "create", "--name", name, ...QUIET, image);
@@ -55,6 +81,20 @@ describe.skipIf(unavailable(...HOSTS_NEED))("images without a registry", () => {
       rows.map((row) => by.dockerOk("exec", row.split(" ")[1] ?? "", "cat", "/version")),
     );
   };
+  const runs = (service: string, version: string): Promise<unknown> =>
+    eventually(`${service} runs ${version}`, BOUND_MS, async () => {
+      return (await versions(service, 1))[0] === version;
+    });
+  const allReady = (): Promise<unknown> =>
+    eventually("all managers reach each other's images", BOUND_MS, async () => {
+      const asked = [builder, hosts.node(1)].map(async (host) => {
+        const args = ["service", "create", "--replicas", "0", "--detach", "shop:7"];
+        const { stdout, stderr } = await host.skep(...args);
+        await host.dockerOk("service", "rm", stdout.trim());
+        return stderr;
+      });
+      return (await Promise.all(asked)).join("") === "";
+    });
 
   test("an image built on a manager runs on every node, with Podman and both of Docker's image stores", async () => {
     await build(builder, "shop:7", "first");
@@ -93,11 +133,199 @@ describe.skipIf(unavailable(...HOSTS_NEED))("images without a registry", () => {
       return (await inspect()).Spec.TaskTemplate?.ContainerSpec?.Image;
     };
     await build(builder, "tool:2", "newer");
-    expect(await updateTo("tool:1", ""), "another client").toBe("tool:1");
+    expect(await updateTo("tool:1", "none&resolveImage=never")).toBe("tool:1");
     expect(await updateTo("tool:1", "none"), "an unchanged image").toBe("tool:1");
     expect(await updateTo("absent:1", "none")).toBe("absent:1");
     expect(await updateTo("tool:2", "none")).toMatch(/^tool:2@sha256:/);
     await eventually("it runs", BOUND_MS, async () => (await versions("tool", 1))[0] === "newer");
+  });
+
+  test("every client gives a name the same image, and changes it only when it names one", async () => {
+    await buildWithoutBuildKit(hosts.node(1), "same:1", "same");
+    const idle = ["--detach", "--replicas", "0"];
+    await builder.dockerOk("service", "create", "--name", "by-docker", ...idle, "same:1");
+    const pinned = await imageOf("by-docker");
+    expect(pinned).toMatch(/^same:1@sha256:/);
+    await builder.skepOk("service", "create", "--name", "by-skep", ...idle, "same:1");
+    const body = { name: "by-api", tasktemplate: { containerspec: { image: "same:1" } } };
+    await builder.api("/services/create", { method: "POST", body });
+    expect([await imageOf("by-skep"), await imageOf("by-api")]).toEqual([pinned, pinned]);
+    expect(await versions("by-api", 1)).toEqual(["same"]);
+    await builder.dockerOk(
+      "service",
+      "create",
+      "--name",
+      "bare",
+      "--no-resolve-image",
+      ...idle,
+      "same:1",
+    );
+    await buildWithoutBuildKit(hosts.node(1), "same:1", "next");
+    for (const name of ["by-skep", "bare"]) {
+      await builder.skepOk("service", "update", "--detach", "--env-add", "A=1", name);
+      await hosts.node(1).dockerOk("service", "update", "--detach", "--env-add", "B=1", name);
+    }
+    expect([await imageOf("by-skep"), await imageOf("bare")]).toEqual([pinned, "same:1"]);
+    const update = ["service", "update", "--detach", "--image", "same:1", "by-skep"];
+    const skep = [process.execPath, join(process.cwd(), "cli/bin/skep.js")];
+    const plan = await builder.skepOk("plan", "--", ...skep, ...update);
+    await builder.skepOk(...update);
+    expect(plan).toContain(`${pinned} → ${await imageOf("by-skep")}`);
+    await builder.dockerOk("service", "rm", "by-docker", "by-skep", "by-api", "bare");
+  });
+
+  test("the newest build wins on any manager, also while its own manager is away", async () => {
+    const other = hosts.node(1);
+    await build(builder, "twice:1", "old");
+    await build(other, "twice:1", "new");
+    const created = await builder.docker(
+      "service",
+      "create",
+      "--name",
+      "twice",
+      ...QUIET,
+      "twice:1",
+    );
+    expect(created.stderr).toMatch(/built on host-2 .* newer than .* built on host-1/);
+    expect(await versions("twice", 1)).toEqual(["new"]);
+    const pinned = await imageOf("twice");
+    await other.stop();
+    const update = ["service", "update", "--detach", "--image", "twice:1", "twice"];
+    const updated = await eventually("a leader takes the update", BOUND_MS, async () => {
+      const result = await builder.docker(...update);
+      return result.code === 0 && result;
+    });
+    expect(updated.stderr).toContain("No answer from host-2");
+    expect(await imageOf("twice")).toBe(pinned);
+    await other.start();
+    await allReady();
+    await builder.engine("tag", "twice:1", "twice:1");
+    await builder.dockerOk(...update);
+    await runs("twice", "old");
+    await builder.dockerOk("service", "rm", "twice");
+  });
+
+  test("Podman's builds and loaded images count too", async () => {
+    const podman = hosts.node(2);
+    await buildWithoutBuildKit(podman, "pod:1", "podman's");
+    await create(builder, "pod", "pod:1");
+    expect(await versions("pod", 1)).toEqual(["podman's"]);
+    const archive = join(hosts.folder, "loaded.tar");
+    await build(worker, "pod:1", "loaded");
+    await worker.engine("save", "--output", archive, "pod:1");
+    await hosts.node(1).engine("load", "--input", archive);
+    await hosts.node(1).dockerOk("service", "update", "--detach", "--image", "pod:1", "pod");
+    await runs("pod", "loaded");
+    await builder.dockerOk("service", "rm", "pod");
+  });
+
+  describe.each([
+    ["classic", 0],
+    ["containerd", 1],
+  ])("beside a registry, on the %s store", (stack, index) => {
+    const manager = (): Host => hosts.node(index);
+    const name = (): string => `${registry.address}/${stack}:1`;
+    const service = `${stack}_app`;
+    const pushFrom = async (host: Host, version: string): Promise<void> => {
+      await build(host, name(), version);
+      await host.engine("push", "--quiet", name());
+    };
+    const writeStack = (more: object = {}): string => {
+      const file = join(manager().folder, "stack.json");
+      const deploy = { placement: { constraints: [`node.hostname==${manager().name}`] } };
+      const app = { image: name(), stop_signal: "SIGKILL", deploy, ...more };
+      writeFileSync(file, JSON.stringify({ services: { app } }));
+      return file;
+    };
+    /** @returns the warnings */
+    const deploy = async (...flags: readonly string[]): Promise<string> => {
+      const args = ["stack", "deploy", "--detach=true", ...flags, "-c", writeStack(), stack];
+      const { code, stderr } = await manager().docker(...args);
+      expect(code, stderr).toBe(0);
+      return stderr;
+    };
+    const WITH_LOGIN = "--with-registry-auth";
+    afterAll(() => builder.dockerOk("service", "rm", service));
+
+    test("a push ends the rank of a build, so the registry's newer image runs", async () => {
+      await pushFrom(manager(), "v1");
+      await pushFrom(worker, "v2");
+      expect(await deploy(WITH_LOGIN)).toBe("");
+      await runs(service, "v2");
+    });
+
+    test("a deploy without the login gets the newest image, not the manager's old tag", async () => {
+      await pushFrom(worker, "v3");
+      expect(await deploy()).toContain("with the credentials that the service has");
+      await runs(service, "v3");
+    });
+
+    test("a refused login and a deleted tag leave the service its image", async () => {
+      const pinned = await imageOf(service);
+      registry.revokePassword();
+      expect(await deploy(WITH_LOGIN)).toMatch(/keeps the image that it has.*unauthorized/);
+      await expect(manager().api(`/distribution/${name()}/json`)).rejects.toThrow("credentials");
+      registry.restorePassword();
+      registry.removeTag(stack, "1");
+      expect(await deploy(WITH_LOGIN)).toMatch(/keeps the image that it has.*manifest unknown/);
+      expect(await imageOf(service)).toBe(pinned);
+      await worker.engine("push", "--quiet", name());
+    });
+
+    test("a build runs instead of the registry's older image, also when it is built again", async () => {
+      // Such an image was created long before it got its tag, as one from the cache is.
+      const epoch = ["--provenance=false", "--build-arg", "SOURCE_DATE_EPOCH=1000000000"];
+      await build(manager(), name(), "v4", ...epoch);
+      expect(await deploy(WITH_LOGIN)).toContain("The registry has another one");
+      await runs(service, "v4");
+      const pinned = await imageOf(service);
+      await build(manager(), name(), "v4", ...epoch);
+      await deploy(WITH_LOGIN);
+      expect(await imageOf(service)).toBe(pinned);
+    });
+
+    test("what happened while skepd was down counts", async () => {
+      await manager().stop();
+      await pushFrom(manager(), "v5");
+      await pushFrom(worker, "v6");
+      await manager().start();
+      await allReady();
+      expect(await deploy(WITH_LOGIN)).toBe("");
+      await runs(service, "v6");
+    });
+
+    // The rest concerns the store whose digests do not tell what was pushed.
+    if (stack === "classic") return;
+
+    test("skep stack deploy runs what Compose has built, and again from the cache", async () => {
+      const context = await contextOf(manager(), "composed");
+      const file = writeStack({ build: { context, args: { SOURCE_DATE_EPOCH: "1000000000" } } });
+      await manager().skepOk("stack", "deploy", "-c", file, stack);
+      await runs(service, "composed");
+      const pinned = await imageOf(service);
+      await manager().skepOk("stack", "deploy", "-c", file, stack);
+      expect(await imageOf(service)).toBe(pinned);
+    });
+
+    test("a push by BuildKit is found out, although it has no event", async () => {
+      await build(manager(), name(), "v7", "--push");
+      await pushFrom(worker, "v8");
+      await deploy(WITH_LOGIN);
+      await runs(service, "v8");
+    });
+
+    test("without records and events, a refusal still pins no old tag", async () => {
+      await manager().stop();
+      rmSync(join(manager().plan.dataRoot, "image-origins.json"));
+      await manager().stopEngine();
+      await manager().startEngine();
+      await manager().start();
+      await allReady();
+      await expect(manager().api(`/distribution/${name()}/json`)).rejects.toThrow("credentials");
+      const pinned = await imageOf(service);
+      await deploy(WITH_LOGIN);
+      expect(await imageOf(service)).toBe(pinned);
+    });
   });
 
   test("a worker's image counts only when an operator trusts that node", async () => {

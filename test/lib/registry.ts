@@ -1,9 +1,10 @@
 /** A password-protected registry on loopback. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "./free-port.ts";
+import type { Hosts } from "./hosts.ts";
 import { findCommand } from "./machine.ts";
 import { eventually } from "./wait.ts";
 
@@ -18,10 +19,10 @@ export interface Registry {
   stop(): void;
 }
 
-export async function startRegistry(): Promise<Registry> {
-  const [user, password] = ["skep", "correct horse"];
-  const folder = mkdtempSync(join(tmpdir(), "skep-registry-"));
-  const address = `${LOOPBACK}:${await freePort()}`;
+const [user, password] = ["skep", "correct horse"];
+
+/** @returns the arguments of `docker-registry` */
+function configure(folder: string, address: string): readonly string[] {
   const made = spawnSync("htpasswd", ["-Bbn", user, password], { encoding: "utf8" });
   writeFileSync(join(folder, "htpasswd"), made.stdout);
   const lines = [
@@ -31,8 +32,14 @@ export async function startRegistry(): Promise<Registry> {
     `auth: { htpasswd: { realm: skep, path: ${join(folder, "htpasswd")} } }`,
   ];
   writeFileSync(join(folder, "registry.yml"), lines.join("\n"));
+  return ["serve", join(folder, "registry.yml")];
+}
+
+export async function startRegistry(): Promise<Registry> {
+  const folder = mkdtempSync(join(tmpdir(), "skep-registry-"));
+  const address = `${LOOPBACK}:${await freePort()}`;
   const program = findCommand("docker-registry") ?? "docker-registry";
-  const args = ["serve", join(folder, "registry.yml")];
+  const args = configure(folder, address);
   const registry: ChildProcess = spawn(program, args, { stdio: "ignore" });
   const kill = (): void => void registry.kill("SIGKILL");
   await eventually("the registry answers", 20_000, async () => {
@@ -43,4 +50,45 @@ export async function startRegistry(): Promise<Registry> {
     rmSync(folder, { recursive: true, force: true });
   };
   return { address, user, password, kill, stop };
+}
+
+export interface HostsRegistry {
+  readonly address: string;
+  /** As if its owner had deleted the tag. */
+  removeTag(repository: string, tag: string): void;
+  /** Refuses every login until `restorePassword`. */
+  revokePassword(): void;
+  restorePassword(): void;
+}
+
+/**
+ * One registry for all hosts, which are logged in. Engines trust only loopback without TLS, so each
+ * host runs a server there, on the same files. The servers end with their hosts.
+ */
+export async function startHostsRegistry(hosts: Hosts): Promise<HostsRegistry> {
+  const folder = join(hosts.folder, "registry");
+  mkdirSync(folder);
+  const address = `${LOOPBACK}:5000`;
+  const args = configure(folder, address);
+  await Promise.all(
+    hosts.nodes.map(async (host) => {
+      await host.runOk("sh", "-c", 'docker-registry "$@" >/dev/null 2>&1 &', "sh", ...args);
+      await eventually("the registry answers", 20_000, async () => {
+        return (await host.run("curl", "-s", `http://${address}/v2/`)).code === 0;
+      });
+      const auth = Buffer.from(`${user}:${password}`).toString("base64");
+      const config = JSON.stringify({ auths: { [address]: { auth } } });
+      await host.runOk("sh", "-c", 'mkdir -p ~/.docker; echo "$0" >~/.docker/config.json', config);
+    }),
+  );
+  const setPassword = (text: string): void =>
+    writeFileSync(join(folder, "htpasswd"), spawnSync("htpasswd", ["-Bbn", user, text]).stdout);
+  const repositories = join(folder, "data/docker/registry/v2/repositories");
+  return {
+    address,
+    removeTag: (repository, tag) =>
+      rmSync(join(repositories, repository, "_manifests/tags", tag), { recursive: true }),
+    revokePassword: () => setPassword("another"),
+    restorePassword: () => setPassword(password),
+  };
 }

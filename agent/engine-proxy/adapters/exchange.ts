@@ -6,7 +6,6 @@ import {
   formatApiVersion,
   MAX_API_VERSION,
   type VersionedPath,
-  WARNING_HEADER,
 } from "../../../shared/docker-api.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
@@ -97,27 +96,19 @@ export function clientOf(
 }
 
 /** Keeps the path, since the manager speaks every API version. */
-export function toManager(
-  parts: ProxyParts,
-  exchange: Exchange,
-  body?: Uint8Array,
-  warning?: string,
-): Promise<void> {
+export function toManager(parts: ProxyParts, exchange: Exchange, body?: Uint8Array): Promise<void> {
   const { incoming, response, signal } = exchange;
-  const client = clientOf(parts, incoming) ?? parts.host.hostname;
   return forward(incoming, response, parts.manager(), incoming.url ?? "/", {
     ...(body !== undefined && { body }),
-    headers: {
-      [CLIENT_HEADER]: printable(client),
-      ...(warning !== undefined && { [WARNING_HEADER]: printable(warning) }),
-    },
+    headers: clientHeader(parts, incoming),
     signal,
   });
 }
 
-/** Node refuses a header with other characters. */
-function printable(text: string): string {
-  return text.replace(/[^ -~]/g, "?");
+export function clientHeader(parts: ProxyParts, incoming: IncomingMessage): Record<string, string> {
+  const client = clientOf(parts, incoming) ?? parts.host.hostname;
+  // Node refuses a header with other characters.
+  return { [CLIENT_HEADER]: client.replace(/[^ -~]/g, "?") };
 }
 
 export function engineTarget(

@@ -1,24 +1,27 @@
-/** Answers calls about images that the nodes of a cluster get from each other. */
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+/** Answers calls about images, and gives each service that is written its image. */
 import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import type { ClusterImages } from "../../images/cluster-images-loop.ts";
-import { encodeImageName, isImageId, localName } from "../../runtime/docker/image-reference.ts";
+import type { DistributionAnswer } from "../../images/resolution.ts";
+import type { RegistryAccess } from "../../images/service-images-driver.ts";
+import { encodeImageName } from "../../runtime/docker/image-reference.ts";
 import type { ImageCall } from "../destination.ts";
 import { refusalOfSwarmRoute } from "../swarm-info.ts";
-import { announce, type Exchange, engineOf, type ProxyParts, toManager } from "./exchange.ts";
+import {
+  announce,
+  clientHeader,
+  type Exchange,
+  engineOf,
+  type ProxyParts,
+  toManager,
+} from "./exchange.ts";
+import { endToEnd } from "./forward.ts";
 import { readDocument, sendJson } from "./http.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
 const REGISTRY_TIMEOUT_MS = 30_000;
 const AUTH_HEADER = "x-registry-auth";
-
-type Found = NonNullable<Awaited<ReturnType<ClusterImages["resolve"]>>>;
-
-interface RegistryAnswer {
-  readonly status: number;
-  readonly value: unknown;
-}
+/** Podman's words for the route that it lacks. */
+const NO_ROUTE = /^Not Found$|^Path .* is not supported$/;
 
 export async function answerImageCall(
   parts: ProxyParts,
@@ -40,111 +43,59 @@ export async function answerImageCall(
   response.end();
 }
 
-/** The docker CLI asks this before it creates a service, and pins the digest of the answer. */
+/** The docker CLI asks this before it writes a service, and pins the digest of the answer. */
 async function resolve(parts: ProxyParts, exchange: Exchange, name: string): Promise<void> {
-  const found = await find(parts, exchange, name);
-  announce(exchange.response, parts, undefined);
-  if ("digest" in found) sendJson(exchange.response, distributionOf(found));
-  else sendJson(exchange.response, found.value, found.status);
-}
-
-/**
- * An image that was built in the cluster comes first. Without an answer from a registry, the copy
- * of a node is better than none.
- */
-async function find(
-  parts: ProxyParts,
-  exchange: Exchange,
-  name: string,
-): Promise<Found | RegistryAnswer> {
-  const { signal } = exchange;
   const images = parts.life.status().controlAvailable ? parts.images?.() : undefined;
-  const withWarning = (found: Promise<Found | undefined> | undefined): typeof found =>
-    found?.catch((error: unknown) => {
+  const registry = registryOf(parts, exchange);
+  const { status, value } = await (images?.names.answer(name, registry) ??
+    registry.ask(name, registry.credentials));
+  announce(exchange.response, parts, undefined);
+  sendJson(exchange.response, value, status);
+}
+
+function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): RegistryAccess {
+  const ask = async (name: string, credentials: string): Promise<DistributionAnswer> => {
+    const headers = { [AUTH_HEADER]: credentials };
+    const inTime = withTimeout(signal, REGISTRY_TIMEOUT_MS);
+    try {
+      const target = `/distribution/${encodeImageName(name)}/json`;
+      const { engine } = await engineOf(parts);
+      const answer = await engine.json({ method: "GET", target, headers, signal: inTime });
+      const { message } = Object(answer.value) as { readonly message?: string };
+      return { ...answer, isUnsupported: answer.status === 404 && NO_ROUTE.test(message ?? "") };
+    } catch (error) {
       signal.throwIfAborted();
-      parts.logger.warn(
-        { image: name, error: messageOf(error) },
-        "the cluster cannot share an image",
-      );
-      return undefined;
-    });
-  const built = await withWarning(images?.resolve(name, "build", signal));
-  if (built !== undefined) return built;
-  const answer = await askRegistry(parts, exchange, name);
-  if (answer.status === 200) return answer;
-  const copy = await withWarning(images?.resolve(name, "any", signal));
-  if (copy === undefined) await images?.lookForUntrusted(name);
-  return copy ?? answer;
-}
-
-async function askRegistry(
-  parts: ProxyParts,
-  { incoming, signal }: Exchange,
-  name: string,
-): Promise<RegistryAnswer> {
-  const target = `/distribution/${encodeImageName(name)}/json`;
-  const headers = { [AUTH_HEADER]: incoming.headers[AUTH_HEADER] ?? "" };
-  const inTime = withTimeout(signal, REGISTRY_TIMEOUT_MS);
-  try {
-    const { engine } = await engineOf(parts);
-    return await engine.json({ method: "GET", target, headers, signal: inTime });
-  } catch (error) {
-    signal.throwIfAborted();
-    const late = `${name}: no answer from its registry within ${REGISTRY_TIMEOUT_MS / 1_000} s`;
-    return { status: 503, value: { message: inTime.aborted ? late : messageOf(error) } };
-  }
-}
-
-/** Pins images for the docker CLI 29, and warns a client whose image only an untrusted node has. */
-export async function writeService(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const images = parts.images?.();
-  // Its `service update` asks for no digest, and is known by this parameter.
-  const isCli29 = exchange.query.get("rollback") === "none";
-  if (images === undefined || !(isCli29 || images.hasWarning)) return toManager(parts, exchange);
-  const { bytes, document } = await readDocument(exchange.incoming);
-  const image = imageOf(document);
-  if (isCli29 && (await isNewTag(parts, exchange, image))) {
-    const found = await find(parts, exchange, image);
-    if ("digest" in found) {
-      const spec = pinned(document as ServiceSpec, found);
-      return toManager(parts, exchange, Buffer.from(JSON.stringify(spec)));
+      const late = `${name}: no answer from its registry within ${REGISTRY_TIMEOUT_MS / 1_000} s`;
+      const value = { message: inTime.aborted ? late : messageOf(error) };
+      return { status: 503, value, isUnsupported: parts.engineUpstream === undefined };
     }
-  }
-  return toManager(parts, exchange, bytes, images.warningOf(image));
-}
-
-/** Empty: the document has none, which the manager will refuse. */
-function imageOf(spec: unknown): string {
-  const image: unknown = (Object(spec) as ServiceSpec).TaskTemplate?.ContainerSpec?.Image;
-  return typeof image === "string" ? image : "";
-}
-
-/** An update of another field must not replace the tasks of a service that is not pinned. */
-async function isNewTag(parts: ProxyParts, exchange: Exchange, image: string): Promise<boolean> {
-  if (image === "" || image.includes("@") || isImageId(image)) return false;
-  const { target, signal } = exchange;
-  const service = target.path.replace(/\/update$/, "");
-  const { status, value } = await parts.manager().json({ method: "GET", target: service, signal });
-  return status === 200 && localName(imageOf(Object(value).Spec)) !== localName(image);
-}
-
-function pinned(spec: ServiceSpec, { digest, platforms }: Found): object {
-  const { TaskTemplate: task } = spec;
-  // Nodes of 32-bit ARM name their variant, such as armv7l, so "arm" would match none.
-  const Platforms = platforms.map(({ architecture, os }) => ({
-    Architecture: architecture === "arm" ? "" : architecture,
-    OS: os,
-  }));
-  const ContainerSpec = { ...task?.ContainerSpec, Image: `${imageOf(spec)}@${digest}` };
-  const Placement = { ...task?.Placement, Platforms };
-  return { ...spec, TaskTemplate: { ...task, ContainerSpec, Placement } };
-}
-
-function distributionOf({ digest, mediaType, size, platforms, source }: Found): object {
-  return {
-    Descriptor: { mediaType, digest, size },
-    Platforms: platforms,
-    /** Beyond Docker's API: the host that built it. */
-    Source: source,
   };
+  return { credentials: String(incoming.headers[AUTH_HEADER] ?? ""), ask };
+}
+
+/** Creates or updates a service, in the cluster or in a plan. */
+export async function writeService(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const { incoming, response, target, query, signal } = exchange;
+  const manager = parts.manager();
+  const images = parts.images?.();
+  if (images === undefined) return toManager(parts, exchange);
+  const { bytes, document } = await readDocument(incoming);
+  // A plan's path has the API's version inside.
+  const servicePath = /^(.*\/services\/[^/]+)\/update\/*$/.exec(target.path)?.[1];
+  const userAgent = incoming.headers["user-agent"] ?? "";
+  const registry = registryOf(parts, exchange);
+  const settled = await images.names.settle({ document, query, userAgent, servicePath, registry });
+  const body = settled.document ? Buffer.from(JSON.stringify(settled.document)) : bytes;
+  if (settled.warnings.length === 0) return toManager(parts, exchange, body);
+  const headers = {
+    ...endToEnd(incoming),
+    ...clientHeader(parts, incoming),
+    "content-length": body.length,
+  };
+  const request = { method: "POST", target: incoming.url ?? "/", headers, body, signal };
+  const { status, value } = await manager.json(request);
+  const answer = Object(value) as { readonly Warnings?: readonly string[] | null };
+  const Warnings = [...(answer.Warnings ?? []), ...settled.warnings];
+  announce(response, parts, undefined);
+  sendJson(response, status < 300 ? { ...answer, Warnings } : value, status);
 }

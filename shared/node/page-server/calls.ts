@@ -17,6 +17,8 @@ import { requireAllowed } from "./routes.ts";
 const MAX_TOKEN_BYTES = 4 * 1024;
 /** As much as the API takes. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
+/** An update is answered when two managers have its image. */
+const CHANGE_TIMEOUT_MS = 30 * 60_000;
 
 export async function logIn(
   { visitors, logger }: PageParts,
@@ -61,6 +63,7 @@ async function callAs(
   const changes = method !== "GET";
   const body = changes ? await readBody(incoming, MAX_BODY_BYTES) : Buffer.alloc(0);
   if (changes) {
+    socket.setTimeout(CHANGE_TIMEOUT_MS);
     await requireAvailabilityOnly(upstream, path, body, signal);
     const who = { address: socket.remoteAddress, login: login.name };
     logger.info({ ...who, method, path }, "a change from the web page");

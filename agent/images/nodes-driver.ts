@@ -1,0 +1,96 @@
+/** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
+import { ClusterError } from "../../shared/errors.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import type { ContentPath } from "../../shared/node/images/content-server.ts";
+import type { Content } from "../../shared/node/images/content-store.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { openNodeStream } from "../engine-proxy/adapters/node-stream.ts";
+import { Upstream } from "../engine-proxy/adapters/upstream.ts";
+import type { NodeLife } from "../node/lifecycle.ts";
+import { contentOf } from "./cluster-content-driver.ts";
+
+export interface NodesOptions {
+  readonly life: Pick<NodeLife, "status" | "apiSocket">;
+  readonly signal: AbortSignal;
+}
+
+export interface ApiNode {
+  readonly ID: NodeId;
+  readonly Spec: { readonly Role: string; readonly Labels: Readonly<Record<string, string>> };
+  readonly Description: { readonly Hostname?: string };
+  readonly Status: { readonly State: string };
+}
+
+const API_TIMEOUT_MS = 20_000;
+
+export function hostOf({ ID, Description }: ApiNode): string {
+  return Description.Hostname ?? ID;
+}
+
+export function isReady({ Status }: ApiNode): boolean {
+  return Status.State === "ready";
+}
+
+export class Nodes {
+  readonly #options: NodesOptions;
+
+  constructor(options: NodesOptions) {
+    this.#options = options;
+  }
+
+  /** @param filters as `docker node ls` takes them */
+  async others(filters: Readonly<Record<string, readonly string[]>>): Promise<readonly ApiNode[]> {
+    const own = this.#options.life.status().nodeId;
+    const query = new URLSearchParams({ filters: JSON.stringify(filters) });
+    return (await this.api<readonly ApiNode[]>(`/nodes?${query}`)).filter(({ ID }) => ID !== own);
+  }
+
+  /** @throws NOT_FOUND or UNAVAILABLE */
+  async api<T>(target: string, headers: Readonly<Record<string, string>> = {}): Promise<T> {
+    const { life } = this.#options;
+    const manager = new Upstream({ kind: "unix", path: life.apiSocket }, "the swarm's manager");
+    const signal = withTimeout(this.#options.signal, API_TIMEOUT_MS);
+    return valueIn(await manager.json({ method: "GET", target, headers, signal })) as T;
+  }
+
+  /** @throws NOT_FOUND if the node's version does not have the call */
+  async ask(
+    node: NodeId,
+    method: string,
+    target: string,
+    signal: AbortSignal,
+    body?: string,
+  ): Promise<unknown> {
+    const upstream = await this.#connect(node, signal);
+    const bytes = Buffer.from(body ?? "");
+    const headers = { "content-length": bytes.length };
+    return valueIn(await upstream.json({ method, target, headers, body: bytes, signal }));
+  }
+
+  async read(
+    node: NodeId,
+    { kind, digest }: ContentPath,
+    signal: AbortSignal,
+  ): Promise<Content | undefined> {
+    const upstream = await this.#connect(node, signal);
+    const target = `/v2/image/${kind}/${digest}`;
+    const answer = await upstream.ask({ method: "GET", target, headers: {}, signal });
+    if (answer.statusCode === 200) return contentOf(answer, 0);
+    answer.resume();
+    return undefined;
+  }
+
+  async #connect(node: NodeId, signal: AbortSignal): Promise<Upstream> {
+    const asksFor = { "images-of": node };
+    const found = await openNodeStream(this.#options.life.apiSocket, asksFor, signal);
+    if (found === undefined)
+      throw new ClusterError("UNAVAILABLE", `node ${node} cannot be reached`);
+    return new Upstream({ kind: "open", socket: found.socket }, `node ${node}`);
+  }
+}
+
+function valueIn({ status, value }: { readonly status: number; readonly value: unknown }): unknown {
+  if (status === 200) return value;
+  const { message = JSON.stringify(value) } = Object(value) as { readonly message?: string };
+  throw new ClusterError(status === 404 ? "NOT_FOUND" : "UNAVAILABLE", message);
+}

@@ -1,0 +1,67 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough, Readable } from "node:stream";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { silentLogger } from "../../shared/logger.ts";
+import { systemClock } from "../../shared/node/clock.ts";
+import type { EngineClient, EngineRequest } from "../runtime/docker/adapters/engine-client.ts";
+import { Origins } from "./origins-loop.ts";
+
+const ID = `sha256:${"1".repeat(64)}`;
+const IMAGE = { Id: ID, RepoTags: ["team/shop:7"], RepoDigests: [`team/shop@${ID}`] };
+
+let folder: string;
+/** What an engine with containerd's store remembers. Its live stream stays silent. */
+let events: object[];
+let timeMs: number;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "skep-origins-"));
+  events = [];
+  timeMs = Date.now() - 60_000;
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function happens(Action: string, id: string, name = id): void {
+  const Actor = { ID: id, Attributes: { name } };
+  events.push({ Type: "image", Action, Actor, timeNano: ++timeMs * 1e6 });
+}
+
+const engine = {
+  isPodman: async () => false,
+  call: async (_method: string, path: string) => (path === "/images/json" ? [IMAGE] : IMAGE),
+  stream: async (_method: string, _path: string, { query }: EngineRequest) =>
+    query?.["until"] === undefined
+      ? new PassThrough()
+      : Readable.from(events.map((event) => Buffer.from(`${JSON.stringify(event)}\n`))),
+} as unknown as EngineClient;
+
+async function originAfterStart(): Promise<string | undefined> {
+  const file = join(folder, "origins.json");
+  const origins = new Origins({ file, clock: systemClock, logger: silentLogger });
+  origins.follow(engine);
+  const { signal } = new AbortController();
+  await origins.lookUp("team/shop:7", signal);
+  const { record } = await origins.lookUp("team/shop:7", signal);
+  origins.close();
+  return record.image?.origin;
+}
+
+test("an origin outlives skepd and the engine's memory, and later events still count", async () => {
+  happens("create", ID);
+  happens("tag", ID, "team/shop:7");
+  expect(await originAfterStart()).toBe("built");
+  events = [];
+  expect(await originAfterStart()).toBe("built");
+  happens("push", "team/shop:7");
+  expect(await originAfterStart()).toBe("pushed");
+});
+
+test.each(["", "{", '{"names":7}'])(
+  "with the damaged file %j, origins are unknown",
+  async (text) => {
+    writeFileSync(join(folder, "origins.json"), text);
+    expect(await originAfterStart()).toBe("unknown");
+  },
+);

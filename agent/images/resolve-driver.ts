@@ -1,0 +1,241 @@
+/**
+ * Finds out which image a name means: asks the trusted nodes and the registry, and makes sure that
+ * two managers have an image that was made in the cluster.
+ */
+import type { Clock } from "../../shared/clock.ts";
+import { refuse } from "../../shared/document.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { parseDigest } from "../../shared/image-manifest.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { parseImageReference } from "../runtime/docker/image-reference.ts";
+import {
+  type Candidate,
+  chooseImage,
+  dependsOnRegistry,
+  describe,
+  type RegistryWord,
+  surveyOf,
+} from "./choose-image.ts";
+import type { Images, KeptImage } from "./images-driver.ts";
+import { type NameReport, parseReport, reportOfAges } from "./name-report.ts";
+import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { applySighting, isLocal } from "./origin.ts";
+import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
+
+export interface ResolverOptions {
+  readonly images: Pick<Images, "report" | "noteSighting" | "publish" | "keep" | "describe">;
+  readonly nodes: Pick<Nodes, "others" | "ask" | "read">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** A client that gives up does not end a copy: its next try finds the image. */
+  readonly signal: AbortSignal;
+}
+
+/** Asks the registry about a tag or a digest, through the engine. */
+export type AskRegistry = (image: string) => Promise<DistributionAnswer>;
+
+interface Reports {
+  /** This node's comes first. */
+  readonly reports: readonly NameReport[];
+  /** The node of each report; undefined for this one. */
+  readonly authors: readonly (ApiNode | undefined)[];
+  readonly silent: readonly string[];
+}
+
+/** Images of workers count only if an operator trusts the node: its images run on all others. */
+const BUILDER_LABEL = "skep.builder";
+const MOST_UNTRUSTED = 100;
+const ASK_TIMEOUT_MS = 5_000;
+/** For a push or a copy of a large image. */
+const WORK_TIMEOUT_MS = 30 * 60_000;
+
+export class Resolver {
+  readonly #options: ResolverOptions;
+
+  constructor(options: ResolverOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * @param name as `taggedImage` writes it, without a digest
+   * @param needsAnswer false if the caller has no use for the digest of a registry's image
+   */
+  async resolve(name: string, askRegistry: AskRegistry, needsAnswer: boolean): Promise<Resolution> {
+    const { reports: before, authors, silent } = await this.#gather(name);
+    const first = surveyOf(name, before, silent);
+    const [newest] = first.candidates;
+    const asks = dependsOnRegistry(first) && (needsAnswer || newest !== undefined);
+    const answer = asks ? await askRegistry(name) : undefined;
+    const word = wordOf(answer);
+    const reports = await this.#learn(name, before, word, newest, askRegistry);
+    const { candidate, warnings } = chooseImage(surveyOf(name, reports, silent), word);
+    const resolution = { name, reports, answer, warnings };
+    if (candidate !== undefined) return this.#share(resolution, candidate, authors);
+    if (word.kind !== "refusal") return resolution;
+    return { ...resolution, warnings: [...warnings, ...(await this.#warnOfUntrusted(name))] };
+  }
+
+  /** @returns undefined for an image that this manager does not keep */
+  async describe(
+    image: Pick<KeptImage, "digest" | "source">,
+  ): Promise<DistributionAnswer | undefined> {
+    const { digest, source } = image;
+    const description = await this.#options.images.describe(digest);
+    if (description === undefined) return undefined;
+    const { mediaType, size, platforms } = description;
+    // `Source` is beyond Docker's API: the host that built the image.
+    const value = { Descriptor: { mediaType, digest, size }, Platforms: platforms, Source: source };
+    return { status: 200, value };
+  }
+
+  async #gather(name: string): Promise<Reports> {
+    const { images, nodes, clock, signal } = this.#options;
+    const [managers, builders] = await Promise.all([
+      nodes.others({ role: ["manager"] }),
+      nodes.others({ role: ["worker"], "node.label": [`${BUILDER_LABEL}=on`] }),
+    ]);
+    const others = [...managers, ...builders];
+    const [own, ...theirs] = await Promise.all([
+      this.#orNone("this node", images.report(name, signal)),
+      ...others.map((node) => this.#reportOf(node, name)),
+    ]);
+    const empty = { host: "", nowMs: clock.now(), record: {}, builds: [] };
+    const silent = others.filter((_, at) => theirs[at] === undefined);
+    return {
+      reports: [own ?? empty, ...theirs.filter((report) => report !== undefined)],
+      authors: [undefined, ...others.filter((node) => !silent.includes(node))],
+      silent: [...(own === undefined ? ["this node's engine"] : []), ...silent.map(hostOf)],
+    };
+  }
+
+  async #reportOf(node: ApiNode, name: string): Promise<NameReport | undefined> {
+    const { nodes, clock, signal } = this.#options;
+    if (!isReady(node)) return undefined;
+    const bounded = withTimeout(signal, ASK_TIMEOUT_MS);
+    const ask = (path: string, more = {}): Promise<unknown> =>
+      nodes.ask(node.ID, "GET", `${path}?${new URLSearchParams({ name, ...more })}`, bounded);
+    const report = ask("/report").then(
+      (value) => parseReport(value, hostOf(node), clock.now()),
+      async (error: unknown) => {
+        if (!(error instanceof ClusterError && error.code === "NOT_FOUND")) throw error;
+        const [build, any] = await Promise.all([ask("/age", { from: "build" }), ask("/age")]);
+        return reportOfAges(hostOf(node), clock.now(), { build, any });
+      },
+    );
+    return this.#orNone(hostOf(node), report);
+  }
+
+  /** The user is told which nodes did not report, and the log says why. */
+  async #orNone(node: string, report: Promise<NameReport>): Promise<NameReport | undefined> {
+    try {
+      return await report;
+    } catch (error) {
+      this.#options.logger.warn({ node, error: messageOf(error) }, "no report on an image");
+      return undefined;
+    }
+  }
+
+  /** Records what the registry has said. @returns the reports with that */
+  async #learn(
+    name: string,
+    reports: readonly NameReport[],
+    word: RegistryWord,
+    newest: Candidate | undefined,
+    askRegistry: AskRegistry,
+  ): Promise<readonly NameReport[]> {
+    const { images, clock } = this.#options;
+    const isAbsent = word.kind === "refusal" && word.status === 404 && newest !== undefined;
+    if (word.kind !== "image" && !isAbsent) return reports;
+    const digest = word.kind === "image" ? word.digest : "";
+    const [own] = newest?.digests ?? [];
+    // If the registry has the candidate by digest, the tag has moved on from it.
+    const wasPushed =
+      newest?.digests.includes(digest) === true ||
+      (digest !== "" &&
+        own !== undefined &&
+        newest?.mayBePushed === true &&
+        (await askRegistry(`${parseImageReference(name).name}@${own}`)).status === 200);
+    const hadImageOfMs = wasPushed ? newest?.atMs : undefined;
+    const sighting = { digest, atMs: clock.now(), hadImageOfMs };
+    await images.noteSighting(name, sighting);
+    return reports.map((report, at) =>
+      at === 0 ? { ...report, record: applySighting(report.record, sighting) } : report,
+    );
+  }
+
+  /** Never falls back on another image, which would be an older one. */
+  async #share(
+    resolution: Resolution,
+    candidate: Candidate,
+    authors: Reports["authors"],
+  ): Promise<Resolution> {
+    const { logger } = this.#options;
+    const { name } = resolution;
+    try {
+      const image = await this.#fetch(name, candidate, authors);
+      const { digest, source } = image;
+      logger.info({ image: name, digest, source, origin: candidate.origin }, "image found");
+      await this.#copy(image);
+      return { ...resolution, candidate, answer: await this.describe(image) };
+    } catch (error) {
+      logger.warn({ image: name, error: messageOf(error) }, "the cluster cannot share an image");
+      const message = `${name}: the nodes cannot get ${describe(candidate)}: ${messageOf(error)}`;
+      return { ...resolution, answer: { status: 503, value: { message } }, warnings: [message] };
+    }
+  }
+
+  async #fetch(
+    name: string,
+    { place, host: source, origin, atMs }: Candidate,
+    authors: Reports["authors"],
+  ): Promise<KeptImage> {
+    const { images, nodes, signal } = this.#options;
+    const bounded = withTimeout(signal, WORK_TIMEOUT_MS);
+    const image = { name, source, ...(isLocal(origin) && { namedMs: { [name]: atMs } }) };
+    if (place.kind === "kept") return images.keep({ ...image, digest: place.digest }, bounded);
+    const node = authors[place.report];
+    if (node === undefined) {
+      const { digest } = await images.publish(name, place.id, signal);
+      return images.keep({ ...image, digest }, signal);
+    }
+    const target = `/publish?${new URLSearchParams({ name, id: place.id })}`;
+    const { digest: text } = Object(await nodes.ask(node.ID, "POST", target, bounded));
+    const digest = parseDigest(String(text)) ?? refuse("digest", "expected SHA-256");
+    return images.keep({ ...image, digest }, bounded, (path) => nodes.read(node.ID, path, bounded));
+  }
+
+  /** The node that built an image may die at any time, so another manager has it too. */
+  async #copy({ digest, name, source, namedMs }: KeptImage): Promise<void> {
+    const { nodes, clock, signal, logger } = this.#options;
+    const atMs = namedMs?.[name];
+    for (const node of (await nodes.others({ role: ["manager"] })).filter(isReady)) {
+      const times = atMs !== undefined && { namedMs: String(atMs), nowMs: String(clock.now()) };
+      const query = new URLSearchParams({ digest, name, source, ...times });
+      try {
+        await nodes.ask(node.ID, "POST", `/keep?${query}`, withTimeout(signal, WORK_TIMEOUT_MS));
+        return;
+      } catch (error) {
+        const fields = { image: name, manager: hostOf(node), error: messageOf(error) };
+        logger.warn(fields, "a manager cannot keep a copy of an image");
+      }
+    }
+  }
+
+  /** Looks on a part of the workers for an image that was found nowhere else. */
+  async #warnOfUntrusted(name: string): Promise<readonly string[]> {
+    const workers = (await this.#options.nodes.others({ role: ["worker"] })).filter(
+      (node) => isReady(node) && node.Spec.Labels[BUILDER_LABEL] !== "on",
+    );
+    const asked = workers.slice(0, MOST_UNTRUSTED).map((node) => this.#reportOf(node, name));
+    const reports = (await Promise.all(asked)).filter((report) => report !== undefined);
+    const built = surveyOf(name, reports, []).candidates.find(
+      ({ origin, place }) => isLocal(origin) && place.kind === "engine",
+    );
+    if (built === undefined) return [];
+    return [
+      `${name} was built on the worker ${built.host}. Other nodes get it once you trust that node: ` +
+        `docker node update --label-add ${BUILDER_LABEL}=on ${built.host}`,
+    ];
+  }
+}

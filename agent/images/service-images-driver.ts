@@ -1,0 +1,217 @@
+/** The one place where a service gets its image, whichever client writes it. */
+import type { Clock, Instant } from "../../shared/clock.ts";
+import { AGENT_HEADER } from "../../shared/docker-api.ts";
+import { taggedImage } from "../../shared/domain/image-name.ts";
+import type { ServiceVersion } from "../../shared/domain/service-report.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import { encodeAuth } from "../runtime/docker/adapters/engine-client.ts";
+import { isImageId, parseImageReference } from "../runtime/docker/image-reference.ts";
+import type { Images } from "./images-driver.ts";
+import type { Nodes } from "./nodes-driver.ts";
+import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
+import type { AskRegistry, Resolver } from "./resolve-driver.ts";
+import {
+  delegationOf,
+  imageOfSpec,
+  isCli29Update,
+  isResolvable,
+  nameOf,
+  pinnedImage,
+  pinOf,
+  type RunningImage,
+  type ServiceImage,
+  whyKeep,
+  withImage,
+} from "./service-image.ts";
+
+export interface ServiceImagesOptions {
+  readonly images: Pick<Images, "kept" | "has">;
+  readonly nodes: Pick<Nodes, "api">;
+  readonly resolver: Pick<Resolver, "resolve" | "describe">;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** A client's way to the registry. */
+export interface RegistryAccess {
+  /** The client's X-Registry-Auth; empty without one. */
+  readonly credentials: string;
+  readonly ask: (image: string, credentials: string) => Promise<DistributionAnswer>;
+}
+
+export interface ServiceWrite {
+  readonly document: unknown;
+  readonly query: URLSearchParams;
+  readonly userAgent: string;
+  /** The path of the service that is updated, which may be in a plan. */
+  readonly servicePath: string | undefined;
+  readonly registry: RegistryAccess;
+}
+
+export interface SettledWrite {
+  /** Replaces the client's. */
+  readonly document?: object;
+  readonly warnings: readonly string[];
+}
+
+interface StoredService extends ServiceImage {
+  readonly id: string;
+}
+
+interface ImageChange {
+  /** As the client wrote it. */
+  readonly image: string;
+  /** Undefined for a new one. */
+  readonly service: StoredService | undefined;
+  /** What the client has just been told of this name. */
+  readonly answered: Resolution | undefined;
+  readonly pinsRegistry: boolean;
+}
+
+/** The docker CLI writes the service right after its question. */
+const ANSWER_LIFE_MS = 60_000;
+const MOST_ANSWERS = 1_000;
+
+export class ServiceImages {
+  readonly #options: ServiceImagesOptions;
+  /** An answer cannot carry warnings and does not know the service, so the write takes it up. */
+  #answers: readonly { readonly resolution: Resolution; readonly atMs: Instant }[] = [];
+
+  constructor(options: ServiceImagesOptions) {
+    this.#options = options;
+  }
+
+  /** Answers `GET /distribution/NAME/json`, whose digest the docker CLI pins. */
+  async answer(image: string, registry: RegistryAccess): Promise<DistributionAnswer> {
+    const { images, resolver, clock } = this.#options;
+    const ask: AskRegistry = (asked) => registry.ask(asked, registry.credentials);
+    const { digest } = parseImageReference(image);
+    if (digest !== null || isImageId(image)) {
+      const kept = images.kept.find((one) => one.digest === digest);
+      return (kept && (await resolver.describe(kept))) ?? ask(image);
+    }
+    const resolution = await resolver.resolve(taggedImage(image), ask, true);
+    this.#answers = [...this.#answers, { resolution, atMs: clock.now() }].slice(-MOST_ANSWERS);
+    return resolution.answer ?? ask(image);
+  }
+
+  async settle(write: ServiceWrite): Promise<SettledWrite> {
+    const { document, query, userAgent } = write;
+    const delegation = delegationOf(query, userAgent);
+    const { image } = imageOfSpec(document) ?? {};
+    if (image === undefined || delegation === "nothing") return { warnings: [] };
+    const isDelegated = delegation !== "what it has asked for" && isResolvable(image);
+    const answered = isDelegated ? undefined : this.#takeAnswer(image);
+    if (!isDelegated && answered === undefined) return { warnings: [] };
+    const service = await this.#serviceOf(write);
+    const isSame = service !== undefined && taggedImage(service.image) === taggedImage(image);
+    if (isSame && delegation !== "all images") return { warnings: answered?.warnings ?? [] };
+    const pinsRegistry = delegation !== "cluster's images";
+    return this.#change(write, { image, service, answered, pinsRegistry });
+  }
+
+  async #change(write: ServiceWrite, change: ImageChange): Promise<SettledWrite> {
+    const { image, service, answered, pinsRegistry } = change;
+    const name = nameOf(image);
+    const pinned = pinOf(service?.image, name) === undefined ? undefined : service;
+    const ask = this.#askerFor(write, name, service);
+    // The docker CLI sends credentials only with --with-registry-auth, but the service has some.
+    const asksAgain =
+      wordOf(answered?.answer).kind === "refusal" &&
+      (await this.#storedCredentials(write, pinned)) !== "";
+    const needsAnswer = pinsRegistry || pinned !== undefined || isCli29Update(write.query);
+    const resolution =
+      answered === undefined || asksAgain
+        ? await this.#options.resolver.resolve(name, ask, needsAnswer)
+        : answered;
+    const why = pinned && whyKeep(resolution, await this.#running(pinned, resolution, ask));
+    if (pinned !== undefined && why !== undefined) {
+      // The warnings of a cluster's image would say that it is used.
+      const others = resolution.candidate === undefined ? resolution.warnings : [];
+      return { document: withImage(write.document, pinned), warnings: [...others, why] };
+    }
+    const warnings = [...resolution.warnings, ...notesOf(resolution, answered)];
+    const found = image.includes("@") ? undefined : pinnedImage(resolution, pinsRegistry);
+    return { ...(found && { document: withImage(write.document, found) }), warnings };
+  }
+
+  /** @returns the resolution from which a client made `image`, if it has just asked */
+  #takeAnswer(image: string): Resolution | undefined {
+    const oldestMs = this.#options.clock.now() - ANSWER_LIFE_MS;
+    const recent = this.#answers.filter(({ atMs }) => atMs >= oldestMs);
+    const taken = recent.findLast(({ resolution }) => {
+      return taggedImage(image) === (pinnedImage(resolution, true)?.image ?? resolution.name);
+    });
+    this.#answers = recent.filter((one) => one !== taken);
+    return taken?.resolution;
+  }
+
+  async #serviceOf({ servicePath }: ServiceWrite): Promise<StoredService | undefined> {
+    if (servicePath === undefined) return undefined;
+    const { ID, Spec } = await this.#options.nodes.api<{ ID: string; Spec: unknown }>(servicePath);
+    return { id: ID, image: "", platforms: [], ...imageOfSpec(Spec) };
+  }
+
+  /** Asks as the nodes will pull. A service's credentials go only to the repository that it uses. */
+  #askerFor(write: ServiceWrite, name: string, service: StoredService | undefined): AskRegistry {
+    const { credentials, ask } = write.registry;
+    const repository = parseImageReference(nameOf(service?.image ?? "")).name;
+    const owner = repository === parseImageReference(name).name ? service : undefined;
+    return async (image) =>
+      ask(image, credentials || (await this.#storedCredentials(write, owner)));
+  }
+
+  /** @returns nothing if the client has sent its own, which will replace them */
+  async #storedCredentials(
+    { registry }: ServiceWrite,
+    service: StoredService | undefined,
+  ): Promise<string> {
+    if (service === undefined || registry.credentials !== "") return "";
+    const target = `/agent/services/${service.id}/registry-auth`;
+    const { RegistryAuth } = await this.#options.nodes
+      .api<{ readonly RegistryAuth: string }>(target, { [AGENT_HEADER]: "1" })
+      .catch(orIfNew({ RegistryAuth: "" }));
+    return encodeAuth(Buffer.from(RegistryAuth, "base64"));
+  }
+
+  async #running(
+    { id, image }: StoredService,
+    { name, answer, candidate }: Resolution,
+    ask: AskRegistry,
+  ): Promise<RunningImage> {
+    const { images, nodes, signal } = this.#options;
+    const digest = pinOf(image, name) ?? "";
+    const history = await nodes
+      .api<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`)
+      .catch(orIfNew([]));
+    const first = history.findLast((version) => pinOf(version.Image, name) === digest);
+    const found = wordOf(answer);
+    const isOther = found.kind === "image" ? found.digest !== digest : answer?.isUnsupported;
+    const leavesIt = candidate === undefined && isOther === true;
+    const isClustersOnly =
+      leavesIt && (await images.has(image, signal)) && (await ask(image)).status !== 200;
+    return { digest, sinceMs: first ? Date.parse(first.CreatedAt) : 0, isClustersOnly };
+  }
+}
+
+/** A service that a plan has created is not in the cluster. */
+function orIfNew<T>(value: T): (error: unknown) => T {
+  return (error) => {
+    if (error instanceof ClusterError && error.code === "NOT_FOUND") return value;
+    throw error;
+  };
+}
+
+/** @param answered what the client has heard, and told its user */
+function notesOf({ name, answer }: Resolution, answered: Resolution | undefined): string[] {
+  const found = wordOf(answer);
+  if (answered === undefined && found.kind === "refusal") {
+    return [
+      `${name}: found no digest, so each node pulls the tag or uses the image that it has: ${found.message}`,
+    ];
+  }
+  const isCorrected = wordOf(answered?.answer).kind === "refusal" && found.kind === "image";
+  return isCorrected
+    ? [`${name}: found its digest with the credentials that the service has.`]
+    : [];
+}
