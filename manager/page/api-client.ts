@@ -53,9 +53,13 @@ export function takeToken(): string | undefined {
 export async function api<T>(
   method: "GET" | "POST" | "DELETE",
   path: string,
-  options: { readonly body?: unknown; readonly signal?: AbortSignal } = {},
+  options: {
+    readonly body?: unknown;
+    readonly signal?: AbortSignal;
+    readonly waitMs?: number;
+  } = {},
 ): Promise<T> {
-  const { body, signal } = options;
+  const { body, signal, waitMs } = options;
   const init = {
     method,
     headers: {
@@ -65,7 +69,7 @@ export async function api<T>(
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     ...(signal === undefined ? {} : { signal }),
   };
-  const response = await send(`/api${path}`, init).catch((error: unknown) => {
+  const response = await send(`/api${path}`, init, waitMs).catch((error: unknown) => {
     if (error instanceof ApiError && error.status === 401) logout(error.message);
     throw error;
   });
@@ -158,8 +162,8 @@ function readSocket(socket: WebSocket, until: AbortSignal, reader: StreamReader)
   watch();
 }
 
-async function send(path: string, init: RequestInit): Promise<Response> {
-  const timeout = AbortSignal.timeout(ANSWER_MS);
+async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promise<Response> {
+  const timeout = AbortSignal.timeout(waitMs);
   const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
   const response = await fetch(path, { ...init, signal }).catch((error: unknown) => {
     // What browsers say of a lost connection names neither side.

@@ -52,6 +52,22 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     expect(await page.getByLabel("Image").inputValue()).toBe("redis:9");
   });
 
+  test("has a new image pinned, and shows the API's warnings until they are closed", async () => {
+    const warning = "shop:7: no answer from m2";
+    await page.route(
+      /resolveImage=always$/,
+      (route) => route.fulfill({ json: { Warnings: [warning] } }),
+      { times: 1 },
+    );
+    await press("Update");
+    await page.getByLabel("Image").fill("shop:7");
+    await page.getByLabel("Image").press("Enter");
+    await page.getByRole("alert").getByText(warning).waitFor();
+    expect(await seriousProblems(page)).toEqual([]);
+    await press("Close");
+    await page.getByText(warning).waitFor({ state: "detached" });
+  });
+
   test("rolls back to a chosen version", async () => {
     await press("Roll back");
     await page.getByRole("combobox").selectOption({ index: 1 });

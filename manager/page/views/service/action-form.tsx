@@ -1,14 +1,15 @@
 /** An action with what it will do, and the API's refusal if it fails. */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useId, useMemo } from "preact/hooks";
+import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 
 interface ActionFormProps {
   readonly title: string;
   readonly explanation: string;
   readonly submit: string;
   readonly disabled?: boolean;
-  readonly run: () => Promise<void>;
+  /** May resolve with a list of warnings, which keep the form open until they are read. */
+  readonly run: () => Promise<unknown>;
   readonly close: () => void;
   /** Fields. */
   readonly children?: ComponentChildren;
@@ -28,6 +29,7 @@ function useReturn(): void {
 export function ActionForm(props: ActionFormProps): JSX.Element {
   const { title, explanation, submit, disabled = false, run, close, children } = props;
   const problem = useSignal("");
+  const warnings = useSignal<readonly string[]>([]);
   const isBusy = useSignal(false);
   const id = useId();
   useReturn();
@@ -35,13 +37,16 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
     isBusy.value = true;
     problem.value = "";
     try {
-      await run();
-      close();
+      const result = await run();
+      if (Array.isArray(result) && result.length > 0) warnings.value = result;
+      else close();
     } catch (error) {
       problem.value = error instanceof Error ? error.message : String(error);
     }
     isBusy.value = false;
   };
+  if (warnings.value.length > 0)
+    return <Warnings title={title} texts={warnings.value} close={close} />;
   return (
     <form
       class="panel action-form"
@@ -68,5 +73,29 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
         </button>
       </div>
     </form>
+  );
+}
+
+interface WarningsProps extends Pick<ActionFormProps, "title" | "close"> {
+  readonly texts: readonly string[];
+}
+
+function Warnings({ title, texts, close }: WarningsProps): JSX.Element {
+  const button = useRef<HTMLButtonElement>(null);
+  useEffect(() => button.current?.focus(), []);
+  return (
+    <div class="panel action-form">
+      <h2>{title}: accepted with warnings</h2>
+      {texts.map((text) => (
+        <p key={text} class="problem" role="alert">
+          {text}
+        </p>
+      ))}
+      <div class="row">
+        <button type="button" class="primary" ref={button} onClick={close}>
+          Close
+        </button>
+      </div>
+    </div>
   );
 }

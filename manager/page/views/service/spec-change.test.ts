@@ -24,6 +24,13 @@ test("changes the image and the environment, and nothing else", () => {
   });
 });
 
+test("a new tag drops the old image's digest, and keeps a new one", () => {
+  const imageAfter = (image: string): string =>
+    templateOf(withTemplate(web, { image, environment: "" })).image;
+  expect(imageAfter("nginx:1.28@sha256:0")).toBe("nginx:1.28");
+  expect(imageAfter("nginx:1.28@sha256:1")).toBe("nginx:1.28@sha256:1");
+});
+
 test("scales services and jobs", () => {
   expect(withReplicas(web, 5)).toEqual({ ...web, Mode: { Replicated: { Replicas: 5 } } });
   const job = { Mode: { ReplicatedJob: { MaxConcurrent: 2, TotalCompletions: 4 } } };

@@ -22,10 +22,16 @@ export function withTemplate(spec: ServiceSpec, change: TemplateChange): Service
   const ContainerSpec = {
     ...template?.ContainerSpec,
     // An unchanged text keeps its digest, and the absence of a list.
-    ...(image !== before.image && { Image: taggedImage(image) }),
+    ...(image !== before.image && { Image: newImage(image, before.image) }),
     ...(Env.join("\n") !== before.environment && { Env }),
   };
   return { ...spec, TaskTemplate: { ...template, ContainerSpec } };
+}
+
+/** Whoever edits the tag and leaves the old digest behind it means the new tag. */
+function newImage(image: string, before: string): string {
+  const [name = "", digest] = image.split("@");
+  return taggedImage(digest === before.split("@")[1] ? name : image);
 }
 
 export function withReplicas(spec: ServiceSpec, replicas: number): ServiceSpec {
