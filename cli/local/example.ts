@@ -1,4 +1,5 @@
 /** Deploys the example service and waits until every replica answers. */
+import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
 import type { ApiClient } from "../api-client.ts";
 import type { ApiNode, ApiTask } from "../commands/api-types.ts";
@@ -40,7 +41,9 @@ export async function deployExample(example: Example): Promise<readonly string[]
   context.note(`Deploying the service web with ${REPLICAS} replicas\n`);
   const mesh = engine === undefined;
   const spec = exampleService({ ...program(engine), replicas: REPLICAS, port, mesh });
-  const create = { method: "POST", body: spec, signal: context.signal } as const;
+  // All nodes share one engine, so none needs a copy of the image.
+  const query = { [RESOLVE_IMAGE]: "never" };
+  const create = { method: "POST", query, body: spec, signal: context.signal } as const;
   const { ID: id } = await api.call<{ ID: string }>("/services/create", create);
   const filters = filtersQuery([`service=${id}`, "desired-state=running"]);
   let shown = "";
