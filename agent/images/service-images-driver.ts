@@ -3,7 +3,7 @@ import type { Clock, Instant } from "../../shared/clock.ts";
 import { AGENT_HEADER } from "../../shared/docker-api.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
 import type { ServiceVersion } from "../../shared/domain/service-report.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { encodeAuth } from "../runtime/docker/adapters/engine-client.ts";
 import { isImageId, parseImageReference } from "../runtime/docker/image-reference.ts";
 import type { Images } from "./images-driver.ts";
@@ -90,7 +90,12 @@ export class ServiceImages {
       const kept = images.kept.find((one) => one.digest === digest);
       return (kept && (await resolver.describe(kept))) ?? ask(image);
     }
-    const resolution = await resolver.resolve(taggedImage(image), ask, true);
+    const name = taggedImage(image);
+    // During an election, the question may fail and the write that follows it succeed.
+    const resolution = await resolver.resolve(name, ask, true).catch((error: unknown) => {
+      const answer = { status: 503, value: { message: messageOf(error) } };
+      return { name, answer, reports: [], warnings: [] };
+    });
     this.#answers = [...this.#answers, { resolution, atMs: clock.now() }].slice(-MOST_ANSWERS);
     return resolution.answer ?? ask(image);
   }
@@ -212,6 +217,6 @@ function notesOf({ name, answer }: Resolution, answered: Resolution | undefined)
   }
   const isCorrected = wordOf(answered?.answer).kind === "refusal" && found.kind === "image";
   return isCorrected
-    ? [`${name}: found its digest with the credentials that the service has.`]
+    ? [`${name}: found its digest after all, with the credentials that the service has.`]
     : [];
 }

@@ -41,6 +41,7 @@ class World {
   pushed: Digest[] = [];
   isRegistryDown = false;
   isPodman = false;
+  hasLeader = true;
   readonly questions: string[] = [];
   service: { image: string; sinceMs: number; credentials: string } | undefined;
   readonly names: ServiceImages;
@@ -100,6 +101,7 @@ class World {
   }
 
   async others({ role }: Readonly<Record<string, readonly string[]>>): Promise<ApiNode[]> {
+    if (!this.hasLeader) throw new ClusterError("UNAVAILABLE", "the swarm has no leader");
     return role?.[0] === "manager" && this.oldManagersBuild !== undefined ? [M2] : [];
   }
 
@@ -187,6 +189,12 @@ describe("the service runs v2, the registry has v3, and the manager's tag is v1"
       expect(await world.write(NAME, { query })).toMatchObject(result(V2, /connection refused/));
     },
   );
+
+  test("a question that fails during an election leaves the service its image", async () => {
+    world.runs(`${NAME}@${V2}`, LOGIN);
+    world.hasLeader = false;
+    expect(await world.deploy(LOGIN)).toMatchObject(result(V2, /keeps the image.*no leader/));
+  });
 
   test("a manager that cannot ask registries leaves the tag to the nodes", async () => {
     world.runs(`${NAME}@${V2}`, LOGIN);
