@@ -170,7 +170,13 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   ]);
   const document = engine ?? hostInfo(parts.host, parts.version, status.nodeId);
   const known = Array.isArray(document["Warnings"]) ? document["Warnings"] : [];
-  const warnings = [...known, ...(parts.warnings ?? [])];
+  // As dockerd does, because the docker CLI prints only this list.
+  const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : undefined;
+  const warnings = [
+    ...known,
+    ...(parts.warnings ?? []),
+    ...(Array.isArray(ofSwarm) ? ofSwarm : []),
+  ];
   sendJson(exchange.response, {
     ...document,
     Warnings: warnings.length === 0 ? null : warnings,
