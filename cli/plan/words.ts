@@ -9,6 +9,7 @@ import type {
   WaitingTasks,
   WhyReport,
 } from "../../shared/domain/plan-report.ts";
+import type { VolumeReport } from "../../shared/domain/volume-report.ts";
 import { capital, table } from "../output.ts";
 import { formatAgo, formatBytes } from "../units.ts";
 
@@ -95,6 +96,7 @@ function serviceText(service: PlannedService): string {
   if (Stopped > 0) text.push(`    ${tasks(Stopped, "stops", "stop")}\n`);
   text.push(placesText(Tasks));
   for (const waiting of Waiting) text.push(waitingText("would not run", waiting));
+  for (const warning of service.Warnings ?? []) text.push(`  ! ${warning}\n`);
   const old = `${tasks(Left, "keeps", "keep")} the old spec`;
   if (Left > 0) text.push(`    The update stops there: ${old}\n`);
   return text.join("");
@@ -127,10 +129,10 @@ function placesText(planned: readonly PlannedTask[]): string {
   return someLines(lines);
 }
 
-function someLines(lines: readonly string[]): string {
+function someLines(lines: readonly string[], what = "nodes"): string {
   const more = lines.length - MAX_NODES;
   const shown = lines.slice(0, MAX_NODES).join("");
-  return more > 0 ? `${shown}      and ${more} more nodes (--json names all)\n` : shown;
+  return more > 0 ? `${shown}      and ${more} more ${what} (--json names all)\n` : shown;
 }
 
 function someOf(names: readonly string[], count: number): string {
@@ -177,6 +179,7 @@ export function whyText(why: WhyReport, now: number): string {
   if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
   for (const waiting of Waiting) text.push(waitingText("waits", waiting));
   if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
+  text.push(someLines((why.Volumes ?? []).map(volumeText), "volumes"));
   if (Nodes !== undefined) {
     const { Node = "" } = Tasks.find(({ DesiredState }) => isWanted(DesiredState)) ?? {};
     text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);
@@ -190,6 +193,11 @@ export function whyText(why: WhyReport, now: number): string {
     Message: task.Err ?? task.Message,
   }));
   return `${text.join("")}\n${table(rows, PAST_COLUMNS)}`;
+}
+
+function volumeText({ Name, Node, State, Warning }: VolumeReport): string {
+  const place = Node === "" ? `: ${State}` : ` is on ${Node} (${State})`;
+  return `Volume ${Name}${place}.\n${Warning === undefined ? "" : `  ! ${Warning}\n`}`;
 }
 
 const PAST_COLUMNS = {

@@ -1,12 +1,19 @@
 /** Agents of a plan: every task that they get is at once what it should be. */
-import type { Clock } from "../../shared/clock.ts";
+import type { Clock, Instant } from "../../shared/clock.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { compareTaskStates, isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
+import {
+  compareTaskStates,
+  isTerminal,
+  isWanted,
+  type TaskState,
+} from "../../shared/domain/task-state.ts";
+import { faultText } from "../../shared/domain/volume-identity.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { dependenciesOf } from "../orchestrator/start-order.ts";
 import { nameKey } from "../store/schema.ts";
-import type { Store } from "../store/types.ts";
+import type { ReadTx, Store, WriteTx } from "../store/types.ts";
+import { noteVolumes } from "../volumes/reports.ts";
 
 const REACHED: Readonly<Record<Task["desiredState"], TaskState>> = {
   ready: "ready",
@@ -23,6 +30,26 @@ function reportOf(task: Task, node: Node | undefined, reached: TaskState): TaskS
   if (isTerminal(state) || compareTaskStates(state, "assigned") < 0) return undefined;
   if (node?.status.state !== "ready") return undefined;
   return compareTaskStates(reached, state) > 0 ? reached : undefined;
+}
+
+/** A task whose volume is known to be gone stays in PREPARING, as it would with a real agent. */
+function report(tx: WriteTx, task: Task, reached: TaskState, timestampMs: Instant): void {
+  const isPreparing = isWanted(task) && compareTaskStates(task.status.state, "preparing") <= 0;
+  const err = isPreparing ? knownFault(tx, task) : undefined;
+  if (err !== undefined && err === task.status.err) return;
+  const { err: _, ...sound } = task.status;
+  const status = { ...sound, state: reached, timestampMs, message: "planned" };
+  const after: Task = { ...task, status: err ? { ...status, state: "preparing", err } : status };
+  tx.update("task", after);
+  if (task.volumes !== undefined) noteVolumes(tx, task, after);
+}
+
+function knownFault(tx: ReadTx, task: Task): string | undefined {
+  for (const { name, mustExist } of task.volumes ?? []) {
+    const home = mustExist ? tx.get("volumeHome", name) : undefined;
+    if (home?.fault !== undefined) return faultText(name, home.fault, home.hostname);
+  }
+  return undefined;
 }
 
 export function startPlannedAgents(store: Store, clock: Clock, signal: AbortSignal): void {
@@ -46,8 +73,7 @@ export function startPlannedAgents(store: Store, clock: Clock, signal: AbortSign
             const task = tx.get("task", id);
             const state = task && reportOf(task, tx.get("node", task.nodeId), goalOf(task));
             if (task === undefined || state === undefined) continue;
-            const status = { ...task.status, state, timestampMs: clock.now(), message: "planned" };
-            tx.update("task", { ...task, status });
+            report(tx, task, state, clock.now());
           }
         }, signal);
       }

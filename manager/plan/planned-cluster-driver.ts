@@ -24,10 +24,12 @@ import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../raft/node/loop-counters.ts";
 import { RaftStore } from "../store/store.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { homedVolumesOf } from "../volumes/policy.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
 import { reportOn } from "./report.ts";
+import { isWaiting } from "./waiting.ts";
 import { explainName } from "./why.ts";
 
 /** Plain data: it may go to another thread. */
@@ -58,6 +60,8 @@ export class PlannedCluster {
   readonly #log = new ChangeLog();
   #begun: Promise<void> | undefined;
   #finished = true;
+  /** The clock stands, because a volume's first task waits for the rest of its stack. */
+  #isDeploying = false;
   readonly #questions = new SerialQueue();
 
   static async open(origin: PlanOrigin, image: AsyncIterable<Uint8Array>): Promise<PlannedCluster> {
@@ -95,6 +99,7 @@ export class PlannedCluster {
     }
     this.#begun ??= this.#begin();
     await this.#begun;
+    if (this.#isDeploying && !isPartOfDeploy(question)) await this.#settle();
     if (question.kind === "report") {
       const Objects = this.#store.view((tx) => reportOn(tx, this.#log, now));
       return json({ Objects, Finished: this.#finished });
@@ -105,7 +110,7 @@ export class PlannedCluster {
     }
     // Only values can leave this thread.
     if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
-    if (question.method !== "GET") await this.#settle();
+    if (question.method !== "GET") await this.#settle(isPartOfDeploy(question));
     return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
   }
 
@@ -131,8 +136,11 @@ export class PlannedCluster {
     );
   }
 
-  /** Lets time pass until nothing changes any more. */
-  async #settle(): Promise<void> {
+  /**
+   * Lets time pass until nothing changes any more.
+   * @param mayGoOn the client may create more services at once
+   */
+  async #settle(mayGoOn = false): Promise<void> {
     const startedAt = performance.now();
     await this.#store.update(pauseSchedules);
     const end = this.#clock.now() + MAX_UPDATE_MS;
@@ -141,6 +149,9 @@ export class PlannedCluster {
     for (;;) {
       // Everything that does not wait for the clock goes on until then.
       await new Promise<void>((resolve) => setImmediate(resolve));
+      // Only the first round looks, which reads every service.
+      this.#isDeploying = mayGoOn && index === -1 && this.#store.view(hasUndecidedVolumes);
+      if (this.#isDeploying) return;
       const current = this.#store.view((tx) => tx.index);
       if (current !== index) quietAt = this.#clock.now() + QUIET_MS;
       index = current;
@@ -154,6 +165,22 @@ export class PlannedCluster {
       }
     }
   }
+}
+
+/** The requests between the first and the last new service of a stack. */
+function isPartOfDeploy(question: PlanQuestion): boolean {
+  if (question.kind !== "request") return false;
+  const { path } = splitTarget(question.url);
+  if (question.method !== "GET") return path === "/services/create";
+  return !/^\/(?:services|tasks)\b/.test(path);
+}
+
+function hasUndecidedVolumes(tx: ReadTx): boolean {
+  return [...tx.all("service")].some(
+    (service) =>
+      homedVolumesOf(service).length > 0 &&
+      tx.by("task", "service", service.id).some((task) => isWaiting(task) && !task.status.err),
+  );
 }
 
 /** Runs of jobs have nothing to do with the plan, and would never end. */

@@ -12,6 +12,7 @@ import { updateRulesOf } from "../orchestrator/policy.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
+import { newWarning } from "../volumes/home.ts";
 import { clusterWaits } from "../volumes/policy.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
@@ -73,6 +74,7 @@ function serviceChange(
   const count = (action: PlannedTask["Action"]): number =>
     Tasks.filter(({ Action }) => Action === action).length;
   const rules = updateRulesOf(service, clusterWaits(tx));
+  const Warnings = newVolumeWarnings(tx, log, tasks);
   const stopsEarly = waiting.length > 0 || isHeldBack(service);
   return [
     {
@@ -87,6 +89,7 @@ function serviceChange(
       Tasks: Tasks.slice(0, MAX_TASKS),
       Left: after !== undefined && stopsEarly ? outdated(tx, after) : 0,
       Waiting: waiting.length > 0 ? waitingTasks(tx, waiting, view(), now) : [],
+      ...(Warnings.length > 0 && { Warnings }),
       UpdateRules: {
         Parallelism: rules.parallelism,
         DelayMs: rules.delayMs,
@@ -95,6 +98,23 @@ function serviceChange(
       },
     },
   ];
+}
+
+/** Names each task that would start on a new volume. */
+function newVolumeWarnings(
+  tx: ReadTx,
+  log: ChangeLog,
+  tasks: readonly Pair<Task>[],
+): readonly string[] {
+  const warnings = tasks.flatMap(([, task]) => {
+    if (task === undefined || !isWanted(task)) return [];
+    return (task.volumes ?? []).flatMap(({ name }) => {
+      const home = log.of("volumeHome").has(name) ? tx.get("volumeHome", name) : undefined;
+      if (home === undefined || !newWarning(log.of("volumeHome").get(name), home)) return [];
+      return [`${slotLabel(tx, log, task)} would start without the data of volume ${name}`];
+    });
+  });
+  return [...new Set(warnings)];
 }
 
 function outdated(tx: ReadTx, service: Service): number {

@@ -12,9 +12,11 @@ import { hostnameOf, slotLabel } from "./display-names.ts";
 
 const MAX_NAMES = 100;
 
-/** For an address, a port or a node. */
+/** For an address, a port, a node, or a volume that its node lacks. */
 export function isWaiting(task: Task): boolean {
-  return isWanted(task) && compareTaskStates(task.status.state, "assigned") < 0;
+  const { state, err } = task.status;
+  const isHeldByAgent = state === "preparing" && task.volumes !== undefined && err !== undefined;
+  return isWanted(task) && (compareTaskStates(state, "assigned") < 0 || isHeldByAgent);
 }
 
 export function waitingTasks(

@@ -12,6 +12,8 @@ import { modeOf } from "../orchestrator/policy.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
+import { needsOf } from "../volumes/claim.ts";
+import { reportVolumes } from "../volumes/report.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { waitingTasks } from "./waiting.ts";
 
@@ -28,6 +30,8 @@ export function explainName(tx: ReadTx, name: string, now: Instant): WhyReport {
   const current = slot === undefined ? undefined : (wanted.find(goal) ?? wanted[0]);
   const status = service.updateStatus;
   const waiting = wanted.filter((task) => !goal(task));
+  const names = wanted.flatMap((task) => needsOf(view.volumes, task)).map((need) => need.name);
+  const Volumes = reportVolumes(view.volumes, names);
   const report = {
     Name: slot ?? service.spec.Name ?? service.id,
     Kind: slot === undefined ? "service" : "task",
@@ -35,6 +39,7 @@ export function explainName(tx: ReadTx, name: string, now: Instant): WhyReport {
     Running: wanted.length - waiting.length,
     Wanted: slot === undefined ? wantedOf(service, wanted.length) : 1,
     Waiting: waitingTasks(tx, waiting, view, now),
+    ...(Volumes.length > 0 && { Volumes }),
     Tasks: pastOf(tx, slot === undefined ? tasks.filter(hasFailed) : tasks),
   } as const;
   if (current === undefined || current.nodeId === "") return report;

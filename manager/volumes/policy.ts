@@ -8,6 +8,7 @@
  * | `anywhere`    | no                  | as the cluster says |
  * | `shared`      | as the cluster says | no                  |
  */
+import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
@@ -38,12 +39,12 @@ export function homedVolumesOf({ id, spec }: Described): readonly LocalVolume[] 
 
 /** @param byDefault `Cluster.waitsForVolumes` */
 export function waitsForHome(spec: ServiceSpec, byDefault: boolean): boolean {
-  const label = spec.Labels?.[VOLUME_LABEL];
+  const label = labelOf(spec, VOLUME_LABEL);
   return label === "home" || (byDefault && label !== "anywhere");
 }
 
 export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): boolean {
-  const label = spec.Labels?.[VOLUME_LABEL];
+  const label = labelOf(spec, VOLUME_LABEL);
   return label === "home" || (byDefault && label !== "shared");
 }
 

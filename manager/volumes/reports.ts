@@ -11,6 +11,7 @@ import type {
   VolumeCheck,
   VolumeHome,
 } from "../../shared/domain/objects.ts";
+import { isTerminal } from "../../shared/domain/task-state.ts";
 import { EXTERNAL, faultOf, isSameVolume } from "../../shared/domain/volume-identity.ts";
 import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";
@@ -25,7 +26,8 @@ export function noteVolumes(
   found: readonly FoundVolume[] = [],
 ): void {
   const node = tx.get("node", after.nodeId);
-  if (node === undefined || hasRun(before) || !storesHomes(tx)) return;
+  const isOver = hasRun(before) || isTerminal(before.status.state);
+  if (node === undefined || isOver || !storesHomes(tx)) return;
   for (const check of after.volumes ?? []) {
     const home = tx.get("volumeHome", check.name);
     if (!binds(home)) continue;

@@ -1,4 +1,5 @@
 /** What `skep plan` and `skep why` answer, in the spelling of the Docker API. */
+import type { VolumeReport } from "./volume-report.ts";
 
 export interface FieldChange {
   /** Like `TaskTemplate.ContainerSpec.Image`. */
@@ -68,6 +69,8 @@ export interface PlannedService extends PlannedObject {
   /** Tasks that keep the old spec, because the update does not get that far. */
   readonly Left: number;
   readonly Waiting: readonly WaitingTasks[];
+  /** Of tasks that would start on a new volume. */
+  readonly Warnings?: readonly string[];
   readonly UpdateRules: UpdateRulesReport;
 }
 
@@ -98,6 +101,8 @@ export interface WhyReport {
   readonly Running: number;
   readonly Wanted: number;
   readonly Waiting: readonly WaitingTasks[];
+  /** The local volumes of its tasks that have a home, if there are any. */
+  readonly Volumes?: readonly VolumeReport[];
   /** Of a task that has a node: where it would go if it was placed now. */
   readonly Nodes?: readonly NodeAnswer[];
   /** Of the task's slot; of a service, those that failed. Newest first, at most twenty. */
