@@ -5,6 +5,7 @@ import {
   resourceAllocatorService,
   taskStreamsService,
 } from "../../proto/gen/services.ts";
+import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
@@ -97,6 +98,72 @@ describe("a worker that lies", () => {
     expect(placed).not.toContain(nodeId);
     await shows("{{.Status.Message}}", /^hostname: worker-1 is the name of node/);
     await manager.dockerOk("service", "rm", "pinned");
+  });
+
+  test("cannot claim a volume, nor take its task when the home is drained", async () => {
+    const create = ["service", "create", "--detach", "--mount", "type=volume,src=data,dst=/data"];
+    const pinned = (hostname: string) => ["--constraint", `node.hostname==${hostname}`];
+    await manager.dockerOk(
+      ...create,
+      "--name",
+      "db",
+      ...pinned("worker-1"),
+      "host",
+      "sleep",
+      "100000",
+    );
+    const homes = async (): Promise<string> =>
+      manager.skepOk("volume", "ls", "--format", "{{.Name}} {{.Node}} {{.State}}");
+    await eventually("db runs", SOON_MS, async () => (await homes()) === "data worker-1 ready");
+    const victim = await manager.dockerOk("service", "ps", "-q", "db");
+    const agent = pose({ runtime: "docker", engineId: "any", networkHostSecret: "mine/1" });
+    await shows("{{.Status.State}}", /^ready/);
+    const own = ["--name", "own", "--mount", "type=volume,src=own,dst=/own", ...pinned("worker-2")];
+    await manager.dockerOk("service", "create", "--detach", ...own, "image");
+    const { resultsIn } = await heardBy(agent, "the first set arrives", (one) => one.assignments);
+    agent.say({ assignmentsAck: { resultsIn: resultsIn ?? "" } });
+    const taskId = await heardBy(
+      agent,
+      "its task arrives",
+      ({ assignments }) =>
+        assignments?.tasks?.find(({ task }) => task?.serviceName === "own")?.task?.id,
+    );
+    const volumes = ["own", "data", "invented"].map((name) => ({ name, identity: "task:mine" }));
+    const status = { state: TASK_STATES.running, timestampMs: Date.now(), volumes };
+    agent.say({
+      statuses: { seq: 1, updates: [taskId, victim].map((id) => ({ taskId: id, status })) },
+    });
+    await heardBy(agent, "the report is stored", ({ statusAck }) => statusAck);
+    expect(await homes()).toBe("data worker-1 ready\nown worker-2 ready");
+
+    await manager.dockerOk("node", "update", "--availability", "drain", "worker-1");
+    await manager.dockerOk(
+      "service",
+      "update",
+      "--detach",
+      "--constraint-rm",
+      "node.hostname==worker-1",
+      "db",
+    );
+    const tasks = (): Promise<string> =>
+      manager.dockerOk(
+        "service",
+        "ps",
+        "--no-trunc",
+        "--format",
+        "{{.Node}} {{.CurrentState}} {{.Error}}",
+        "db",
+      );
+    await eventually("db waits", SOON_MS, async () =>
+      /waits for volume data on worker-1/.test(await tasks()),
+    );
+    expect(await tasks()).not.toContain("worker-2");
+    // The volume's identity is still the true one.
+    await manager.dockerOk("node", "update", "--availability", "active", "worker-1");
+    await eventually("db runs again", SOON_MS, async () =>
+      /^worker-1 Running/m.test(await tasks()),
+    );
+    await manager.dockerOk("service", "rm", "db", "own");
   });
 
   test("cannot write control characters to operators' terminals", async () => {
