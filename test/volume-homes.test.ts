@@ -214,6 +214,16 @@ describe("a task waits for its home", () => {
     ]);
   });
 
+  test("and starts nowhere when its service is removed", async () => {
+    const { cluster, home } = await withDb();
+    await cluster.setState(home, "down");
+    await cluster.restart("db");
+    await cluster.scale("db", 1);
+    await cluster.remove("db");
+    await cluster.run();
+    expect(["a", "b", "c"].filter((id) => cluster.machine(id).volumes.size > 0)).toEqual([home]);
+  });
+
   test("the label anywhere releases it", async () => {
     const { cluster, home } = await withDb();
     await cluster.setAvailability(home, "drain");

@@ -90,6 +90,28 @@ describe("one writer", () => {
     expect([cluster.nodeOf("db"), cluster.machine(home).mostWriters]).toEqual([home, 1]);
   });
 
+  test("a container outlives a long gap, and its waiting replacement goes", async () => {
+    const { cluster, home } = await withDb();
+    const [first] = cluster.tasks("db");
+    await cluster.setState(home, "down");
+    await cluster.run(60);
+    await cluster.setState(home, "ready");
+    await cluster.run();
+    expect(cluster.tasks("db")).toMatchObject([{ id: first?.id, desiredState: "running" }]);
+  });
+
+  test("after forget, the old container stops when its node returns", async () => {
+    const { cluster, home } = await withDb({ Labels: { "skep.failover": "never" } });
+    await cluster.setState(home, "down");
+    await cluster.run(2);
+    await cluster.forget("data");
+    await cluster.run(3);
+    const [next] = cluster.nodesOf("db").filter((id) => id !== home);
+    await cluster.setState(home, "ready");
+    await cluster.run();
+    expect([cluster.nodesOf("db"), cluster.homes()]).toEqual([[next], { data: next }]);
+  });
+
   test("a rebalance leaves the task at home", async () => {
     const { cluster } = await withDb();
     const obstacle = cluster.store.view((tx) =>
@@ -164,6 +186,18 @@ describe("a cluster that was upgraded", () => {
     await cluster.run();
     expect(cluster.nodeOf("db")).toBe(next);
   });
+
+  test.each([14, 14.5, 15, 15.5, 16, 20, 40])(
+    "has its home where the task runs after a gap of %d s",
+    async (seconds) => {
+      const { cluster, home } = await withDb({}, "anywhere");
+      await cluster.setState(home, "down");
+      await cluster.run(seconds);
+      await cluster.setState(home, "ready");
+      await cluster.run();
+      expect(cluster.homes()).toEqual({ data: cluster.nodeOf("db") });
+    },
+  );
 
   test("keeps its update order", async () => {
     const { cluster, home } = await withDb(START_FIRST, "anywhere");

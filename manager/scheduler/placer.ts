@@ -107,7 +107,7 @@ export class Placer {
     const requirements = this.#view.requirementsOfGroup(group);
     // Tried again when the spec arrives.
     if (requirements === undefined) return { placements, exhausted: false };
-    if (this.#view.volumes.service(group.service.id) !== undefined) {
+    if (this.#view.volumes.follows(group.service.id)) {
       return this.#placeWithVolumes(group, requirements, limit, now);
     }
     const candidates = this.#candidates(group, requirements, now);
@@ -143,6 +143,9 @@ export class Placer {
   ): GroupResult {
     const view = this.#view;
     const placements: TaskPlacement[] = [];
+    // The orchestrator is about to remove them. Until then they must not make a volume elsewhere.
+    if (view.volumes.service(group.service.id) === undefined)
+      return { placements, exhausted: false };
     let retryAt: Instant | undefined;
     /** Valid until a task takes a node that it did not offer. */
     let candidates: NodeSource | undefined;

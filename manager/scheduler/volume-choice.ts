@@ -63,10 +63,11 @@ function fits({ view, task, requirements }: VolumeTask, node: SchedulerNode): bo
   return rejectionOf(requirements.class, node, ours, requirements.maxReplicas) === undefined;
 }
 
-/** The home's own node first, then the others of its engine. */
-function nodesAt(view: SchedulerView, home: VolumeHome): readonly SchedulerNode[] {
+/** The home's own node; if that refuses the task, the others of its engine too. */
+function nodesAt(input: VolumeTask, home: VolumeHome): readonly SchedulerNode[] {
+  const { view } = input;
   const own = view.node(home.nodeId);
-  if (own !== undefined && engineOf(own.node) === "") return [own];
+  if (own !== undefined && (fits(input, own) || engineOf(own.node) === "")) return [own];
   const others = view.rankedNodes.filter(
     (one) => one !== own && isAt(home, one.node.id, view.volumes.nodeOf),
   );
@@ -78,8 +79,7 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[]): VolumeChoi
   const { view } = input;
   const first = homes[0] as VolumeHome;
   const own = view.node(first.nodeId);
-  // Most tasks find their home well, without a look at every node.
-  const all = own !== undefined && fits(input, own) ? [own] : nodesAt(view, first);
+  const all = nodesAt(input, first);
   const isThere = (home: VolumeHome): boolean =>
     home.nodeId === first.nodeId ||
     all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
@@ -138,7 +138,7 @@ export function writerReason({ view, task, needs }: VolumeTask): string | undefi
 /** For a task that fails over. It waits only for a home that is about to take it. */
 function tryHome(input: VolumeTask, home: VolumeHome): VolumeChoice | undefined {
   const { view, task } = input;
-  const nodes = nodesAt(view, home);
+  const nodes = nodesAt(input, home);
   const node = nodes.find((one) => fits(input, one));
   if (node !== undefined) return { kind: "node", node };
   const isStopping = (there: SchedulerNode): boolean =>

@@ -111,6 +111,11 @@ export class VolumeView {
 
   readonly nodeOf = (id: NodeId): Node | undefined => this.#nodes.get(id);
 
+  /** Whether one of the service's specs has a local volume, also after the service's removal. */
+  follows(id: ServiceId): boolean {
+    return this.#specs.has(id);
+  }
+
   /** Undefined for a service that is removed, or has no local volumes. */
   service(id: ServiceId): Service | undefined {
     return this.#services.get(id);
