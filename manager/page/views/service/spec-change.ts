@@ -1,5 +1,7 @@
 /** Changes of a service's spec, and what they will do, in words. */
+
 import { taggedImage } from "../../../../shared/domain/image-name.ts";
+import { mountsLocalVolume } from "../../../../shared/domain/local-volumes.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { formatCount, formatDuration } from "../../format.ts";
 
@@ -68,8 +70,12 @@ export function explainReplacement(spec: ServiceSpec, tasks: number): string {
   const isAll = atOnce === 0 || atOnce >= tasks;
   const steps = isAll ? "at once" : `${atOnce} at a time`;
   const pause = delay > 0 && !isAll ? `, ${formatDuration(delay / NANOS_A_MS)} apart` : "";
+  // Only the managers know the cluster's policy for volumes.
+  const exception = mountsLocalVolume(spec) ? ", unless their volume allows only one writer" : "";
   const turn =
-    order === "start-first" ? "New tasks start before old ones stop." : "Old tasks stop first.";
+    order === "start-first"
+      ? `New tasks start before old ones stop${exception}.`
+      : "Old tasks stop first.";
   const failure = `If a new task fails, ${ON_FAILURE[action]}.`;
   const canary = canaryOf(labels);
   return [`Replaces ${formatCount(tasks, "task")}, ${steps}${pause}.`, turn, canary, failure]
