@@ -11,6 +11,7 @@ import { META, node, revision, service, task } from "../../test/lib/objects.ts";
 import { readImage } from "../store/image.ts";
 import type { State } from "../store/state.ts";
 import type { WriteTx } from "../store/types.ts";
+import { homeAt } from "../volumes/home.ts";
 import { comparisonFamilies } from "./comparison-metrics.ts";
 import { PERIOD_MS, SOON_MS } from "./consistency-loop.ts";
 import type { RepairResult, StateReport } from "./messages.ts";
@@ -216,7 +217,10 @@ describe("a comparison", () => {
   test("counts all differences, and lists tasks last", async () => {
     await m2.alter((state) => {
       for (let n = 0; n < 5_000; n++) state.put("task", task(`${n}`, NIGHTLY));
-      state.put("volumeHome", { id: "a/b", meta: META, nodeId: m1.nodeId });
+      state.put(
+        "volumeHome",
+        homeAt("a/b", m1.nodeId, () => undefined, undefined),
+      );
     });
     const { differenceCount, differences } = await check();
     expect(differenceCount).toBe(5_001);

@@ -47,6 +47,7 @@ export class HeldState {
 
 function overlaid(frozen: FrozenTx, tables: ReadonlyMap<TableName, Written>): FrozenTx {
   return {
+    level: frozen.level,
     get: (table, id) => {
       const written = tables.get(table);
       return written?.has(id) ? (written.get(id) as never) : frozen.get(table, id);

@@ -189,9 +189,8 @@ function free(run: UpdateRun, key: string): void {
 
 function settle({ plan, rules, run }: Input, slot: Slot, task: Task): void {
   // The update began as start-first, and now its task waits for the end of the old one.
-  if (!rules.startFirst && task.status.state === "pending" && isWanted(task)) {
-    plan.act(...stopOutdated(plan, slot));
-  }
+  const isHeld = !rules.startFirst && task.status.state === "pending" && isWanted(task);
+  if (isHeld) plan.act(...stopOutdated(plan, slot));
   const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);

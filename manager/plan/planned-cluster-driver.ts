@@ -26,10 +26,12 @@ import { RaftStore } from "../store/store.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
+import { homedVolumesOf } from "../volumes/policy.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
 import { reportOn } from "./report.ts";
+import { isWaiting } from "./waiting.ts";
 import { explainName } from "./why.ts";
 
 /** Plain data: it may go to another thread. */
@@ -61,6 +63,8 @@ export class PlannedCluster {
   readonly #log = new ChangeLog();
   #begun: Promise<void> | undefined;
   #finished = true;
+  /** The clock stands, because a volume's first task waits for the rest of its stack. */
+  #isDeploying = false;
   readonly #questions = new SerialQueue();
 
   static async open(origin: PlanOrigin, image: AsyncIterable<Uint8Array>): Promise<PlannedCluster> {
@@ -99,6 +103,7 @@ export class PlannedCluster {
     }
     this.#begun ??= this.#begin();
     await this.#begun;
+    if (this.#isDeploying && !isPartOfDeploy(question)) await this.#settle();
     if (question.kind === "report") {
       const Objects = this.#store.view((tx) => reportOn(tx, this.#log, now));
       return json({ Objects, Finished: this.#finished });
@@ -109,7 +114,7 @@ export class PlannedCluster {
     }
     // Only values can leave this thread.
     if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
-    if (question.method !== "GET") await this.#settle();
+    if (question.method !== "GET") await this.#settle(isPartOfDeploy(question));
     return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
   }
 
@@ -136,8 +141,11 @@ export class PlannedCluster {
     );
   }
 
-  /** Lets time pass until nothing changes any more. */
-  async #settle(): Promise<void> {
+  /**
+   * Lets time pass until nothing changes any more.
+   * @param mayGoOn the client may create more services at once
+   */
+  async #settle(mayGoOn = false): Promise<void> {
     const startedAt = performance.now();
     const services = this.#store.view((tx) => [...tx.all("service")]);
     const scheduled = services.filter(({ schedule }) => schedule !== undefined && !schedule.paused);
@@ -148,6 +156,9 @@ export class PlannedCluster {
     for (;;) {
       // Everything that does not wait for the clock goes on until then.
       await new Promise<void>((resolve) => setImmediate(resolve));
+      // Only the first round looks, which reads every service.
+      this.#isDeploying = mayGoOn && index === -1 && this.#store.view(hasUndecidedVolumes);
+      if (this.#isDeploying) return;
       const current = this.#store.view((tx) => tx.index);
       if (current !== index) quietAt = this.#clock.now() + QUIET_MS;
       index = current;
@@ -161,6 +172,22 @@ export class PlannedCluster {
       }
     }
   }
+}
+
+/** The requests between the first and the last new service of a stack. */
+function isPartOfDeploy(question: PlanQuestion): boolean {
+  if (question.kind !== "request") return false;
+  const { path } = splitTarget(question.url);
+  if (question.method !== "GET") return path === "/services/create";
+  return !/^\/(?:services|tasks)\b/.test(path);
+}
+
+function hasUndecidedVolumes(tx: ReadTx): boolean {
+  return [...tx.all("service")].some(
+    (service) =>
+      homedVolumesOf(service).length > 0 &&
+      tx.by("task", "service", service.id).some((task) => isWaiting(task) && !task.status.err),
+  );
 }
 
 /** Runs of jobs have nothing to do with the plan, and would never end. */

@@ -15,6 +15,8 @@ import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
 import { heldServices, heldText } from "../task-limit/demand.ts";
 import { type ManagersMemory, taskLimitOf } from "../task-limit/limit.ts";
+import { needsOf } from "../volumes/claim.ts";
+import { reportVolumes } from "../volumes/report.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { waitingTasks } from "./waiting.ts";
 
@@ -41,6 +43,8 @@ export function explainName(
   const waiting = wanted.filter((task) => !goal(task));
   const limit = taskLimitOf(tx, memory);
   const held = heldServices(tx, limit.max).get(service.id);
+  const names = wanted.flatMap((task) => needsOf(view.volumes, task)).map((need) => need.name);
+  const Volumes = reportVolumes(view.volumes, names);
   const report = {
     Name: slot ?? service.spec.Name ?? service.id,
     Kind: slot === undefined ? "service" : "task",
@@ -49,6 +53,7 @@ export function explainName(
     Running: wanted.length - waiting.length,
     Wanted: slot === undefined ? wantedOf(service, wanted.length) : 1,
     Waiting: waitingTasks(tx, waiting, view, now),
+    ...(Volumes.length > 0 && { Volumes }),
     Tasks: pastOf(tx, slot === undefined ? tasks.filter(hasFailed) : tasks),
   } as const;
   if (current === undefined || current.nodeId === "") return report;
