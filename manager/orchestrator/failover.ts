@@ -10,12 +10,13 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
-import type { Node, Task } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { FAILOVER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
 import type { FrozenTx } from "../store/types.ts";
+import { clusterWaits, homedVolumesOf, waitsForHome } from "../volumes/policy.ts";
 import { isJob, isOnNode, isPerNode, isScheduled, modeOf, replicasOf } from "./policy.ts";
 
 export interface FailoverContext {
@@ -97,11 +98,17 @@ function afterDown(node: Node | undefined, ms: number, context: FailoverContext)
 export function withAbsence(tx: FrozenTx, task: Task): Task {
   const node = isOnNode(task) ? tx.get("node", task.nodeId) : undefined;
   const service = node?.status.state === "down" ? tx.get("service", task.serviceId) : undefined;
-  const err = node && service && describeAbsence(service.spec, task, node);
+  const err = node && service && describeAbsence(tx, service, task, node);
   return err === undefined ? task : { ...task, status: { ...task.status, err } };
 }
 
-function describeAbsence(spec: ServiceSpec, task: Task, node: Node): string | undefined {
+function describeAbsence(
+  tx: FrozenTx,
+  service: Service,
+  task: Task,
+  node: Node,
+): string | undefined {
+  const { spec } = service;
   const name = node.description?.hostname ?? node.id;
   const down = `node ${name} is down`;
   if (neverFailsOver(spec)) {
@@ -113,6 +120,9 @@ function describeAbsence(spec: ServiceSpec, task: Task, node: Node): string | un
   if (isScheduled(spec)) return `${down}; the run is not started again`;
   const runsOnce = spec.TaskTemplate?.RestartPolicy?.Condition === "none";
   if (isPerNode(modeOf(spec)) || runsOnce) return `${down}; the task waits for it`;
+  if (homedVolumesOf(service).length > 0 && waitsForHome(spec, clusterWaits(tx))) {
+    return `${down}; the task's data are there, so it waits (\`skep volume ls\`)`;
+  }
   const when = failoverMs <= DETECTION_MS ? "" : ` after ${Math.round(failoverMs / 1000)} s`;
   return `${down}; unless it returns, another task takes over${when}`;
 }

@@ -15,7 +15,11 @@ const DETECTION_S = 3;
 const replicas = (Replicas: number): ServiceSpec => ({ Mode: { Replicated: { Replicas } } });
 const failover = (value: string): ServiceSpec => ({ Labels: { "skep.failover": value } });
 const mount = (Type: "volume" | "bind", ReadOnly = false): ServiceSpec => ({
-  TaskTemplate: { ContainerSpec: { Mounts: [{ Type, Source: "/d", Target: "/d", ReadOnly }] } },
+  TaskTemplate: {
+    ContainerSpec: {
+      Mounts: [{ Type, Source: Type === "bind" ? "/d" : "d", Target: "/d", ReadOnly }],
+    },
+  },
 });
 const JOB: ServiceSpec = { Mode: { ReplicatedJob: {} } };
 const GLOBAL: ServiceSpec = { Mode: { Global: {} } };
@@ -349,6 +353,10 @@ test("scaling down takes the replicas that can't be reached", async () => {
 test.each<[ServiceSpec, string]>([
   [replicas(2), "node n1 is down; unless it returns, another task takes over"],
   [replicas(1), "node n1 is down; unless it returns, another task takes over after 15 s"],
+  [
+    { ...mount("volume"), Labels: { "skep.volume": "home" } },
+    "node n1 is down; the task's data are there, so it waits (`skep volume ls`)",
+  ],
   [GLOBAL, "node n1 is down; the task waits for it"],
   [
     NEVER,

@@ -17,7 +17,7 @@ import type { ReadTx } from "../store/types.ts";
 
 type Described = Pick<Service, "id" | "spec">;
 
-export function clusterWaits(tx: ReadTx): boolean {
+export function clusterWaits(tx: Pick<ReadTx, "all">): boolean {
   const [cluster] = tx.all("cluster");
   return cluster?.waitsForVolumes === true;
 }

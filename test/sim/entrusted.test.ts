@@ -1,7 +1,7 @@
 /**
  * The rule of what was entrusted, as the engines see it: gaps of 1 to 30 s, power cuts, killed
  * agents and leaders, drains and updates end no container that a gap of 15 s found running, and
- * never run two of a service that must have one.
+ * never run two of a service that must have one, or a database away from its volume.
  */
 import { expect, test } from "vitest";
 import type { Control } from "../../manager/control/control-server.ts";
@@ -37,9 +37,13 @@ const SERVICES = [
   spec("single", {}),
   spec("everywhere", { Mode: { Global: {} } }),
   spec("pinned", { TaskTemplate: { Placement: { Constraints: ["node.id==w1"] } } }),
+  spec("db", {
+    TaskTemplate: { ContainerSpec: { Mounts: [{ Type: "volume", Source: "data", Target: "/d" }] } },
+    UpdateConfig: { Order: "start-first" },
+  }),
   spec("once", { Labels: { "skep.failover": "never" } }),
 ];
-const ONLY_ONE = ["pinned", "once"];
+const ONLY_ONE = ["pinned", "once", "db"];
 
 class Scenario {
   readonly wrong: string[] = [];
@@ -49,6 +53,7 @@ class Scenario {
   readonly #simulation: Simulation;
   readonly #agents: readonly AgentHost[];
   readonly #until: number;
+  readonly #homes = new Set<string>();
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
@@ -61,6 +66,8 @@ class Scenario {
     services?.operator.stop();
     await world.sleep(1_000);
     clients.stop();
+    const policy = { action: "set-volume-policy", argumentsJson: jsonBytes({ Policy: "home" }) };
+    await this.#ask((control, signal) => control.actOnClusterHere(policy, signal));
     for (const one of SERVICES) {
       const request = {
         kind: "service",
@@ -174,6 +181,10 @@ class Scenario {
       const own = running.filter((id) => this.serviceOf.get(id) === name);
       if (own.length > 1) this.#report(`${name} runs twice: ${own}`);
     }
+    for (const { name, runtime } of this.#agents) {
+      if (runtime.running().some((id) => this.serviceOf.get(id) === "db")) this.#homes.add(name);
+    }
+    if (this.#homes.size > 1) this.#report(`db left its data: it ran on ${[...this.#homes]}`);
     if (this.wrong.length === 0) this.#simulation.world.after(SAMPLE_MS, () => this.#sample());
   }
 

@@ -1,16 +1,12 @@
 /** A manager's parts besides Raft, as in manager-service.ts. */
-import { AllocatorLoop } from "../../manager/allocator/allocator-loop.ts";
 import { theCluster } from "../../manager/ca/issuance.ts";
 import { startRoleLoop } from "../../manager/ca/role-loop.ts";
 import { Control, type LeaderControl } from "../../manager/control/control-server.ts";
+import { startDeciding } from "../../manager/deciding-duties.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
 import { followLeadership } from "../../manager/leader-loop.ts";
-import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
-import { RebalanceLoop } from "../../manager/orchestrator/rebalance-loop.ts";
-import { startStartOrder } from "../../manager/orchestrator/start-order-loop.ts";
 import type { RaftMember } from "../../manager/raft/consensus.ts";
 import type { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
-import { SchedulerLoop } from "../../manager/scheduler/scheduler-loop.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { ClusterError } from "../../shared/errors.ts";
@@ -53,11 +49,7 @@ export function takeUpDuties(options: DutyOptions): Duties {
     logger: silentLogger,
     before: async () => {},
     duties: [
-      (signal) => new OrchestratorLoop(common).start(signal),
-      (signal) => new RebalanceLoop(common).start(signal),
-      (signal) => startStartOrder(common, signal),
-      (signal) => new AllocatorLoop(common).start(signal),
-      (signal) => new SchedulerLoop(common).start(signal),
+      (signal) => void startDeciding(common, signal),
       (signal) => dispatcher.start(signal),
       (signal) => startRoles(options, signal),
     ],
