@@ -8,6 +8,7 @@ import { isWanted } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, type WriteTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
 import { commitClaims } from "../volumes/claim.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
@@ -207,8 +208,8 @@ export class SchedulerLoop {
 
   #commit(decisions: readonly Decision[]): void {
     this.#inFlight++;
-    this.#options.store
-      .update((tx) => decisions.filter((decision) => !commitOne(tx, decision)))
+    updateInParts(this.#options.store, decisions, undefined, commitOne)
+      .then((written) => decisions.filter((_, at) => !written[at]))
       .then((refused) => this.#settle(decisions, refused))
       .catch((error: unknown) => this.#failed(decisions, error))
       .finally(() => {

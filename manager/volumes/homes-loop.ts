@@ -7,6 +7,7 @@ import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { isSame } from "../is-same.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
 import { needsOf, storesHomes } from "./claim.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { checkOf, isAt, newWarning, writeHome } from "./home.ts";
@@ -38,7 +39,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
     execute: async (outdated) => {
       if (outdated.length === 0) return null;
       try {
-        await store.update((tx) => write(tx, outdated), signal);
+        await updateInParts(store, outdated, signal, (tx, one) => write(tx, [one]));
       } finally {
         for (const { name } of outdated) view.touched.add(name);
       }

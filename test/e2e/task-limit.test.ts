@@ -15,8 +15,6 @@ async function restart(node: TestNode, heapMib: number): Promise<void> {
   await node.start().finally(() => vi.unstubAllEnvs());
 }
 
-const crashesOf = (node: TestNode): number => node.log().split("skep-manager ended").length - 1;
-
 describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
   let cluster: TestCluster | undefined;
   afterEach(() => cluster?.stop());
@@ -46,7 +44,7 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
   });
 
   test.skipIf(releaseUnavailable("0.2.0"))(
-    "a manager that 0.2.0 left in a crash loop comes back",
+    "a small manager takes over a million replicas that 0.2.0 had begun to create",
     { timeout: 600_000 },
     async () => {
       const program = await releaseProgram("0.2.0");
@@ -59,15 +57,16 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
             .includes(line),
         );
       await node.dockerOk(...CREATE, "db", "fake/fast:1");
-      await restart(node, 64);
       await shows("db 1/1");
       const nowhere = ["--constraint", "node.labels.zone==none"];
       await node.dockerOk(...CREATE, "web", "--replicas", "1000000", ...nowhere, "fake/fast:1");
-      await eventually("0.2.0 runs out of heap", 60_000, () => crashesOf(node) > 0);
+      // An entry creates or explains 250 tasks, so this is about 20,000 tasks.
+      await eventually("0.2.0 has created many tasks", 60_000, async () => {
+        return (await node.api<{ Applied: number }>("/skep/v1/raft/status")).Applied > 160;
+      });
 
       node.program = SKEPD;
       await restart(node, 64);
-      const crashes = crashesOf(node);
       await shows("web 0/1000000");
       const reason = /web asks for 1000000 tasks and gets no new ones beyond \d+,/;
       const info = await node.docker("info");
@@ -78,7 +77,8 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
       await eventually("web has one task", SOON_MS, async () => {
         return (await node.dockerOk("service", "ps", "-q", "web")).split("\n").length === 1;
       });
-      expect(crashesOf(node)).toBe(crashes);
+      expect(node.log()).toContain("deleting waiting tasks beyond the limit");
+      expect(node.log()).not.toContain("skep-manager ended");
     },
   );
 });
