@@ -72,8 +72,8 @@ export interface Observed {
   readonly exitCode: number;
   readonly oomKilled: boolean;
   /**
-   * Whether the engine or the machine ended after the exit. If the agent missed the exit, it assumes
-   * that this stopped the container: the task fails, as interrupted.
+   * Whether the engine or the machine ended after the exit. If the agent missed the exit, it
+   * assumes that this stopped the container: the task fails, as interrupted.
    */
   readonly engineEndedSince?: boolean;
   readonly error: string;

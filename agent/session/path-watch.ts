@@ -1,6 +1,6 @@
 /**
- * Ends the wait for a silent manager as soon as the network is back. TCP doubles its pause with each
- * lost packet, so on the old connection a gap of 2 s would last 4 s, and one of 13 s longer than 15.
+ * Ends the wait for a silent manager as soon as the network is back. TCP doubles its pause with
+ * each lost packet, so the managers would count a gap as up to twice its length.
  */
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
 

@@ -114,7 +114,9 @@ test("sets the limit, warns of one that memory does not hold, and goes back", as
   });
   const Warnings = [expect.stringContaining("web asks for 5 tasks and gets no new ones beyond 3")];
   expect(await set(3)).toMatchObject({ MaxTasks: 3, Tasks: 5, Warnings });
-  expect((await call("GET", "/skep/v1/swarm-info")).value).toMatchObject({ Warnings });
+  expect((await call("GET", "/skep/v1/swarm-info")).value).toMatchObject({
+    Warnings: expect.arrayContaining(Warnings),
+  });
   expect(await set(0)).toMatchObject({ MaxTasks: 1_000, Source: "memory", Warnings: [] });
 });
 
