@@ -5,6 +5,8 @@
 import { invariant } from "../../shared/errors.ts";
 import type { ChangeBatch, FrozenTx, TableName, Tables } from "../store/types.ts";
 
+export type Objects = Pick<FrozenTx, "get" | "all">;
+
 type AnyObject = Tables[TableName];
 /** By id; undefined for a removed object. */
 type Written = ReadonlyMap<string, AnyObject | undefined>;
@@ -14,10 +16,10 @@ const NOTHING: Written = new Map();
 export class HeldState {
   /** Of the frozen state. */
   readonly index: number;
-  readonly #frozen: FrozenTx;
+  readonly #frozen: Objects;
   readonly #batches: ChangeBatch[] = [];
 
-  constructor(frozen: FrozenTx, index: number) {
+  constructor(frozen: Objects, index: number) {
     this.#frozen = frozen;
     this.index = index;
   }
@@ -30,7 +32,7 @@ export class HeldState {
    * The caller must have noted every batch up to `index`. Undefined if a snapshot has replaced the
    * state, because a snapshot leaps over entries.
    */
-  at(index: number): FrozenTx | undefined {
+  at(index: number): Objects | undefined {
     invariant(index >= this.index, `index ${index} lies before the held state`);
     if (this.#batches.some(({ reset }) => reset)) return undefined;
     const tables = new Map<TableName, Map<string, AnyObject | undefined>>();
@@ -45,7 +47,7 @@ export class HeldState {
   }
 }
 
-function overlaid(frozen: FrozenTx, tables: ReadonlyMap<TableName, Written>): FrozenTx {
+function overlaid(frozen: Objects, tables: ReadonlyMap<TableName, Written>): Objects {
   return {
     get: (table, id) => {
       const written = tables.get(table);

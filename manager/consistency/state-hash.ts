@@ -6,7 +6,8 @@ import { createHash, type Hash } from "node:crypto";
 import { skep } from "../../proto/messages.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { encodeStoreObject, type Row, TABLE_NAMES, tableNamed } from "../store/schema.ts";
-import type { FrozenTx, TableName, Tables } from "../store/types.ts";
+import type { TableName, Tables } from "../store/types.ts";
+import type { Objects } from "./held-state.ts";
 import type { Digest, ObjectFacts } from "./messages.ts";
 
 type AnyObject = Tables[TableName];
@@ -39,7 +40,7 @@ export function parseKey(key: string): { readonly table: TableName; readonly id:
 }
 
 /** Reads and fills the cache. */
-export function* hashRanges(state: FrozenTx, cache: RangeCache): Iterable<Digest | undefined> {
+export function* hashRanges(state: Objects, cache: RangeCache): Iterable<Digest | undefined> {
   for (const { key, table, objects } of rangesOf(state)) {
     const newest = objects.reduce((most, { meta }) => Math.max(most, meta.versionIndex), 0);
     const stamp = `${objects.length} ${newest}`;
@@ -58,7 +59,7 @@ export function* hashRanges(state: FrozenTx, cache: RangeCache): Iterable<Digest
 }
 
 export function* hashObjects(
-  state: FrozenTx,
+  state: Objects,
   ranges: ReadonlySet<string>,
 ): Iterable<Digest | undefined> {
   for (const { key, table, objects } of rangesOf(state)) {
@@ -71,7 +72,7 @@ export function* hashObjects(
 }
 
 /** Tells what differs without an object's contents. Leaves out objects that do not exist. */
-export function* describeObjects(state: FrozenTx, keys: readonly string[]): Iterable<ObjectFacts> {
+export function* describeObjects(state: Objects, keys: readonly string[]): Iterable<ObjectFacts> {
   for (const key of keys) {
     const { table, id } = parseKey(key);
     const object = state.get(table, id);
@@ -100,7 +101,7 @@ function wireOf(table: TableName, object: AnyObject): skep.v1.StoreObject.$Prope
   return wire;
 }
 
-function* rangesOf(state: FrozenTx): Iterable<Range> {
+function* rangesOf(state: Objects): Iterable<Range> {
   for (const table of TABLE_NAMES) {
     let prefix = "";
     let objects: AnyObject[] = [];

@@ -1,12 +1,14 @@
 /** Changes and removes nodes. */
 import type { Instant } from "../../shared/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/document.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
+import { checkMayManage, nameOf } from "../store/managers-level.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
@@ -40,6 +42,9 @@ export function updateNode(
 ): void {
   const node = find(tx, "node", id);
   if (node.spec.Role === "manager" && spec.Role === "worker") checkDemotion(tx, node, raft);
+  if (node.spec.Role !== "manager" && spec.Role === "manager") {
+    checkMayManage(tx, `node ${nameOf(node)}`, node.description?.skepVersion);
+  }
   tx.update("node", { ...node, ...decidedOn(tx, node, versionIndex), spec });
 }
 
@@ -107,7 +112,7 @@ export function leaveNode(tx: WriteTx, id: NodeId, now: Instant): void {
   if (node.status.state === "down") return;
   tx.update("node", {
     ...node,
-    status: { ...node.status, state: "down", message: "node has left the swarm" },
+    status: { ...node.status, state: "down", message: DOWN_BECAUSE.left },
     downSinceMs: now,
   });
 }
