@@ -85,14 +85,22 @@ describe.skipIf(unavailable("docker"))("managers whose states differ", () => {
     backups = join(cluster.folder, "backups");
     const file = join(cluster.folder, "pw");
     await right.dockerOk("swarm", "update", "--snapshot-interval", "20");
-    for (const command of ["create", "set"]) {
-      writeFileSync(file, `hunter-${command}`);
-      await right.skepOk("secret", command, "pw", file);
-    }
+    writeFileSync(file, "hunter1");
+    const first = await right.skepOk("secret", "create", "pw", file);
+    writeFileSync(file, "hunter2");
+    await right.skepOk("secret", "set", "pw", file);
     const web = ["--name", "web", "--replicas", "3", "--secret", "pw", "--update-monitor", "100ms"];
     await right.dockerOk("service", "create", "-q", ...web, "host", "sleep", "100000");
     const job = ["--name", "july", "--mode", "replicated-job", "--label", "skep.cron=0 0 1 7 *"];
     await right.dockerOk("service", "create", "-d", ...job, "host", "true");
+    // The rollout writes the first version once more, which would make it equal everywhere.
+    const indexOf = async (secret: string): Promise<number> =>
+      (await right.api<{ Version: { Index: number } }>(`/secrets/${secret}`)).Version.Index;
+    await eventually(
+      "the secret has rolled out",
+      30_000,
+      async () => (await indexOf(first)) > (await indexOf("pw")),
+    );
   });
   afterAll(() => cluster?.stop());
 
