@@ -20,9 +20,11 @@ import { registerRaft } from "./commands/raft.ts";
 import { registerRebalance } from "./commands/rebalance.ts";
 import { registerService } from "./commands/service.ts";
 import { registerStack } from "./commands/stack.ts";
+import { registerTaskLimit } from "./commands/task-limit.ts";
 import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
+import { registerVolume } from "./commands/volume.ts";
 import type { CliContext } from "./context.ts";
 import {
   currentContext,
@@ -47,7 +49,14 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerExec, registerFiles, registerImages],
   ],
   "Questions:": [registerPlan, registerTrace, registerObserve, registerRaft, registerUi],
-  "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup],
+  "Cluster:": [
+    registerCluster,
+    registerNode,
+    registerNetwork,
+    registerVolume,
+    registerBackup,
+    registerTaskLimit,
+  ],
   "Other:": [registerLocal],
 };
 

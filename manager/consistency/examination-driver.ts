@@ -4,8 +4,8 @@ import { ClusterError } from "../../shared/errors.ts";
 import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
 import type { Consensus } from "../raft/consensus.ts";
-import type { Store, Subscription } from "../store/types.ts";
-import { HeldState, type Objects } from "./held-state.ts";
+import type { FrozenTx, Store, Subscription } from "../store/types.ts";
+import { HeldState } from "./held-state.ts";
 import type { Answer, Question, StateReport } from "./messages.ts";
 import { describeObjects, hashObjects, hashRanges, type RangeCache } from "./state-hash.ts";
 
@@ -38,7 +38,7 @@ export class Examination {
   readonly #ports: ExaminationPorts;
   readonly #signal: AbortSignal;
   #holding: { readonly held: HeldState; readonly subscription: Subscription } | undefined;
-  #state: Objects | undefined;
+  #state: FrozenTx | undefined;
   #parts: AsyncIterator<Partial<Answer>> | undefined;
 
   /** The caller must abort the signal when it is done. That releases the held state. */
@@ -96,7 +96,7 @@ export class Examination {
     return held.index;
   }
 
-  async #fix(index: number): Promise<Objects> {
+  async #fix(index: number): Promise<FrozenTx> {
     const { store, consensus } = this.#ports;
     const held = this.#holding?.held;
     const isApplied = (): boolean => store.view((tx) => tx.index) >= index;
@@ -110,7 +110,7 @@ export class Examination {
     throw new ClusterError("UNAVAILABLE", "it is catching up with the leader");
   }
 
-  #fixed(): Objects {
+  #fixed(): FrozenTx {
     if (this.#state !== undefined) return this.#state;
     throw new ClusterError("FAILED_PRECONDITION", "no state is held");
   }

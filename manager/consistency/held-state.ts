@@ -5,8 +5,6 @@
 import { invariant } from "../../shared/errors.ts";
 import type { ChangeBatch, FrozenTx, TableName, Tables } from "../store/types.ts";
 
-export type Objects = Pick<FrozenTx, "get" | "all">;
-
 type AnyObject = Tables[TableName];
 /** By id; undefined for a removed object. */
 type Written = ReadonlyMap<string, AnyObject | undefined>;
@@ -16,10 +14,10 @@ const NOTHING: Written = new Map();
 export class HeldState {
   /** Of the frozen state. */
   readonly index: number;
-  readonly #frozen: Objects;
+  readonly #frozen: FrozenTx;
   readonly #batches: ChangeBatch[] = [];
 
-  constructor(frozen: Objects, index: number) {
+  constructor(frozen: FrozenTx, index: number) {
     this.#frozen = frozen;
     this.index = index;
   }
@@ -32,7 +30,7 @@ export class HeldState {
    * The caller must have noted every batch up to `index`. Undefined if a snapshot has replaced the
    * state, because a snapshot leaps over entries.
    */
-  at(index: number): Objects | undefined {
+  at(index: number): FrozenTx | undefined {
     invariant(index >= this.index, `index ${index} lies before the held state`);
     if (this.#batches.some(({ reset }) => reset)) return undefined;
     const tables = new Map<TableName, Map<string, AnyObject | undefined>>();
@@ -47,8 +45,9 @@ export class HeldState {
   }
 }
 
-function overlaid(frozen: Objects, tables: ReadonlyMap<TableName, Written>): Objects {
+function overlaid(frozen: FrozenTx, tables: ReadonlyMap<TableName, Written>): FrozenTx {
   return {
+    level: frozen.level,
     get: (table, id) => {
       const written = tables.get(table);
       return written?.has(id) ? (written.get(id) as never) : frozen.get(table, id);

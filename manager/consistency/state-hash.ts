@@ -6,8 +6,7 @@ import { createHash, type Hash } from "node:crypto";
 import { skep } from "../../proto/messages.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { encodeStoreObject, type Row, TABLE_NAMES, tableNamed } from "../store/schema.ts";
-import type { TableName, Tables } from "../store/types.ts";
-import type { Objects } from "./held-state.ts";
+import type { FrozenTx, TableName, Tables } from "../store/types.ts";
 import type { Digest, ObjectFacts } from "./messages.ts";
 
 type AnyObject = Tables[TableName];
@@ -40,7 +39,7 @@ export function parseKey(key: string): { readonly table: TableName; readonly id:
 }
 
 /** Reads and fills the cache. */
-export function* hashRanges(state: Objects, cache: RangeCache): Iterable<Digest | undefined> {
+export function* hashRanges(state: FrozenTx, cache: RangeCache): Iterable<Digest | undefined> {
   for (const { key, table, objects } of rangesOf(state)) {
     const newest = objects.reduce((most, { meta }) => Math.max(most, meta.versionIndex), 0);
     const stamp = `${objects.length} ${newest}`;
@@ -59,7 +58,7 @@ export function* hashRanges(state: Objects, cache: RangeCache): Iterable<Digest 
 }
 
 export function* hashObjects(
-  state: Objects,
+  state: FrozenTx,
   ranges: ReadonlySet<string>,
 ): Iterable<Digest | undefined> {
   for (const { key, table, objects } of rangesOf(state)) {
@@ -72,7 +71,7 @@ export function* hashObjects(
 }
 
 /** Tells what differs without an object's contents. Leaves out objects that do not exist. */
-export function* describeObjects(state: Objects, keys: readonly string[]): Iterable<ObjectFacts> {
+export function* describeObjects(state: FrozenTx, keys: readonly string[]): Iterable<ObjectFacts> {
   for (const key of keys) {
     const { table, id } = parseKey(key);
     const object = state.get(table, id);
@@ -101,7 +100,7 @@ function wireOf(table: TableName, object: AnyObject): skep.v1.StoreObject.$Prope
   return wire;
 }
 
-function* rangesOf(state: Objects): Iterable<Range> {
+function* rangesOf(state: FrozenTx): Iterable<Range> {
   for (const table of TABLE_NAMES) {
     let prefix = "";
     let objects: AnyObject[] = [];

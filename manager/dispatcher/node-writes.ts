@@ -149,7 +149,9 @@ function isAwaited(tx: ReadTx, task: Task): boolean {
   return service !== undefined && (isWanted(task) || neverFailsOver(service.spec));
 }
 
-/** ASSIGNED to RUNNING becomes ORPHANED. Returns the number. */
+export const ORPHANS_A_WRITE = 2_000;
+
+/** ASSIGNED to RUNNING becomes ORPHANED. Returns the number, at most ORPHANS_A_WRITE. */
 export function orphanTasks(tx: WriteTx, nodeId: NodeId, now: Instant): number {
   let orphaned = 0;
   for (const task of tx.by("task", "node", nodeId)) {
@@ -158,7 +160,7 @@ export function orphanTasks(tx: WriteTx, nodeId: NodeId, now: Instant): number {
       continue;
     if (isAwaited(tx, task)) continue;
     tx.update("task", { ...task, status: { ...task.status, state: "orphaned", timestampMs: now } });
-    orphaned++;
+    if (++orphaned === ORPHANS_A_WRITE) break;
   }
   return orphaned;
 }

@@ -8,6 +8,7 @@ import type { NodeId, ServiceId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
 import {
   beginMoves,
   endRebalance,
@@ -123,28 +124,26 @@ export class RebalanceLoop {
     const now = clock.now();
     const open = openMoves(tx).length;
     const services = [...this.#moving].flatMap((id) => tx.get("service", id) ?? []);
-    const free = services.filter((service) => obstacleOf(service) === undefined);
+    const free = services.filter((service) => obstacleOf(tx, service) === undefined);
     const moves = open < MOVES_AT_ONCE ? planRebalance(tx, free, MOVES_AT_ONCE - open, now) : [];
     const plannedAt = clock.now();
     this.#restsUntil = plannedAt + REST_PER_PLAN * (plannedAt - now);
     const isOver = open === 0 && moves.length === 0;
-    return { moves, ending: services.filter((one) => isOver || obstacleOf(one) !== undefined) };
+    return { moves, ending: services.filter((one) => isOver || obstacleOf(tx, one) !== undefined) };
   }
 
   async #execute(plan: RebalancePlan, signal: AbortSignal): Promise<Instant | null> {
     const { store, rng, logger } = this.#options;
     const { now, settled, starting, moves, ending } = plan;
-    if (starting.length + moves.length + ending.length > 0) {
-      await store.update((tx) => {
-        beginMoves(tx, moves, { now, rng });
-        for (const one of ending) endRebalance(tx, one.id, obstacleOf(one) ?? "");
-        for (const { id } of starting) {
-          const service = tx.get("service", id);
-          if (service === undefined || service.rebalance?.state === "moving") continue;
-          tx.update("service", { ...service, rebalance: newRebalance(now) });
-        }
-      }, signal);
-    }
+    await updateInParts(store, moves, signal, (tx, move) => beginMoves(tx, [move], { now, rng }));
+    await updateInParts(store, ending, signal, (tx, one) =>
+      endRebalance(tx, one.id, obstacleOf(tx, one) ?? ""),
+    );
+    await updateInParts(store, starting, signal, (tx, { id }) => {
+      const service = tx.get("service", id);
+      if (service === undefined || service.rebalance?.state === "moving") return;
+      tx.update("service", { ...service, rebalance: newRebalance(now) });
+    });
     if (starting.length > 0) {
       const services = starting.map(({ spec }) => spec.Name);
       logger.info({ services }, "tasks move, because nodes joined or came back");
@@ -158,7 +157,7 @@ export class RebalanceLoop {
 /** The services with `skep.rebalance=auto` that have tasks to move. */
 function automaticStarts(tx: ReadTx, now: Instant): readonly Service[] {
   const services = [...tx.all("service")].filter(
-    (service) => isAutomatic(service) && obstacleOf(service) === undefined,
+    (service) => isAutomatic(service) && obstacleOf(tx, service) === undefined,
   );
   if (services.length === 0) return [];
   const moves = planRebalance(tx, services, Number.POSITIVE_INFINITY, now);

@@ -182,6 +182,14 @@ export class OverlayTx implements WriteTx {
     this.#write(table, id, null, -1);
   }
 
+  /** Raises the level in use to what the write needs, or throws if a manager is below that. */
+  #admit(table: TableName, before: AnyObject | undefined, after: AnyObject): void {
+    const feature = newFeature(table, before, after, this.#level);
+    if (feature === undefined) return;
+    checkManagersKnow(this, feature, this.#leader());
+    this.#level = feature.level;
+  }
+
   rewrite(table: TableName, id: string): void {
     const object = this.get(table, id);
     if (object === undefined) {
@@ -191,14 +199,6 @@ export class OverlayTx implements WriteTx {
     const after = withMeta(object, { ...object.meta, versionIndex: this.#nextPendingVersion() });
     this.#entry.add({ update: encodeStoreObject(table, after) });
     this.#write(table, id, after, 0);
-  }
-
-  /** Raises the level in use to what the write needs, or throws if a manager is below that. */
-  #admit(table: TableName, before: AnyObject | undefined, after: AnyObject): void {
-    const feature = newFeature(table, before, after, this.#level);
-    if (feature === undefined) return;
-    checkManagersKnow(this, feature, this.#leader());
-    this.#level = feature.level;
   }
 
   #meta(createdMs: number): Meta {
