@@ -63,6 +63,13 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     expect(stderr).toContain("the manager manager-3 runs Skep 0.2.0 (level 2)");
   });
 
+  test("a command that the old leader lacks is refused with the leader's version", async () => {
+    const call = { method: "POST", body: { Policy: "home" } } as const;
+    await expect(manager(2).api("/skep/v1/volumes/policy", call)).rejects.toThrow(
+      "runs Skep 0.2.0 (level 2) and does not know this command",
+    );
+  });
+
   test("a new leader refuses it while an old manager is down", async () => {
     await upgrade(manager(1));
     await manager(3).stop();
@@ -94,6 +101,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   });
 
   test("an old worker runs the service, and is not promoted", async () => {
+    expect(await manager(2).skepOk("info")).toMatch(/^Level: +3$/m);
     const tasks = ["service", "ps", "--format", "{{.Node}} {{.CurrentState}}", "db"];
     await eventually("db runs", WAIT_MS, async () =>
       (await manager(2).dockerOk(...tasks)).startsWith("worker-1 Running"),
