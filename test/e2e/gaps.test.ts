@@ -31,12 +31,6 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
       await manager.dockerOk("service", "ps", "--no-trunc", "--format", format, service),
     );
   };
-  const isAt = (host: Host, state: string) =>
-    eventually(`${host.name} is ${state}`, WAIT_MS, async () =>
-      (await manager.dockerOk("node", "ls", "--format", "{{.Hostname}} {{.Status}}")).includes(
-        `${host.name} ${state}`,
-      ),
-    );
   /** The gap is the input here, so its length is fixed. */
   async function gap(host: Host, ms: number, meanwhile = async () => {}): Promise<void> {
     host.cut();
@@ -56,7 +50,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
   };
 
   beforeAll(async () => {
-    hosts = await startHosts({ count: 3 });
+    hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "podman"] });
     [manager, worker] = [hosts.first, hosts.node(1)];
     hosts.image();
     await hosts.init();
@@ -64,7 +58,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
     await create("all", "--mode", "global");
     await create("web", "--replicas", "3");
     const here = `node.hostname==${worker.name}`;
-    await create("pinned", "--constraint", here, "--restart-max-attempts", "1");
+    await create("pinned", "--constraint", here);
     await create("single", "--constraint", here);
     await create("once", "--constraint", here, "--label", "skep.failover=never");
     await isWhole();
@@ -129,15 +123,26 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
     expect(kept).toHaveLength(3);
   });
 
-  test("uses up no restart attempt by power cuts", async () => {
-    for (let cut = 0; cut < 2; cut++) {
-      const [before] = (await names(worker)).filter((name) => name.startsWith("pinned."));
-      await worker.reboot();
-      await isAt(worker, "Ready");
-      await eventually("the task runs again", WAIT_MS, async () =>
-        (await names(worker)).some((name) => name.startsWith("pinned.") && name !== before),
+  test.each([1, 2])("uses up no restart attempt by power cuts, engine %i", async (index) => {
+    const host = hosts.node(index);
+    const name = `limited-${index}`;
+    const policy = ["--restart-condition", "on-failure", "--restart-max-attempts", "1"];
+    await create(
+      name,
+      "--constraint",
+      `node.hostname==${host.name}`,
+      "--restart-delay",
+      "1s",
+      ...policy,
+    );
+    let last = "";
+    for (let cuts = 0; ; cuts++) {
+      last = await eventually(`the task runs after ${cuts} power cuts`, WAIT_MS, async () =>
+        (await names(host)).find((one) => one.startsWith(`${name}.`) && one !== last),
       );
-      await isWhole();
+      if (cuts === 2) break;
+      await host.reboot();
     }
+    expect((await tasks(name)).filter((line) => line.includes("Running"))).toHaveLength(1);
   });
 });

@@ -223,9 +223,11 @@ export class DockerRuntime implements Runtime {
     const observed = observedFrom(taskId, container);
     this.#checks.see(observed);
     await this.#processes.see(observed);
-    const { finishedMs } = observed;
-    if (finishedMs === null) return observed;
-    const engineEndedSince = await this.#life.hasEndedSince(finishedMs, signal);
+    const { state, finishedMs } = observed;
+    if (state !== "exited") return observed;
+    // After a power cut, Podman shows an exit with 0 and without a time.
+    const engineEndedSince =
+      finishedMs === null || (await this.#life.hasEndedSince(finishedMs, signal));
     return { ...observed, engineEndedSince };
   }
 
