@@ -224,7 +224,10 @@ class Manager implements RunningManager {
       logger,
     });
     const common = { store: metrics.store, consensus, clock, rng, logger, memory };
-    const leader = createLeaderControl(() => tls.channelCredentials());
+    const leader = createLeaderControl(
+      () => tls.channelCredentials(),
+      () => consensus.status().term,
+    );
     this.#closers.push(() => leader.close());
     const control = new Control({
       ...common,

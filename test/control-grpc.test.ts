@@ -1,4 +1,6 @@
 /** A follower forwards writes to the leader. */
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { createLeaderControl } from "../manager/control/adapters/leader-control.ts";
 import { serveControl } from "../manager/control/adapters/remote-control-server.ts";
@@ -6,7 +8,7 @@ import { Control, type ControlPorts } from "../manager/control/control-server.ts
 import { updateRequest } from "../manager/control/requests.ts";
 import { gatewayForTest } from "../manager/gateway/testing/gateway.ts";
 import type { Consensus } from "../manager/raft/consensus.ts";
-import type { ClusterId, NodeId } from "../shared/ids.ts";
+import type { ClusterId, NodeId, Term } from "../shared/ids.ts";
 import { silentLogger } from "../shared/logger.ts";
 import { GrpcServer } from "../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../shared/node/pki.ts";
@@ -27,7 +29,7 @@ async function identity(root: KeyPair, id: string): Promise<TlsIdentity> {
   return new TlsIdentity(root.certPem, { certPem, keyPem });
 }
 
-async function startPair() {
+async function startPair(through = async (port: number) => port) {
   const root = await createRoot(Date.now());
   const leader = await gatewayForTest();
   const server = new GrpcServer({
@@ -41,10 +43,13 @@ async function startPair() {
     return leader.consensus.leadership();
   };
   serveControl(server, leader.control, { leadership });
-  const port = await server.listen("127.0.0.1:0");
+  const port = await through(await server.listen("127.0.0.1:0"));
   open.push(() => void server.stop(0).catch(() => {}));
   const own = await identity(root, "m2");
-  const calls = createLeaderControl(() => own.channelCredentials());
+  const calls = createLeaderControl(
+    () => own.channelCredentials(),
+    () => status.term,
+  );
   open.push(() => calls.close());
   const member = { raftId: 1, nodeId: "m1" as NodeId, addr: `127.0.0.1:${port}` };
   const status = { ...leader.consensus.status(), raftId: 2, leader: { ...member } };
@@ -69,7 +74,7 @@ async function startPair() {
     sendTaskStream: () => false,
     now: () => 0,
   };
-  return { leader, follower: new Control(ports), asked: () => asked };
+  return { leader, status, follower: new Control(ports), asked: () => asked };
 }
 
 const signal = new AbortController().signal;
@@ -100,6 +105,31 @@ test("a follower forwards writes to the leader and returns its refusals unchange
   await expect(follower.liveUsage(chart, signal)).rejects.toThrow("points: expected 1 to 500");
   await follower.remove({ kind: "service", id, force: false }, signal);
   expect(leader.store.view((tx) => tx.count("service"))).toBe(0);
+});
+
+test("a write reaches a leader that lost its power and leads again", async () => {
+  let boots = 0;
+  const { follower, status } = await startPair(async (port) => {
+    // Like a machine, it resets a connection from before its boot at the next packet.
+    const machine = createServer((outer) => {
+      const boot = boots;
+      const inner = connect(port, "127.0.0.1");
+      open.push(() => void inner.destroy());
+      inner.on("data", (data) => boot === boots && outer.write(data));
+      outer.on("data", (data) => (boot === boots ? inner.write(data) : outer.resetAndDestroy()));
+      for (const socket of [inner, outer]) socket.on("error", () => outer.destroy());
+    }).listen(0, "127.0.0.1");
+    open.push(() => void machine.close());
+    await once(machine, "listening");
+    return (machine.address() as AddressInfo).port;
+  });
+  const registryAuth = new Uint8Array();
+  const create = (Name: string) =>
+    follower.create({ kind: "service", specJson: encode({ ...WEB, Name }), registryAuth }, signal);
+  await create("before");
+  boots++;
+  status.term = (status.term + 2) as Term;
+  await expect(create("after")).resolves.toMatchObject({ warnings: [] });
 });
 
 test("a write without a leader waits for the next one and happens once", async () => {

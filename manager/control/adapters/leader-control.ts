@@ -6,13 +6,20 @@ import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { neverBegan } from "../../../shared/node/grpc/status.ts";
 import type { LeaderControl } from "../control-server.ts";
 
+/**
+ * Uses a connection for one term only. A manager that lost its power and leads again resets the
+ * older connection, and the request on it could not be repeated safely.
+ */
 export function createLeaderControl(
   credentials: () => ChannelCredentials,
+  term: () => number,
 ): LeaderControl & { close(): void } {
   let channel: GrpcChannel | undefined;
+  let channelTerm = 0;
   return {
     async call(leader, method, request, signal) {
-      if (channel?.address !== leader.addr) {
+      if (channel?.address !== leader.addr || channelTerm !== term()) {
+        channelTerm = term();
         channel?.close();
         channel = new GrpcChannel({
           address: leader.addr,
