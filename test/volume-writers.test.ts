@@ -102,6 +102,8 @@ describe("one writer", () => {
 
   test("after forget, the old container stops when its node returns", async () => {
     const { cluster, home } = await withDb({ Labels: { "skep.failover": "never" } });
+    await cluster.create("every", mounting(["data"], { Mode: { Global: {} } }));
+    await cluster.run(2);
     await cluster.setState(home, "down");
     await cluster.run(2);
     await cluster.forget("data");
@@ -110,6 +112,9 @@ describe("one writer", () => {
     await cluster.setState(home, "ready");
     await cluster.run();
     expect([cluster.nodesOf("db"), cluster.homes()]).toEqual([[next], { data: next }]);
+    expect(cluster.tasks("every").map(({ status }) => status.state)).toEqual(
+      Array(3).fill("running"),
+    );
   });
 
   test("a rebalance leaves the task at home", async () => {

@@ -59,9 +59,10 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
   for (const use of view.usesOf(name)) {
     const task = tx.get("task", use.task.id);
     if (task === undefined || !mayRun(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
-    const isStaying = isWanted(task) && isReachable(view.nodeOf(task.nodeId));
-    if (!isStaying) endTask(tx, task, name, now);
-    else if (view.isHomed(use)) refuseIfStarted(task, home);
+    // A global service, for example, uses its node's volume whatever the home is.
+    if (isWanted(task) && !view.isHomed(use)) continue;
+    if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
+    else endTask(tx, task, name, now);
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
   if (home.fault !== undefined) return [];
