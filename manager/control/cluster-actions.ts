@@ -3,6 +3,7 @@ import type { skep } from "../../proto/messages.ts";
 import type { Instant } from "../../shared/clock.ts";
 import { parseJson, refuse } from "../../shared/document.ts";
 import type { WriteTx } from "../store/types.ts";
+import { setTaskLimit } from "../task-limit/limit-writes.ts";
 import { forgetVolumes, setVolumePolicy } from "../volumes/actions.ts";
 import type { DecodedRequest } from "./requests.ts";
 
@@ -14,6 +15,7 @@ type Act = (tx: WriteTx, now: Instant) => readonly string[];
 export type ClusterAction = (document: unknown) => Act;
 
 const ACTIONS: ReadonlyMap<string, ClusterAction> = new Map<string, ClusterAction>([
+  ["task-limit", setTaskLimit],
   ["forget-volumes", forgetVolumes],
   ["set-volume-policy", setVolumePolicy],
 ]);

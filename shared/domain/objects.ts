@@ -12,6 +12,7 @@ export type {
   Config,
   ContainerStatus,
   Endpoint,
+  FoundVolume,
   GenericResource,
   JobRun,
   JobSchedule,
@@ -35,7 +36,6 @@ export type {
   VolumeCheck,
   VolumeHome,
   VolumePlace,
-  FoundVolume,
 } from "./gen/objects.ts";
 
 /**

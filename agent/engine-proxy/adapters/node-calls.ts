@@ -170,8 +170,8 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   ]);
   const document = engine ?? hostInfo(parts.host, parts.version, status.nodeId);
   const known = Array.isArray(document["Warnings"]) ? document["Warnings"] : [];
-  // As dockerd does, because the docker CLI prints only this list.
-  const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : undefined;
+  // As in dockerd, because the docker CLI does not print the swarm's own list.
+  const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : [];
   const warnings = [
     ...known,
     ...(parts.warnings ?? []),
