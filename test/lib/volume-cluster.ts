@@ -8,8 +8,9 @@ import { startDeciding } from "../../manager/deciding-duties.ts";
 import { applyStatuses, type ReportedStatus } from "../../manager/dispatcher/statuses.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
+import type { RaftStore } from "../../manager/store/store.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
-import type { Store, WriteTx } from "../../manager/store/types.ts";
+import type { WriteTx } from "../../manager/store/types.ts";
 import { eventsOf } from "../../manager/telemetry/swarm-event.ts";
 import { reportVolumes } from "../../manager/volumes/report.ts";
 import { VolumeView } from "../../manager/volumes/volume-view.ts";
@@ -49,7 +50,7 @@ export function mounting(
 
 export class VolumeCluster {
   readonly clock: HandClock = new HandClock();
-  readonly store: Store = storeForTest({ clock: this.clock, keepEntries: false }).store;
+  readonly store: RaftStore = storeForTest({ clock: this.clock, keepEntries: false }).store;
   /** The attributes of `docker events --filter type=volume`. */
   readonly events: Readonly<Record<string, string>>[] = [];
   readonly #agents = new Map<string, Agent>();
