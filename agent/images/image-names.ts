@@ -12,7 +12,7 @@ export function hasHost(image: string): boolean {
 }
 
 /** `registry.example:5000/team/shop:7` is `team/shop`. */
-export function repositoryOf(image: string): string {
+function repositoryOf(image: string): string {
   const { name } = parseImageReference(image);
   return hasHost(name) ? name.slice(name.indexOf("/") + 1) : name;
 }

@@ -6,7 +6,7 @@ import { parseDigest } from "../../shared/image-manifest.ts";
 import { isLocal, type NameRecord, parseRecord } from "./origin.ts";
 
 /** An image that a node made under the name, and that the managers keep. */
-export interface KeptBuild {
+interface KeptBuild {
   readonly digest: Digest;
   readonly host: string;
   readonly atMs: Instant;
