@@ -135,7 +135,10 @@ export class Origins {
     // A clock that was set back must not hide events.
     const afterMs = cursorMs > nowMs + RETRY_MS ? 0 : cursorMs;
     const since = Math.max(1, Math.floor(Math.min(afterMs, nowMs) / 1_000));
-    const query = { filters: FILTERS, since, until: (nowMs / 1_000).toFixed(3), stream: false };
+    // With `until`, Podman stops before it has read its whole log.
+    const isPodman = await engine.isPodman(this.#end.signal);
+    const end = isPodman ? { stream: false } : { until: (nowMs / 1_000).toFixed(3) };
+    const query = { filters: FILTERS, since, ...end };
     const response = await engine.stream("GET", "/events", { query }, this.#end.signal);
     for await (const event of jsonLines<EngineImageEvent>(response)) this.#note(event);
     for (const atMs of this.#pending.keys()) {
