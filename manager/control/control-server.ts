@@ -3,7 +3,6 @@ import { controlService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
 import type { Method } from "../../proto/method.ts";
 import type { Instant } from "../../shared/clock.ts";
-import { parseJson, refuse } from "../../shared/document.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
@@ -25,6 +24,8 @@ import type { Rng } from "../../shared/rng.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
+import { withinTaskLimit } from "../task-limit/limit-writes.ts";
 import { type ClusterActionRequest, parseClusterAction } from "./cluster-actions.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
@@ -39,6 +40,7 @@ import {
   updateNode,
 } from "./node-writes.ts";
 import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
+import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
 import type {
   CreateRequest,
   DecodedRequest,
@@ -74,7 +76,7 @@ type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 // biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
 type Write = (tx: WriteTx) => readonly string[] | void;
 
-export interface ControlPorts {
+export interface ControlPorts extends MemoryOption {
   readonly store: Store;
   readonly consensus: Consensus;
   readonly leader: LeaderControl;
@@ -98,13 +100,6 @@ const LEADER_WAIT_MS = 5_000;
 /** A transfer of the lead takes tens of milliseconds. */
 const ASK_AGAIN_MS = 10;
 const RECONNECT_MS = 200;
-
-/**
- * The leader parses a document in one go, which delays heartbeats. An entry holds a service's spec
- * three times; files are in base64 here.
- */
-const MAX_DOCUMENT_BYTES = 1024 * 1024;
-const MAX_FILE_DOCUMENT_BYTES = 1.5 * 1024 * 1024;
 
 const NO_LEADER =
   "The swarm does not have a leader. It's possible that too few managers are online. " +
@@ -181,7 +176,9 @@ export class Control {
       case "service": {
         const spec = parseServiceSpec(named(document, this.#ports.rng));
         const at = this.#ports.now();
-        return (tx) => createService(tx, id as ServiceId, spec, request.registryAuth, at);
+        return this.#limited(id, (tx) =>
+          createService(tx, id as ServiceId, spec, request.registryAuth, at),
+        );
       }
       case "secret":
       case "config": {
@@ -220,13 +217,15 @@ export class Control {
   }
 
   async #planUpdate(request: UpdateRequest): Promise<Write> {
-    const document = parseDocument(request);
-    const { now } = this.#ports;
+    const { store, now } = this.#ports;
+    const document = store.view((tx) => parseUpdateDocument(tx, request));
     switch (request.kind) {
       case "service": {
-        const spec = parseServiceSpec(document);
+        // If the spec changes before the write, the write fails as out of sequence.
+        const stored = store.view((tx) => tx.get("service", request.id as ServiceId));
+        const spec = parseServiceSpec(document, stored?.spec);
         const at = now();
-        return (tx) => updateService(tx, request, spec, at);
+        return this.#limited(request.id, (tx) => updateService(tx, request, spec, at));
       }
       case "node": {
         const spec = parseNodeSpec(document);
@@ -281,7 +280,8 @@ export class Control {
     const act = parseServiceAction(request);
     const now = this.#ports.now();
     const id = request.serviceId as ServiceId;
-    await this.#ports.store.update((tx) => act(tx, find(tx, "service", id), now), signal);
+    const write = this.#limited(id, (tx) => act(tx, find(tx, "service", id), now));
+    await this.#ports.store.update(write, signal);
     return {};
   }
 
@@ -335,6 +335,10 @@ export class Control {
     // After a change of leader, the node connects within a second. ABORTED makes the caller try again.
     await sleep(systemClock, RECONNECT_MS);
     throw new ClusterError("ABORTED", `${words} is not connected to the leader`);
+  }
+
+  #limited(serviceId: string, write: Write): Write {
+    return withinTaskLimit(serviceId as ServiceId, this.#ports.memory, write);
   }
 
   #membership(): RaftGroupView {
@@ -406,14 +410,4 @@ export class Control {
     if (found === undefined) throw new ClusterError("UNAVAILABLE", NO_LEADER);
     return found;
   }
-}
-
-function parseDocument({
-  kind,
-  specJson,
-}: Pick<CreateRequest, "specJson"> & { kind: string }): unknown {
-  const isFile = kind === "secret" || kind === "config";
-  const most = isFile ? MAX_FILE_DOCUMENT_BYTES : MAX_DOCUMENT_BYTES;
-  if (specJson.length > most) refuse("body", `${specJson.length} bytes: expected at most ${most}`);
-  return parseJson(specJson);
 }

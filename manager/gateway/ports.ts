@@ -1,11 +1,13 @@
 /** What the gateway needs from the rest of the manager. */
 import type { Instant } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
+import type { Consistency } from "../consistency/consistency-loop.ts";
 import type { Control } from "../control/control-server.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { EventTable, Store } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
 import type { IssuerInfo } from "./render-swarm.ts";
 import type { ApiAnswer } from "./route.ts";
 
@@ -35,7 +37,7 @@ export interface LogReader {
 }
 
 export interface SwarmEvent {
-  readonly type: EventTable;
+  readonly type: EventTable | "volume";
   readonly action: "create" | "update" | "remove";
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -75,7 +77,7 @@ export interface Plans {
   close(id: string): Promise<void>;
 }
 
-export interface GatewayPorts {
+export interface GatewayPorts extends MemoryOption {
   readonly store: Store;
   readonly consensus: Consensus;
   readonly control: Control;
@@ -84,6 +86,8 @@ export interface GatewayPorts {
   readonly metrics?: () => Promise<string>;
   /** A plan has no plans. */
   readonly plans?: Plans;
+  /** A plan has no other managers. */
+  readonly consistency?: Consistency;
   readonly details: () => RaftDetails;
   readonly image: () => StateImage;
   readonly issuerOf: (rootCertPem: string) => IssuerInfo;

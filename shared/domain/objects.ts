@@ -12,6 +12,7 @@ export type {
   Config,
   ContainerStatus,
   Endpoint,
+  FoundVolume,
   GenericResource,
   JobRun,
   JobSchedule,
@@ -32,7 +33,9 @@ export type {
   UiToken,
   UpdateStatus,
   Volume,
+  VolumeCheck,
   VolumeHome,
+  VolumePlace,
 } from "./gen/objects.ts";
 
 /**
