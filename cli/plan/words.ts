@@ -182,7 +182,7 @@ export function whyText(why: WhyReport, now: number): string {
   else if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
   text.push(someLines((why.Volumes ?? []).map(volumeText), "volumes"));
   if (Nodes !== undefined) {
-    const { Node = "" } = Tasks.find(({ DesiredState }) => isWanted(DesiredState)) ?? {};
+    const { Node = "" } = Tasks.find((one) => isWanted(one.DesiredState) && one.Node !== "") ?? {};
     text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);
     text.push(nodesTable(Nodes, Node));
   }
