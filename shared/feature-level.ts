@@ -20,6 +20,8 @@ export interface Feature {
   readonly level: number;
   /** The properties that lead to its value. A list on the way stands for each of its items. */
   readonly path: readonly string[];
+  /** Of a label. Other values have no effect on any version, so they do not use the feature. */
+  readonly accepts?: (value: string) => boolean;
 }
 
 /**

@@ -8,7 +8,9 @@
  * | 15 s | the other services get replacements, unless `skep.failover` names another time |
  * | beyond 15 s | a task ends once its replacement runs |
  */
+
 import type { Instant } from "../../shared/clock.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { FAILOVER_LABEL } from "../../shared/domain/service-labels.ts";
@@ -49,7 +51,7 @@ export function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number 
   if (neverFailsOver(spec)) return NEVER;
   const absence = absenceOf(node);
   if (absence === "gone") return 0;
-  const chosenMs = parseDuration(spec.Labels?.[FAILOVER_LABEL] ?? "");
+  const chosenMs = parseDuration(labelOf(spec, FAILOVER_LABEL) ?? "");
   if (chosenMs !== undefined) return chosenMs;
   if (writesData(spec)) return PATIENT_MS;
   const isPatient = isJob(modeOf(spec)) || replicasOf(spec, 1) < 2;

@@ -11,6 +11,7 @@ function featuresOfKind(table: TableName): readonly Feature[] {
     name: `the label ${label}`,
     level: rule.level ?? BASE_LEVEL,
     path: ["spec", "Labels", label],
+    accepts: rule.accepts,
   }));
   return [
     { name: noun, level, path: [] },
@@ -36,7 +37,7 @@ export function newFeature(
   let found: Feature | undefined;
   for (const feature of FEATURES.get(table) ?? []) {
     if (feature.level <= (found?.level ?? above)) continue;
-    const values = valuesOf(after, feature);
+    const values = valuesOf(after, feature).filter((one) => feature.accepts?.(String(one)) ?? true);
     if (values.length > 0 && !isSame(values, valuesOf(before, feature))) found = feature;
   }
   return found;

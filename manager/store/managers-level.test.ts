@@ -154,6 +154,8 @@ test("a label that 0.1.0 stored keeps its service changeable, but gets no new va
       tx.update("service", { ...db, spec: { ...db.spec, Labels } });
     });
   await relabel({ "skep.volume": "ssd", tier: "1" });
+  await relabel({});
+  await relabel({ "skep.volume": "ssd" }); // as a rollback does
   await expect(relabel({ "skep.volume": "home" })).rejects.toThrow("the label skep.volume needs");
 });
 
