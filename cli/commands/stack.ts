@@ -4,7 +4,7 @@ import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
 import { type CliContext, gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
-import { toStackFile, withImageIds } from "../stack/stack-file.ts";
+import { toStackFile, unknownLabelWarnings, withImageIds } from "../stack/stack-file.ts";
 
 interface DeployOptions {
   readonly composeFile?: readonly string[];
@@ -50,6 +50,7 @@ async function deploy(context: CliContext, stack: string, options: DeployOptions
     throw new CliError(EXIT.failed, `a cluster cannot do this:\n  ${refused.join("\n  ")}`);
   }
   if (ignored.length > 0) context.note(`A cluster ignores ${ignored.join(", ")}.\n`);
+  for (const warning of unknownLabelWarnings(file)) context.note(`warning: ${warning}\n`);
   if (options.dryRun === true) {
     context.write(`${JSON.stringify(file, null, 2)}\n`);
     return;

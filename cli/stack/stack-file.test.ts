@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { toStackFile, withImageIds } from "./stack-file.ts";
+import { toStackFile, unknownLabelWarnings, withImageIds } from "./stack-file.ts";
 
 /** As `docker compose config --format json` prints it. */
 const CONFIG = {
@@ -104,4 +104,12 @@ test("a rebuilt image changes its service only", () => {
       db: { image: "d" },
     },
   });
+});
+
+test("warns of a service's unknown skep.* label", () => {
+  const labels = { "skep.owner": "x", "skep.rebalance": "auto", team: "a" };
+  const { file } = toStackFile("shop", { services: { web: { image: "a", deploy: { labels } } } });
+  expect(unknownLabelWarnings(file)).toEqual([
+    "web: skep.owner: Skep does not know this label, so it has no effect",
+  ]);
 });

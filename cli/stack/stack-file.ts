@@ -4,6 +4,7 @@
  */
 import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { StartCondition } from "../../shared/domain/start-condition.ts";
+import { isUnknownLabel, unknownLabelWarning } from "../../shared/domain/unknown-labels.ts";
 import { KEPT, type KeptFields, keep, type Lost } from "./kept-fields.ts";
 
 export interface StackFile {
@@ -54,6 +55,15 @@ export function toStackFile(stack: string, config: KeptFields): StackFile {
     if (objects.length > 0) file[kind] = Object.fromEntries(objects);
   }
   return { file, ...lost, built };
+}
+
+/** `docker stack deploy` does not print the manager's warnings for a service that it creates. */
+export function unknownLabelWarnings(file: KeptFields): readonly string[] {
+  return Object.entries(fieldsOf(file["services"])).flatMap(([name, service]) =>
+    Object.keys(fieldsOf(fieldsOf(fieldsOf(service)["deploy"])["labels"]))
+      .filter(isUnknownLabel)
+      .map((label) => `${name}: ${label}: ${unknownLabelWarning(label)}`),
+  );
 }
 
 /** A container label, so that a new image of the same name replaces the tasks. */
