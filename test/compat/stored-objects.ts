@@ -1,14 +1,14 @@
 /** Makes a cluster of a release store objects of every kind that it can, and reads them back. */
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type CommandResult, runCommand } from "../lib/cluster.ts";
+import { runCommand } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
 import type { Host } from "../lib/hosts.ts";
 import { buildRelease, type Release } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
-export const BOUND_MS = 60_000;
+export const BOUND_MS = 20_000;
 
 const DETACHED = ["--detach", "--quiet", "--no-resolve-image", "--stop-signal", "SIGKILL"];
 const FAST = ["update", "rollback"].flatMap((word) => [
@@ -18,12 +18,13 @@ const SLEEP = [BUSYBOX_IMAGE, "sleep", "100000"];
 
 /** Version 0.1.0 knew none of these, so it stored them with any value. */
 const JUNK_LABELS = [
-  ...["owner", "volumes", "cron", "cron.timezone", "cron.overlap", "cron.window", "after"],
-  ...["update.canary", "update.canary.wait", "rebalance", "volume", "failover"],
-].flatMap((name) => ["--label", `skep.${name}=junk`, "--label", "skep.update.timeout=1ms"]);
+  ...["owner=x", "volumes=x", "volume=x", "failover=x", "rebalance=x", "after=x"],
+  ...["cron=junk", "cron.timezone=x", "cron.overlap=x", "cron.window=x"],
+  ...["update.canary=junk", "update.canary.wait=x", "update.timeout=1ms"],
+].flatMap((label) => ["--label", `skep.${label}`]);
 
 /** Each start appends a line, in a folder that only its owner may use. */
-export const WRITER = `mkdir -p -m 700 /data/db && echo start >> /data/db/rows && exec sleep 100000`;
+const WRITER = "mkdir -p -m 700 /data/db && echo start >> /data/db/rows && exec sleep 100000";
 
 /** The release's own `skep`. */
 export async function oldSkep(
@@ -32,12 +33,7 @@ export async function oldSkep(
   ...args: readonly string[]
 ): Promise<string> {
   const program = join(await buildRelease(release), "cli/bin/skep.js");
-  const result: CommandResult = await runCommand(process.execPath, [
-    program,
-    "-H",
-    host.host,
-    ...args,
-  ]);
+  const result = await runCommand(process.execPath, [program, "-H", host.host, ...args]);
   return outputOf(host.name, ["skep", ...args], result);
 }
 
@@ -161,7 +157,7 @@ async function storeLate(release: Release, manager: Host): Promise<void> {
 /** A secret's versions, a schedule, a token of the page, and an image that was built here. */
 async function storeSince020(release: Release, manager: Host, name: string): Promise<void> {
   const skep = (...args: readonly string[]): Promise<string> => oldSkep(release, manager, ...args);
-  const context = join(manager.folder, name === "early" ? "first-image" : "second-image");
+  const context = join(manager.folder, `${name}-image`);
   mkdirSync(context);
   writeFileSync(join(context, "Dockerfile"), `FROM ${BUSYBOX_IMAGE}\nENV BUILT=${name}`);
   const cron = ["--mode", "replicated-job", "--label", "skep.cron=0 3 29 2 *"];
@@ -190,6 +186,7 @@ async function storeSince020(release: Release, manager: Host, name: string): Pro
 interface Stored {
   readonly ID?: string;
   readonly Id?: string;
+  readonly IPAM?: { readonly Config?: unknown };
   readonly Endpoint?: { readonly Ports?: unknown; readonly VirtualIPs?: unknown };
   readonly [field: string]: unknown;
 }
@@ -199,7 +196,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   "/secrets": ["CreatedAt", "Version", "Spec"],
   "/configs": ["CreatedAt", "Version", "Spec"],
   "/nodes": ["CreatedAt", "Spec"],
-  "/networks": ["Name", "Created", "Driver", "IPAM", "Attachable", "Ingress", "Options", "Labels"],
+  "/networks": ["Name", "Created", "Driver", "Attachable", "Ingress", "Options", "Labels"],
   "/swarm": ["CreatedAt", "Spec", "JoinTokens", "TLSInfo", "DefaultAddrPool"],
 };
 
@@ -215,13 +212,17 @@ export async function readObjects(
       const at = `${path}/${one.ID ?? one.Id}`;
       objects[at] = Object.fromEntries(fields.map((field) => [field, one[field]]));
       if (one.Endpoint) objects[`${at}/endpoint`] = [one.Endpoint.Ports, one.Endpoint.VirtualIPs];
+      if (one.IPAM) objects[`${at}/subnets`] = one.IPAM.Config;
       const hasHistory = release !== "0.1.0" && /services|secrets|configs/.test(path);
       if (hasHistory) objects[`${at}/history`] = await manager.api(`/skep/v1${at}/history`);
     }
   }
   if (release === "0.1.0") return objects;
-  for (const path of ["/skep/v1/schedules", "/skep/v1/ui/tokens"]) {
-    for (const one of await manager.api<Stored[]>(path)) objects[`${path}/${one.ID}`] = one;
-  }
+  objects["schedules"] = byId(await manager.api<Stored[]>("/skep/v1/schedules"));
+  objects["tokens"] = byId((await manager.api<{ Tokens: Stored[] }>("/skep/v1/ui/tokens")).Tokens);
   return objects;
+}
+
+function byId(list: readonly Stored[]): object {
+  return Object.fromEntries(list.map((one) => [one.ID, one]));
 }

@@ -83,6 +83,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     await hosts.init();
     await storeObjects(release, manager);
     await allRun();
+    objects = await readObjects(release, manager);
     await eventually("the scheduled runs have ended", BOUND_MS, async () => {
       objects = await readObjects(release, manager);
       return !JSON.stringify(objects).includes('"Result":"running"');
