@@ -163,9 +163,9 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     expect(Number(await manager.dockerOk("exec", "db.1", "id", "-u"))).toBeGreaterThan(1_000);
   });
 
-  test.runIf(release === "0.1.0")(
-    "names the mount that a process task's command needs",
-    async () => {
+  // These need a cluster, but no particular release.
+  if (release === "0.1.0") {
+    test("names the mount that a process task's command needs", async () => {
       await worker.runOk("sh", "-c", "mkdir -p /srv/app; echo 'exec sleep 100000' > /srv/app/run");
       await createService(
         manager,
@@ -183,12 +183,9 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
       );
       await manager.dockerOk("service", "update", ...QUIET, "--mount-add", mount, "outside");
       await tasksIn("running", "outside");
-    },
-  );
+    });
 
-  test.runIf(release === "0.1.0")(
-    "warns of a new unknown label, and refuses a near miss",
-    async () => {
+    test("warns of a new unknown label, and refuses a near miss", async () => {
       const warning = /Labels\["skep.team"\]: Skep does not know this label/;
       for (const cli of ["docker", "skep"] as const) {
         const create = ["service", "create", "--detach", "--name", cli, "--replicas", "0"];
@@ -203,19 +200,20 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
           stderr: expect.stringContaining("did you mean skep.rebalance?"),
         });
       }
-    },
-  );
+    });
+  }
 
   test("is restored from that version's backup, and runs", async () => {
-    await manager.crash();
-    await manager.engine("rm", "--force", ...(await containerIds()).split("\n"));
+    const lost = await manager.dockerOk("info", "--format", "{{.Swarm.NodeID}}");
+    manager.powerOff();
     wipe(manager);
-    await manager.start();
+    await manager.powerOn();
     await manager.skepOk("backup", "restore", backup, ...addressFlags(manager));
     // The restored manager is a new node, and the lost one is a worker now.
     const withoutNodes = (all: object): object =>
       Object.fromEntries(Object.entries(all).filter(([path]) => !path.startsWith("/nodes/")));
     expect(withoutNodes(await readObjects(release, manager))).toEqual(withoutNodes(objects));
+    await manager.dockerOk("node", "rm", "--force", lost);
     await ready();
     await manager.dockerOk("service", "scale", "--detach", "web=3", "templated=3", "db=3");
     for (const name of ["web", "templated", "db"]) await tasksIn("running", name, 3);
