@@ -16,12 +16,15 @@ import { registerNetwork } from "./commands/network.ts";
 import { registerNode } from "./commands/node.ts";
 import { registerObserve } from "./commands/observe.ts";
 import { registerPlan } from "./commands/plan.ts";
+import { registerRaft } from "./commands/raft.ts";
 import { registerRebalance } from "./commands/rebalance.ts";
 import { registerService } from "./commands/service.ts";
 import { registerStack } from "./commands/stack.ts";
+import { registerTaskLimit } from "./commands/task-limit.ts";
 import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
+import { registerVolume } from "./commands/volume.ts";
 import type { CliContext } from "./context.ts";
 import {
   currentContext,
@@ -45,8 +48,15 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerService, registerUpdate, registerCron, registerRebalance, registerStack],
     ...[registerExec, registerFiles, registerImages],
   ],
-  "Questions:": [registerPlan, registerTrace, registerObserve, registerUi],
-  "Cluster:": [registerCluster, registerNode, registerNetwork, registerBackup],
+  "Questions:": [registerPlan, registerTrace, registerObserve, registerRaft, registerUi],
+  "Cluster:": [
+    registerCluster,
+    registerNode,
+    registerNetwork,
+    registerVolume,
+    registerBackup,
+    registerTaskLimit,
+  ],
   "Other:": [registerLocal],
 };
 

@@ -5,7 +5,7 @@
 import { setMaxListeners } from "node:events";
 import type { Instant } from "../../shared/clock.ts";
 import { splitTarget } from "../../shared/docker-api.ts";
-import type { UpdateStatus } from "../../shared/domain/objects.ts";
+import type { Service, UpdateStatus } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { LogIndex, NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
@@ -24,14 +24,18 @@ import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../raft/node/loop-counters.ts";
 import { RaftStore } from "../store/store.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { updateInParts } from "../store/update-in-parts.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
+import { homedVolumesOf } from "../volumes/policy.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
 import { reportOn } from "./report.ts";
+import { isWaiting } from "./waiting.ts";
 import { explainName } from "./why.ts";
 
 /** Plain data: it may go to another thread. */
-export interface PlanOrigin {
+export interface PlanOrigin extends MemoryOption {
   readonly now: Instant;
   readonly index: number;
   readonly raftId: number;
@@ -53,11 +57,14 @@ const UNDER_WAY: ReadonlySet<UpdateStatus["state"]> = new Set(["updating", "roll
 export class PlannedCluster {
   readonly #store: RaftStore;
   readonly #clock: JumpingClock;
+  readonly #memory: PlanOrigin["memory"];
   readonly #answer: (question: PlanQuestion & { readonly kind: "request" }) => Promise<ApiAnswer>;
   readonly #life = new AbortController();
   readonly #log = new ChangeLog();
   #begun: Promise<void> | undefined;
   #finished = true;
+  /** The clock stands, because a volume's first task waits for the rest of its stack. */
+  #isDeploying = false;
   readonly #questions = new SerialQueue();
 
   static async open(origin: PlanOrigin, image: AsyncIterable<Uint8Array>): Promise<PlannedCluster> {
@@ -72,6 +79,7 @@ export class PlannedCluster {
     store.attach(consensus);
     this.#store = store;
     this.#clock = clock;
+    this.#memory = origin.memory;
     const find = createRouter(portsOf(origin, clock, store, consensus));
     this.#answer = async ({ method, url, registryAuth, body }) => {
       const header = (name: string): string | undefined =>
@@ -91,10 +99,11 @@ export class PlannedCluster {
   async #ask(question: PlanQuestion): Promise<ApiAnswer> {
     const now = this.#clock.now();
     if (question.kind === "why") {
-      return json(this.#store.view((tx) => explainName(tx, question.name, now)));
+      return json(this.#store.view((tx) => explainName(tx, question.name, now, this.#memory)));
     }
     this.#begun ??= this.#begin();
     await this.#begun;
+    if (this.#isDeploying && !isPartOfDeploy(question)) await this.#settle();
     if (question.kind === "report") {
       const Objects = this.#store.view((tx) => reportOn(tx, this.#log, now));
       return json({ Objects, Finished: this.#finished });
@@ -105,7 +114,7 @@ export class PlannedCluster {
     }
     // Only values can leave this thread.
     if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
-    if (question.method !== "GET") await this.#settle();
+    if (question.method !== "GET") await this.#settle(isPartOfDeploy(question));
     return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
   }
 
@@ -119,6 +128,7 @@ export class PlannedCluster {
       clock: this.#clock,
       rng: systemRng(),
       logger: silentLogger,
+      memory: this.#memory,
     };
     startDeciding(common, signal);
     startPlannedAgents(this.#store, this.#clock, signal);
@@ -131,16 +141,24 @@ export class PlannedCluster {
     );
   }
 
-  /** Lets time pass until nothing changes any more. */
-  async #settle(): Promise<void> {
+  /**
+   * Lets time pass until nothing changes any more.
+   * @param mayGoOn the client may create more services at once
+   */
+  async #settle(mayGoOn = false): Promise<void> {
     const startedAt = performance.now();
-    await this.#store.update(pauseSchedules);
+    const services = this.#store.view((tx) => [...tx.all("service")]);
+    const scheduled = services.filter(({ schedule }) => schedule !== undefined && !schedule.paused);
+    await updateInParts(this.#store, scheduled, undefined, pauseSchedule);
     const end = this.#clock.now() + MAX_UPDATE_MS;
     let index = -1;
     let quietAt = 0;
     for (;;) {
       // Everything that does not wait for the clock goes on until then.
       await new Promise<void>((resolve) => setImmediate(resolve));
+      // Only the first round looks, which reads every service.
+      this.#isDeploying = mayGoOn && index === -1 && this.#store.view(hasUndecidedVolumes);
+      if (this.#isDeploying) return;
       const current = this.#store.view((tx) => tx.index);
       if (current !== index) quietAt = this.#clock.now() + QUIET_MS;
       index = current;
@@ -156,13 +174,27 @@ export class PlannedCluster {
   }
 }
 
+/** The requests between the first and the last new service of a stack. */
+function isPartOfDeploy(question: PlanQuestion): boolean {
+  if (question.kind !== "request") return false;
+  const { path } = splitTarget(question.url);
+  if (question.method !== "GET") return path === "/services/create";
+  return !/^\/(?:services|tasks)\b/.test(path);
+}
+
+function hasUndecidedVolumes(tx: ReadTx): boolean {
+  return [...tx.all("service")].some(
+    (service) =>
+      homedVolumesOf(service).length > 0 &&
+      tx.by("task", "service", service.id).some((task) => isWaiting(task) && !task.status.err),
+  );
+}
+
 /** Runs of jobs have nothing to do with the plan, and would never end. */
-function pauseSchedules(tx: WriteTx): void {
-  for (const service of [...tx.all("service")]) {
-    const { schedule } = service;
-    if (schedule === undefined || schedule.paused) continue;
-    tx.update("service", { ...service, schedule: { ...schedule, paused: true } });
-  }
+function pauseSchedule(tx: WriteTx, { id }: Service): void {
+  const service = tx.get("service", id);
+  if (service?.schedule === undefined) return;
+  tx.update("service", { ...service, schedule: { ...service.schedule, paused: true } });
 }
 
 /** Clients wait until a service's update is over, also if it can't go on or its canary waits. */
@@ -200,6 +232,7 @@ function portsOf(
   };
   const control = new Control({
     ...{ store, consensus, rng: systemRng(), now },
+    memory: origin.memory,
     leader: { call: unable("leads itself") },
     freshSecrets: () => ({ workerSecret: "", managerSecret: "", unlockKey: new Uint8Array() }),
     prepareRotation: unable("cannot rotate the root certificate"),
@@ -210,6 +243,7 @@ function portsOf(
   });
   return {
     ...{ store, consensus, control, now, logger: silentLogger },
+    memory: origin.memory,
     logs: { read: unable("has no logs") },
     events: { events: unable("has no events") },
     details: () => NO_DETAILS,

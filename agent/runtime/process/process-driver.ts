@@ -2,6 +2,7 @@
  * The runtime for machines without a container engine. A task is a process whose parent is the
  * shim, so it survives the agent. See README.md.
  */
+
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as os from "node:os";
 import { join } from "node:path";
@@ -45,6 +46,7 @@ import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
 import { errorOf } from "./unseen-files.ts";
+import { volumeIdentity } from "./volume-identity-driver.ts";
 
 export interface ProcessRuntimeOptions {
   readonly dataRoot: string;
@@ -312,6 +314,10 @@ export class ProcessRuntime implements Runtime {
       if (one !== undefined) found.push(one);
     }
     return found;
+  }
+
+  async volumeIdentity(name: string): Promise<string> {
+    return volumeIdentity(this.#options.dataRoot, name);
   }
 
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void } {
