@@ -1,5 +1,4 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
-
 import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
