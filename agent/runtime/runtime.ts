@@ -76,6 +76,8 @@ export interface Observed {
    * assumes that this stopped the container: the task fails, as interrupted.
    */
   readonly engineEndedSince?: boolean;
+  /** This agent saw that somebody told the container to end. */
+  readonly wasKilled?: boolean;
   readonly error: string;
   readonly startedMs: Instant | null;
   readonly finishedMs: Instant | null;

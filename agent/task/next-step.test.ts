@@ -119,6 +119,11 @@ const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
     become("failed", "interrupted", "the container engine stopped it as it ended"),
   ],
   [
+    "running, ended with docker kill",
+    { state: "running", observed: container("exited", { exitCode: 137, wasKilled: true }) },
+    become("failed", "killed", "task: non-zero exit (137)"),
+  ],
+  [
     "running, found dead after a power cut",
     { state: "running", observed: container("exited", { exitCode: 255, engineEndedSince: true }) },
     become("failed", "interrupted", "task: non-zero exit (255)"),

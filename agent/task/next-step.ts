@@ -2,7 +2,7 @@
  * Chooses the next step for one task. States and messages are Swarm's: errors reject a task before
  * STARTING, and fail it from then on. An exited container never starts again.
  */
-import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
+import { INTERRUPTED, KILLED } from "../../shared/domain/interrupted.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import { isTerminal, taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { Observed } from "../runtime/runtime.ts";
@@ -143,9 +143,10 @@ function stepOfRunning(view: TaskView, observed: Observed | undefined): TaskStep
 }
 
 function failed(view: TaskView, observed: Observed, err: string): TaskStep {
-  const isOwn = view.unhealthy || observed.oomKilled || observed.engineEndedSince !== true;
   const phase = view.state === "starting" ? "starting" : "started";
-  return become("failed", isOwn ? phase : INTERRUPTED, err);
+  if (view.unhealthy || observed.oomKilled) return become("failed", phase, err);
+  if (observed.engineEndedSince === true) return become("failed", INTERRUPTED, err);
+  return become("failed", observed.wasKilled === true ? KILLED : phase, err);
 }
 
 /** In Swarm's words; undefined for a success. */

@@ -3,10 +3,12 @@ import type { TaskStatus } from "./objects.ts";
 
 /** The message of a failed task whose machine or engine went down, or whose container was deleted. */
 export const INTERRUPTED = "interrupted";
+/** The message of a failed task that somebody ended, as with `docker kill`. */
+export const KILLED = "killed";
 /** The message of a task that the managers rejected after its node had changed. */
 export const NO_LONGER_FITS = "assigned node no longer meets constraints";
 
 export function isOwnFailure({ state, message }: TaskStatus): boolean {
   const isFailure = state === "failed" || state === "rejected";
-  return isFailure && message !== INTERRUPTED && message !== NO_LONGER_FITS;
+  return isFailure && message !== INTERRUPTED && message !== KILLED && message !== NO_LONGER_FITS;
 }

@@ -123,26 +123,31 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
     expect(kept).toHaveLength(3);
   });
 
-  test.each([1, 2])("uses up no restart attempt by power cuts, engine %i", async (index) => {
-    const host = hosts.node(index);
-    const name = `limited-${index}`;
-    const policy = ["--restart-condition", "on-failure", "--restart-max-attempts", "1"];
-    await create(
-      name,
-      "--constraint",
-      `node.hostname==${host.name}`,
-      "--restart-delay",
-      "1s",
-      ...policy,
-    );
-    let last = "";
-    for (let cuts = 0; ; cuts++) {
-      last = await eventually(`the task runs after ${cuts} power cuts`, WAIT_MS, async () =>
-        (await names(host)).find((one) => one.startsWith(`${name}.`) && one !== last),
+  test.each([1, 2])(
+    "uses up no restart attempt by power cuts or kills, engine %i",
+    async (index) => {
+      const host = hosts.node(index);
+      const name = `limited-${index}`;
+      const policy = ["--restart-condition", "on-failure", "--restart-max-attempts", "1"];
+      await create(
+        name,
+        "--constraint",
+        `node.hostname==${host.name}`,
+        "--restart-delay",
+        "1s",
+        ...policy,
       );
-      if (cuts === 2) break;
-      await host.reboot();
-    }
-    expect((await tasks(name)).filter((line) => line.includes("Running"))).toHaveLength(1);
-  });
+      let last = "";
+      const next = async () => {
+        last = await eventually("another task runs", WAIT_MS, async () =>
+          (await names(host)).find((one) => one.startsWith(`${name}.`) && one !== last),
+        );
+        return last;
+      };
+      for (const _ of [1, 2]) await next().then(() => host.reboot());
+      for (const _ of [1, 2]) await host.engine("kill", await next());
+      await next();
+      expect((await tasks(name)).filter((line) => line.includes("Running"))).toHaveLength(1);
+    },
+  );
 });

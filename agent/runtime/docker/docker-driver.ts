@@ -1,4 +1,5 @@
 /** Runs tasks on Docker 20.10 and newer, or a compatible engine. */
+
 import { setMaxListeners } from "node:events";
 import type { Clock } from "../../../shared/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
@@ -9,6 +10,7 @@ import { Slots } from "../../../shared/node/slots.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { readUsage } from "../../stats/cgroup-usage-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
+import { Kills } from "../kills.ts";
 import {
   type LogChunk,
   type LogRequest,
@@ -85,6 +87,7 @@ export class DockerRuntime implements Runtime {
   /** Whether `#containerIds` has all of this node's: a search costs the engine a pass over all. */
   #knownIds: "some" | "all" | "never all" = "some";
   readonly #processes = new ContainerProcesses();
+  readonly #kills = new Kills();
   readonly #preparing = new Set<TaskId>();
   /** Their events need no report, because `start` inspects the container afterwards. */
   readonly #starting = new Set<TaskId>();
@@ -228,7 +231,7 @@ export class DockerRuntime implements Runtime {
     // After a power cut, Podman shows an exit with 0 and without a time.
     const engineEndedSince =
       finishedMs === null || (await this.#life.hasEndedSince(finishedMs, signal));
-    return { ...observed, engineEndedSince };
+    return this.#kills.mark({ ...observed, engineEndedSince });
   }
 
   async stop(
@@ -299,6 +302,9 @@ export class DockerRuntime implements Runtime {
       clock,
       logger,
       healthOf: (event) => this.#lastProbe(event),
+      // A late event must not leave a removed container behind.
+      onKill: (id, signal) =>
+        this.#containerIds.has(id) ? this.#kills.note(id, signal) : undefined,
       onBreak: () => this.#life.disconnected(),
       haveContainersEnded: () => this.#processes.haveAllEnded(),
     };
@@ -395,6 +401,7 @@ export class DockerRuntime implements Runtime {
   #forget(taskId: TaskId): void {
     this.#containerIds.delete(taskId);
     this.#processes.drop(taskId);
+    this.#kills.forget(taskId);
     this.#checks.drop(taskId);
   }
 

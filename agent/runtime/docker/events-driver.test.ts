@@ -29,6 +29,7 @@ async function eventsOf(
     logger: silentLogger,
     healthOf,
     onBreak: () => {},
+    onKill: () => {},
     haveContainersEnded: async () => true,
   };
   const seen: RuntimeEvent[] = [];

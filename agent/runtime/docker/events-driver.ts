@@ -4,6 +4,7 @@
  */
 import type { Clock } from "../../../shared/clock.ts";
 import { messageOf } from "../../../shared/errors.ts";
+import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
@@ -13,7 +14,7 @@ import { TASK_LABEL } from "./container-plan.ts";
 import type { EngineEvent } from "./engine-types.ts";
 import { healthFrom, taskOfLabels } from "./observed.ts";
 
-const ACTIONS = ["start", "die", "oom", "health_status", "destroy", "pause", "unpause"];
+const ACTIONS = ["start", "kill", "die", "oom", "health_status", "destroy", "pause", "unpause"];
 const FIRST_BACKOFF_MS = 100;
 /** Short, because the node is down until the stream is back. */
 const LONGEST_BACKOFF_MS = 1_000;
@@ -31,6 +32,7 @@ export interface EventsOptions {
   /** Adds the probe's output to a failed health event. */
   readonly healthOf: (event: EngineEvent) => Promise<ProbeOutcome>;
   readonly onBreak: () => void;
+  readonly onKill: (taskId: TaskId, signal: string | undefined) => void;
   /** Must not need the engine. */
   readonly haveContainersEnded: () => Promise<boolean>;
 }
@@ -60,7 +62,7 @@ async function follow(
       logged = "";
       onEvent({ kind: "resync" });
       for await (const event of jsonLines<EngineEvent>(response)) {
-        const translated = await translate(event, options.healthOf);
+        const translated = await translate(event, options);
         if (signal.aborted) return;
         if (translated !== undefined) onEvent(translated);
       }
@@ -82,11 +84,15 @@ async function follow(
 
 async function translate(
   event: EngineEvent,
-  healthOf: EventsOptions["healthOf"],
+  { healthOf, onKill }: EventsOptions,
 ): Promise<RuntimeEvent | undefined> {
   const taskId = taskOfLabels(event.Actor?.Attributes);
   if (taskId === undefined) return undefined;
   const action = event.Action ?? event.status ?? "";
+  if (action === "kill") {
+    onKill(taskId, event.Actor?.Attributes?.["signal"]);
+    return undefined;
+  }
   if (!action.startsWith("health_status")) return { kind: "changed", taskId };
   // Docker writes "health_status: healthy"; Podman has a field.
   const status = healthFrom(action.split(":")[1]?.trim() || event.HealthStatus);

@@ -16,6 +16,7 @@ import { HealthLoop } from "../../health/health-loop.ts";
 import { readCgroupUsage } from "../../stats/cgroup-usage-driver.ts";
 import { readSessionUsage } from "../../stats/session-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
+import { Kills } from "../kills.ts";
 import {
   type HealthStatus,
   type LogChunk,
@@ -80,6 +81,7 @@ export class ProcessRuntime implements Runtime {
   readonly #isRoot: boolean = process.getuid?.() === 0;
   readonly #watchers = new Set<(event: RuntimeEvent) => void>();
   /** Aborted when the task ends. */
+  readonly #kills = new Kills();
   readonly #exits = new Map<TaskId, AbortController>();
 
   constructor(options: ProcessRuntimeOptions) {
@@ -187,7 +189,8 @@ export class ProcessRuntime implements Runtime {
         this.#health.add(taskId, launch.health, started.startedMs, known);
       }
     }
-    return observed(taskId, { launch, started, exit }, this.#health.status(taskId));
+    const health = this.#health.status(taskId);
+    return this.#kills.mark(observed(taskId, { launch, started, exit }, health));
   }
 
   #dropEnded(taskId: TaskId): void {
@@ -242,6 +245,7 @@ export class ProcessRuntime implements Runtime {
   ): Promise<void> {
     const before = await this.inspect(taskId);
     if (before?.state !== "running") return;
+    this.#kills.note(taskId);
     const known = await this.read(taskId);
     const wanted = stopSignal || known?.launch.stopSignal || "SIGTERM";
     if (graceMs > 0) {
@@ -285,6 +289,7 @@ export class ProcessRuntime implements Runtime {
         await this.#exitWithin(taskId, KILL_BOUND_MS, signal);
       }
       this.#dropEnded(taskId);
+      this.#kills.forget(taskId);
       await this.#removeCgroup(taskId);
       for (const volume of known.launch.anonymousVolumes) await removeTree(volume);
     }
@@ -367,6 +372,7 @@ export class ProcessRuntime implements Runtime {
   }
 
   async signal(taskId: TaskId, signal: string): Promise<void> {
+    this.#kills.note(taskId, signal);
     await this.#shim.call({ op: "signal", taskId, signal });
   }
 
