@@ -340,6 +340,28 @@ describe("max_attempts", () => {
   });
 });
 
+test.each([1, 2])(
+  "a start-first update of %i goes on when a new task's node is lost",
+  async (n) => {
+    const { model, seconds, runningNodes } = await running(replicas(n));
+    await model.changeNode("n1", () => ({ spec: { Availability: "pause" } }));
+    model.fate = ({ status, nodeId }) =>
+      nodeId === "n2" || status.state === "running" ? status.state : undefined;
+    const UpdateConfig = { Order: "start-first" } as const;
+    await model.changeService("s", (spec) => ({
+      ...spec,
+      UpdateConfig,
+      TaskTemplate: { ForceUpdate: 1 },
+    }));
+    await seconds(1);
+    await model.addNode("n3");
+    await model.nodeGoesDown("n2");
+    await seconds(30);
+    expect(model.service("s").updateStatus?.state).toBe("completed");
+    expect(runningNodes()).toEqual(Array(n).fill("n3"));
+  },
+);
+
 test("scaling down takes the replicas that can't be reached", async () => {
   const { model, seconds, silence } = await running({ ...replicas(1), ...failover("5m") });
   await model.changeNode("n1", () => ({ spec: { Availability: "pause" } }));

@@ -6,6 +6,7 @@ import type { Change } from "../store/types.ts";
 import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
+import { failsOverAt } from "./failover.ts";
 import { isFinished } from "./history.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
@@ -187,10 +188,15 @@ function free(run: UpdateRun, key: string): void {
   run.resting.delete(key);
 }
 
-function settle({ plan, rules, run }: Input, slot: Slot, task: Task): void {
+function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): void {
   // The update began as start-first, and now its task waits for the end of the old one.
   const isHeld = !rules.startFirst && task.status.state === "pending" && isWanted(task);
   if (isHeld) plan.act(...stopOutdated(plan, slot));
+  // The old task runs on meanwhile. Taking the slot up again would only find this task again.
+  if (slot.stale && plan.isOutOfTouch(task) && !plan.isGivenUp(service, task)) {
+    plan.wake(failsOverAt(service.spec, task, plan.context), slot.key);
+    return;
+  }
   const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);
@@ -237,7 +243,9 @@ function startSlots(input: Input, staleKeys: () => readonly string[]): void {
 function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const { nodes, now } = plan.context;
   const live = slot.tasks.filter((task) => isWanted(task) && !isTerminal(task.status.state));
-  const clean = live.filter((task) => !plan.view.isDirty(task, nodes));
+  const clean = live.filter(
+    (task) => !plan.view.isDirty(task, nodes) && !plan.isGivenUp(service, task),
+  );
   const present = (tasks: readonly Task[]): Task | undefined =>
     furthest(tasks.filter((task) => !isAway(plan, task)));
   const kept = present(clean) ?? clean[0];

@@ -76,7 +76,7 @@ describe.skipIf(unavailable("docker"))("healing", () => {
     expect(pidsOf(await allRun())).toEqual(pidsOf(before));
   });
 
-  test("tasks move within 5 s of kill -9 of a worker's skepd", async () => {
+  test("replaces tasks within 5 s of kill -9 of a worker's skepd, until it is back", async () => {
     await allRun();
     const worker = cluster.named("worker-1");
     const id = await nodeId(worker);
@@ -93,15 +93,18 @@ describe.skipIf(unavailable("docker"))("healing", () => {
     });
     const tookMs = performance.now() - killed;
     console.log(`replaced after ${Math.round(tookMs)} ms`);
+    const replacements = (await runningTasks(manager)).filter(
+      (task) => task.NodeID !== id && mine.some(({ Slot }) => Slot === task.Slot),
+    );
     await worker.start();
     await eventually("worker-1 is ready again", 15_000, async () =>
       (await manager.dockerOk("node", "ls", "--format", "{{.Hostname}} {{.Status}}"))
         .split("\n")
         .includes("worker-1 Ready"),
     );
-    const old = pidsOf(mine);
-    await eventually("its old tasks are stopped", 20_000, () => old.every((pid) => !isAlive(pid)));
-    expect((await allRun(10)).length).toBe(10);
+    const extra = pidsOf(replacements);
+    await eventually("the replacements go", 20_000, () => extra.every((pid) => !isAlive(pid)));
+    expect(pidsOf(await allRun(10))).toEqual(expect.arrayContaining(pidsOf(mine)));
     // Last, so that a retry starts from a healthy cluster.
     expect(tookMs).toBeLessThan(5000);
   });

@@ -2,13 +2,16 @@
  * Virtual time, randomness and the trace. No real timers or I/O run, so a seed reproduces a run
  * exactly.
  */
+
 import { createHash } from "node:crypto";
 import type { Clock, Timer } from "../../shared/clock.ts";
 import { type Rng, seededRng } from "../../shared/rng.ts";
+import { Violation } from "./checkers/violation.ts";
 import { EventQueue } from "./event-queue.ts";
 
 /** 2026-01-01 */
 export const EPOCH_MS = 1_767_225_600_000;
+const MAX_EVENTS_AT_ONCE = 100_000;
 const KEPT_LINES = 400;
 
 export interface WorldOptions {
@@ -80,11 +83,15 @@ export class World implements Clock {
 
   /** Returns true as soon as `over` holds. */
   async run(untilMs: number, over: () => boolean = () => false): Promise<boolean> {
-    for (;;) {
+    for (let atOnce = 0; ; ) {
       await settled();
       if (over()) return true;
       const event = this.#queue.take(untilMs);
       if (event === undefined) break;
+      atOnce = event.at > this.#now ? 0 : atOnce + 1;
+      if (atOnce > MAX_EVENTS_AT_ONCE) {
+        throw new Violation("no loop spins", `${atOnce} events while time stands still`);
+      }
       this.#now = Math.max(this.#now, event.at);
       this.#events++;
       event.fire();
