@@ -36,7 +36,9 @@ export function dialAsStranger(rootPem: string, address: string): GrpcChannel {
 /** Root on the node can read it. */
 export function raftIdentity(node: TestNode): Identity {
   const file = join(node.plan.dataRoot, "swarm", "raft", "identity.json");
-  return JSON.parse(readFileSync(file, "utf8")) as Identity;
+  const stored = JSON.parse(readFileSync(file, "utf8")) as Identity;
+  // A note for older releases follows the cluster's id.
+  return { ...stored, clusterId: stored.clusterId.replace(/ .*/, "") };
 }
 
 /** Poses as the member `raftId`. */
