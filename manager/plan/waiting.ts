@@ -5,6 +5,7 @@ import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer, WaitingTasks } from "../../shared/domain/plan-report.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
+import { isOutOfTouch } from "../orchestrator/failover.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import type { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -58,6 +59,7 @@ function nodesFor(tasks: readonly Task[], all: readonly NodeAnswer[]): readonly 
 function reasonOf(tx: ReadTx, task: Task, now: Instant): string {
   const { state, err = "", message } = task.status;
   if (isWaiting(task)) return err === "" ? message : err;
+  if (isOutOfTouch(task, tx.get("node", task.nodeId))) return err;
   const at = `${state} on ${hostnameOf(tx, undefined, task.nodeId)}`;
   const startsInMs = (task.startAfterMs ?? now) - now;
   if (task.desiredState === "ready" && startsInMs > 0) {

@@ -32,11 +32,15 @@ export function explainName(
   const { service, slot, tasks } = find(tx, name);
   const view = SchedulerView.of(tx, now);
   const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
-  const wanted = tasks
-    .filter((task) => isWanted(task) && isCurrent(task))
+  const isAway = (task: Task): boolean => isOutOfTouch(task, tx.get("node", task.nodeId));
+  const all = tasks.filter((task) => isWanted(task) && isCurrent(task));
+  // A replacement speaks for its slot.
+  const present = new Set(all.filter((task) => !isAway(task)).map(slotName));
+  const wanted = all
+    .filter((task) => !isAway(task) || !present.has(slotName(task)))
     .map((task) => withAbsence(tx, task));
   const goal = (task: Task): boolean =>
-    !isOutOfTouch(task, tx.get("node", task.nodeId)) &&
+    !isAway(task) &&
     task.status.state === (task.desiredState === "complete" ? "complete" : "running");
   const current = slot === undefined ? undefined : (wanted.find(goal) ?? wanted[0]);
   const status = service.updateStatus;
