@@ -29,7 +29,7 @@ interface Range {
  */
 export type RangeCache = Map<string, { readonly stamp: string; readonly hash: string }>;
 
-export function keyOf(table: TableName, id: string): string {
+function keyOf(table: TableName, id: string): string {
   return `${table}/${id}`;
 }
 

@@ -1,13 +1,15 @@
 /** Changes and removes nodes. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/document.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
-import { checkMayManage, nameOf } from "../store/managers-level.ts";
+import { checkMayManage } from "../store/managers-level.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
@@ -43,7 +45,7 @@ export function updateNode(
   const node = find(tx, "node", id);
   if (node.spec.Role === "manager" && spec.Role === "worker") checkDemotion(tx, node, raft);
   if (node.spec.Role !== "manager" && spec.Role === "manager") {
-    checkMayManage(tx, `node ${nameOf(node)}`, node.description?.skepVersion);
+    checkMayManage(tx, `node ${hostnameOf(node)}`, node.description?.skepVersion);
   }
   tx.update("node", { ...node, ...decidedOn(tx, node, versionIndex), spec });
 }

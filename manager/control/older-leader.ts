@@ -2,14 +2,16 @@
  * Protects a request that a manager forwards to a leader of an older release. That leader would
  * store a field without acting on it, and cannot say that its version is the reason for a refusal.
  */
+
 import { conform, parseJson } from "../../shared/document.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/feature-level.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
 import { newFeature } from "../store/features.ts";
-import { checkManagersKnow, nameOf } from "../store/managers-level.ts";
+import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS, TABLE_NAMES } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 
@@ -56,7 +58,7 @@ export function explainRefusal(tx: ReadTx, leaderId: NodeId, error: unknown): un
   const runs = runsVersion(leader.description?.skepVersion);
   return new ClusterError(
     "FAILED_PRECONDITION",
-    `the leading manager ${nameOf(leader)} ${runs} and does not know this command: ` +
+    `the leading manager ${hostnameOf(leader)} ${runs} and does not know this command: ` +
       `upgrade it to Skep ${SKEP_VERSION}, or demote it`,
     { cause: error },
   );

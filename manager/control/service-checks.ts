@@ -20,12 +20,10 @@ export type ServiceCheck = (
   stored: Service | undefined,
 ) => readonly string[];
 
-const CHECKS: readonly ServiceCheck[] = [volumeWarnings];
-
 export const checkService: ServiceCheck = (tx, spec, stored) => {
   checkReferences(tx, spec);
   checkPorts(tx, spec, stored?.id);
-  const warnings = CHECKS.flatMap((check) => check(tx, spec, stored));
+  const warnings = volumeWarnings(tx, spec, stored);
   const ignored = ignoredOptionWarnings(tx, spec, stored?.spec);
   return [...labelWarnings(spec, stored?.spec), ...ignored, ...warnings];
 };

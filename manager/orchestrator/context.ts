@@ -1,7 +1,7 @@
 /** The input and output of plans. */
 import type { Instant } from "../../shared/clock.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { Change } from "../store/types.ts";
@@ -15,7 +15,7 @@ import {
 } from "./failover.ts";
 import { ANY_NODE, newTask } from "./new-task.ts";
 import type { ActionGroup } from "./orchestrator-actions.ts";
-import { isOnNode, isPerNode, isUnreachable } from "./policy.ts";
+import { isPerNode, isUnreachable } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 
 /** The state that a service's tasks are to reach. */

@@ -15,11 +15,11 @@ import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { FAILOVER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { clusterWaits, homedVolumesOf, waitsForHome } from "../volumes/policy.ts";
-import { isJob, isOnNode, isPerNode, isScheduled, modeOf, replicasOf } from "./policy.ts";
+import { isJob, isPerNode, isScheduled, modeOf, replicasOf } from "./policy.ts";
 
 export interface FailoverContext {
   readonly nodes: ReadonlyMap<string, Node>;
@@ -46,7 +46,7 @@ export function neverFailsOver(spec: ServiceSpec): boolean {
 }
 
 /** How long the service's node may be silent before its task gets a replacement. */
-export function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
+function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
   // To remove a node is the operator's word that the machine is off.
   if (node === undefined) return 0;
   if (neverFailsOver(spec)) return NEVER;

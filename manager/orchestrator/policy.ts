@@ -3,7 +3,7 @@ import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
-import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isOnNode } from "../../shared/domain/task-state.ts";
 import { parseDuration } from "../../shared/duration.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 
@@ -139,11 +139,6 @@ export function isLost(node: Node | undefined): boolean {
 /** No agent will stop a task there. */
 export function isUnreachable(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "down";
-}
-
-/** Whether a node got the task and has not reported its end. */
-export function isOnNode({ status: { state } }: Task): boolean {
-  return !isTerminal(state) && compareTaskStates(state, "assigned") >= 0;
 }
 
 /** Whether the task's node has it and can still stop it. */

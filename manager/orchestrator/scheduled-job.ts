@@ -2,9 +2,9 @@
 import type { Instant } from "../../shared/clock.ts";
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { JobRun, JobSchedule, Service, Task } from "../../shared/domain/objects.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
-import { isOnNode, isUnreachable, mustStop } from "./policy.ts";
+import { isUnreachable, mustStop } from "./policy.ts";
 import { currentRun, endedRun, planTick } from "./schedule.ts";
 import type { Slot } from "./service-view.ts";
 

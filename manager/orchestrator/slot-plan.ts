@@ -5,7 +5,12 @@
 import type { Instant } from "../../shared/clock.ts";
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import {
+  compareTaskStates,
+  isOnNode,
+  isTerminal,
+  isWanted,
+} from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { AT_ONCE, NEVER } from "./failover.ts";
@@ -14,7 +19,6 @@ import {
   historyLimitOf,
   isJob,
   isLost,
-  isOnNode,
   isPerNode,
   mustStop,
   type RestartRules,

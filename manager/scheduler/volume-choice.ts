@@ -1,12 +1,14 @@
 /** Decides where a task with local named volumes may run, or what it waits for. */
+
 import type { Instant } from "../../shared/clock.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
-import { binds, engineOf, hostnameOf, isAt, mayRun } from "../volumes/home.ts";
+import { binds, engineOf, isAt } from "../volumes/home.ts";
 import { needsHome } from "../volumes/policy.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";
@@ -143,7 +145,7 @@ function tryHome(input: VolumeTask, home: VolumeHome): VolumeChoice | undefined 
   if (node !== undefined) return { kind: "node", node };
   const isStopping = (there: SchedulerNode): boolean =>
     view.volumes.usesOf(home.id).some(({ task: other }) => {
-      const holdsRoom = other.nodeId === there.node.id && mayRun(other) && !isWanted(other);
+      const holdsRoom = other.nodeId === there.node.id && isOnNode(other) && !isWanted(other);
       return holdsRoom && isSameSlot(task, other);
     });
   // The dispatcher gives both states up within minutes.

@@ -1,4 +1,5 @@
 /** Tells which features the leader may store, and which nodes may manage what is stored. */
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import {
@@ -41,7 +42,7 @@ export function checkManagersKnow(
   if (older.length === 0) return;
   const said = older.map((node) => {
     const down = node.status.state === "down" ? " and is down" : "";
-    return `the manager ${nameOf(node)} ${runsVersion(node.description?.skepVersion)}${down}`;
+    return `the manager ${hostnameOf(node)} ${runsVersion(node.description?.skepVersion)}${down}`;
   });
   const them = older.length === 1 ? "it" : "them";
   throw new ClusterError(
@@ -74,12 +75,8 @@ export function levelWarnings(tx: ReadTx): readonly string[] {
     .filter((node) => node.description?.skepVersion && levelOf(node) < tx.level)
     .map(
       (node) =>
-        `WARNING: The manager ${nameOf(node)} ${runsVersion(node.description?.skepVersion)}, and ` +
+        `WARNING: The manager ${hostnameOf(node)} ${runsVersion(node.description?.skepVersion)}, and ` +
         `this swarm uses feature level ${tx.level}. It does not count for the quorum of writes: ` +
         `upgrade it to ${releasesWith(tx.level)}, or demote it.`,
     );
-}
-
-export function nameOf({ id, description }: Node): string {
-  return description?.hostname || id;
 }

@@ -1,16 +1,18 @@
 /** The writes of `skep volume forget` and `skep volume policy`. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { choice, conform, list, object, refuse, show, string } from "../../shared/document.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
-import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { ClusterAction } from "../control/cluster-actions.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";
 import { currentHome, isLive } from "./current-home.ts";
-import { binds, forgotten, hostnameOf, isAt, isReachable, mayRun, writeHome } from "./home.ts";
+import { binds, forgotten, isAt, isReachable, writeHome } from "./home.ts";
 import { VolumeView } from "./volume-view.ts";
 import { orderWarnings } from "./warnings.ts";
 
@@ -58,7 +60,7 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
   if (home.nodeId === "") return [];
   for (const use of view.usesOf(name)) {
     const task = tx.get("task", use.task.id);
-    if (task === undefined || !mayRun(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
+    if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
     // A global service, for example, uses its node's volume whatever the home is.
     if (isWanted(task) && !view.isHomed(use)) continue;
     if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);

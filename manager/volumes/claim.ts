@@ -1,21 +1,12 @@
 /** What a placement does to the homes of the task's volumes. Both are written in one entry. */
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { currentHome, isLive } from "./current-home.ts";
-import {
-  binds,
-  checkOf,
-  homeAt,
-  isAt,
-  isReachable,
-  mayRun,
-  type Rules,
-  writeHome,
-} from "./home.ts";
+import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 export function storesHomes(tx: ReadTx): boolean {
@@ -57,7 +48,7 @@ export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | 
   if (!need.oneWriter) return undefined;
   const { home } = need;
   return view.usesOf(need.name).find(({ task: other, volume }) => {
-    if (other.id === task.id || !volume.writes || !mayRun(other)) return false;
+    if (other.id === task.id || !volume.writes || !isOnNode(other)) return false;
     const isRemoved = view.service(other.serviceId) === undefined;
     if (other.serviceId !== task.serviceId && !isRemoved) return false;
     const canReport = isReachable(view.nodeOf(other.nodeId));

@@ -4,9 +4,9 @@
  */
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
-import { binds, formerHome, hasRun, homeAt, isAt, isReachable, mayRun } from "./home.ts";
+import { binds, formerHome, hasRun, homeAt, isAt, isReachable } from "./home.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 
 /** Returns the stored record itself if that is right. */
@@ -23,7 +23,7 @@ export function currentHome(view: VolumeView, name: string): VolumeHome | undefi
 }
 
 export function isLive(task: Task): boolean {
-  return isWanted(task) && mayRun(task);
+  return isWanted(task) && isOnNode(task);
 }
 
 /** Gives a home up whose tasks have all ended before they ran, for example without their image. */
@@ -37,13 +37,13 @@ function confirmed(
   // For a task without checks, whose report does not confirm its home.
   if (there.some((task) => isLive(task) && hasRun(task))) return { ...home, used: true };
   // Nobody knows how far an orphaned task got.
-  const isOpen = there.some((task) => mayRun(task) || task.status.state === "orphaned");
+  const isOpen = there.some((task) => isOnNode(task) || task.status.state === "orphaned");
   return isOpen ? home : formerHome(home);
 }
 
 /** The task that runs with the volume, a writer if there is one; else the last one that did. */
 function founderOf(uses: readonly Use[], readsHistory: boolean): Task | undefined {
-  const last = readsHistory ? uses.filter(({ task }) => mayRun(task) || hasRun(task)) : [];
+  const last = readsHistory ? uses.filter(({ task }) => isOnNode(task) || hasRun(task)) : [];
   const live = uses.filter(({ task }) => isLive(task));
   const ran = (some: readonly Use[]): readonly Use[] => some.filter(({ task }) => hasRun(task));
   // Of several tasks that run, the oldest has had the data for the longest time.

@@ -1,4 +1,5 @@
 /** The record of a volume's home, and the ways in which it changes. */
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type {
   Node,
   Task,
@@ -6,7 +7,7 @@ import type {
   VolumeHome,
   VolumePlace,
 } from "../../shared/domain/objects.ts";
-import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
+import { isTerminal } from "../../shared/domain/task-state.ts";
 import { EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -22,11 +23,6 @@ const NO_NODE = "" as NodeId;
 const ASSIGNED_MILESTONES = 2;
 const STARTED_MILESTONES = 5;
 
-/** The task has a node, and nobody has said that it ended. */
-export function mayRun({ status: { state } }: Task): boolean {
-  return !isTerminal(state) && compareTaskStates(state, "assigned") >= 0;
-}
-
 /** The task's container was started, so its volumes may have data. */
 export function hasRun({ status: { state, container }, milestonesMs = [] }: Task): boolean {
   if (["starting", "running", "complete", "failed"].includes(state)) return true;
@@ -37,10 +33,6 @@ export function hasRun({ status: { state, container }, milestonesMs = [] }: Task
 
 export function isReachable(node: Node | undefined): node is Node {
   return node !== undefined && node.status.state !== "down";
-}
-
-export function hostnameOf(node: Node): string {
-  return node.description?.hostname || node.id;
 }
 
 /** False for a forgotten home, and for a volume that turned out not to be local. */

@@ -1,10 +1,12 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
+
 import { compareNames } from "../../shared/compare-names.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { VolumeHome } from "../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
 import { currentHome } from "./current-home.ts";
-import { binds, hostnameOf } from "./home.ts";
+import { binds } from "./home.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Leaves out volumes that neither have a home nor need one. */

@@ -4,6 +4,7 @@
  * INVARIANT: a report never makes or moves a home. It concerns only the volumes that the managers
  * gave the task, and only the home's node can describe a volume.
  */
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type {
   FoundVolume,
   Node,
@@ -16,7 +17,7 @@ import { EXTERNAL, faultOf, isSameVolume } from "../../shared/domain/volume-iden
 import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";
 import { newVolumeWarning } from "./current-home.ts";
-import { binds, engineOf, hasRun, hostnameOf, isAt } from "./home.ts";
+import { binds, engineOf, hasRun, isAt } from "./home.ts";
 
 /** @param found empty from agents of 0.2.0, which check nothing */
 export function noteVolumes(

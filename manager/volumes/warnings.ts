@@ -1,11 +1,13 @@
 /** What users should know about their volumes when they write a service or read `docker info`. */
+
 import { nodeMeets } from "../../shared/domain/constraint.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
-import { binds, hostnameOf } from "./home.ts";
+import { binds } from "./home.ts";
 import { clusterWaits, hasOneWriter, homedVolumesOf, waitsForHome } from "./policy.ts";
 
 type Described = Pick<Service, "id" | "spec">;

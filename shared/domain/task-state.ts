@@ -48,3 +48,8 @@ export type DesiredState = (typeof DESIRED_STATES)[number];
 export function isWanted({ desiredState }: { readonly desiredState: DesiredState }): boolean {
   return desiredState !== "shutdown" && desiredState !== "remove";
 }
+
+/** Whether a node got the task and has not reported its end. */
+export function isOnNode({ status }: { readonly status: { readonly state: TaskState } }): boolean {
+  return !isTerminal(status.state) && compareTaskStates(status.state, "assigned") >= 0;
+}
