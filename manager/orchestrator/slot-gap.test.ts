@@ -113,6 +113,14 @@ describe("a silent node's task gets its replacement", () => {
     expect(others()).toHaveLength(1);
   });
 
+  test("also when its service has its whole share of the limit on tasks", async () => {
+    const { model, others, silence } = await running(replicas(2));
+    model.orchestrator?.hold(new Map([[model.service("s").id, 2]]));
+    await model.changeService("s", (spec) => ({ ...spec, ...replicas(9) }));
+    await silence(5);
+    expect(others().map(({ slot }) => slot)).toEqual([1, 2]);
+  });
+
   test("again when the replacement's node is lost too", async () => {
     const { model, others, seconds, silence } = await running(replicas(2));
     await silence(5);

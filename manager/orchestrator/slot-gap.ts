@@ -33,7 +33,9 @@ export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, go
   // A task of one node has no other place, and a scheduled run must not start twice.
   if (!isAlone || isPerNode(view.mode) || service.schedule !== undefined) return;
   if (!mayReplace(plan, service, slot, task)) return;
-  plan.fill(serviceForTask(plan, service, task), slot.key, goal);
+  // Not `fill`: the slot is occupied, so the limit on tasks has counted it already.
+  const after = plan.newTask(serviceForTask(plan, service, task), slot.key, goal);
+  plan.act({ table: "task", kind: "create", after });
 }
 
 /** Replacements that fail use up the restart policy's attempts. */

@@ -31,6 +31,7 @@ export class ModelCluster {
   readonly #rng = seededRng(7);
   #abort: AbortController = new AbortController();
   fate: Fate = () => undefined;
+  orchestrator: OrchestratorLoop | undefined;
 
   get store(): StoreForTest["store"] {
     return this.#fixture.store;
@@ -41,6 +42,7 @@ export class ModelCluster {
     const { store, clock } = this;
     const rng = this.#rng;
     const loop = new OrchestratorLoop({ store, clock, rng, logger: silentLogger });
+    this.orchestrator = loop;
     loop.start(this.#abort.signal);
     new RebalanceLoop({ store, clock, rng, logger: silentLogger }).start(this.#abort.signal);
     await this.clock.advance(0);
