@@ -4,7 +4,7 @@
 import { formSwarm, leaderOf } from "./cluster.ts";
 import { buildTestImages } from "./engine.ts";
 import type { EngineName } from "./hosts/engines.ts";
-import { Host } from "./hosts/host.ts";
+import { Host, type Orchestrator } from "./hosts/host.ts";
 import { Lan, Station } from "./hosts/lan.ts";
 import { Sandbox } from "./hosts/sandbox.ts";
 import { findCommand, type ToolName } from "./machine.ts";
@@ -21,6 +21,8 @@ export interface HostsOptions {
   readonly flags?: readonly string[];
   /** The current build by default. */
   readonly program?: string;
+  /** "skep" by default. */
+  readonly orchestrator?: Orchestrator;
 }
 
 /** `describe.skipIf(unavailable(...HOSTS_NEED))` */
@@ -55,9 +57,10 @@ export class Hosts {
       for (const station of [this.client, this.outsider]) lan.attach(station);
       this.nodes = Array.from({ length: options.count }, (_, index) => {
         const role = index < (options.managers ?? 1) ? "manager" : "worker";
-        const { engine: kinds = "docker-28", flags = [] } = options;
+        const { engine: kinds = "docker-28", flags = [], orchestrator = "skep" } = options;
         const engine = typeof kinds === "string" ? kinds : (kinds[index] ?? "docker-28");
-        const host = new Host(sandbox, lan, { number: index + 1, role, engine, flags });
+        const number = index + 1;
+        const host = new Host(sandbox, lan, { number, role, engine, flags, orchestrator });
         host.program = options.program ?? host.program;
         return host;
       });

@@ -38,7 +38,8 @@ mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$3" \
 runs "$1.partial" "$4" >/dev/null
 mv "$1.partial" "$1"
 # Removes the root file systems of earlier package lists after a week without use.
-find "\${1%/*}" -mindepth 1 -maxdepth 1 -type d ! -name 'docker-*' -mtime +7 -exec rm -rf {} +
+find "\${1%/*}" -mindepth 1 -maxdepth 1 -type d ! -name 'docker-*' ! -name 'conda-*' \\
+  -mtime +7 -exec rm -rf {} +
 `;
 
 const roots = new Map<string, Promise<string>>();

@@ -1,6 +1,7 @@
 /** The hosts' container engines, with their Debian releases. */
 import { fileURLToPath } from "node:url";
 import { TOOLS } from "../machine.ts";
+import { CONDA } from "./conda-packages.ts";
 
 export type EngineName =
   | "docker-20"
@@ -27,8 +28,7 @@ interface EngineKind {
   readonly programs?: string;
 }
 
-/** See newest-cli.ts. */
-export const CLI_29 = "docker-cli-29/bin";
+export const CLI_29 = `${CONDA["docker-cli"].folder}/bin`;
 /** No package source has this engine: see CONTRIBUTING.md. */
 export const DOCKER_29 = "docker-29";
 
@@ -52,6 +52,7 @@ export const FORKY: DebianRelease = {
     ...["bsdutils", "ca-certificates", "libstdc++6", "mount", "openssh-client", "procps"],
     ...["docker-cli", "docker-buildx", "docker-compose"],
     ...["podman", "crun", "netavark", "aardvark-dns"],
+    ...["bind9-dnsutils", "dnsmasq-base", "etcd-client", "etcd-server", "socat", "ufw"],
   ],
   works: ENGINE_WORKS,
 };

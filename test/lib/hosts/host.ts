@@ -21,7 +21,11 @@ export interface HostOptions {
   readonly role: "manager" | "worker";
   readonly engine: EngineName;
   readonly flags: readonly string[];
+  readonly orchestrator: Orchestrator;
 }
+
+/** With "swarm" no skepd runs, and `docker` talks to the engine's own swarm mode. */
+export type Orchestrator = "skep" | "swarm";
 
 export type Direction = "both" | "in" | "out";
 
@@ -30,6 +34,7 @@ export class Host extends TestNode {
   readonly folder: string;
   readonly #lan: Lan;
   readonly #engine: EngineName;
+  readonly #orchestrator: Orchestrator;
   #system: System | undefined;
   #daemon: ChildProcess | undefined;
 
@@ -42,6 +47,7 @@ export class Host extends TestNode {
     this.folder = folder;
     this.#lan = lan;
     this.#engine = options.engine;
+    this.#orchestrator = options.orchestrator;
   }
 
   get address(): string {
@@ -93,7 +99,7 @@ export class Host extends TestNode {
       resolver: `nameserver ${ROUTER_ADDRESS}\n`, // refuses at once
     });
     await this.startEngine();
-    await this.start();
+    if (this.#orchestrator === "skep") await this.start();
   }
 
   /** Devices, firewall rules and /run are lost; the disk stays. */
@@ -123,6 +129,7 @@ export class Host extends TestNode {
     const socket = engineSocket(this.folder);
     const { enter } = this;
     this.#daemon = await launchDaemon({ folder, socket, enter, command: command(folder, socket) });
+    await this.runOk("ln", "-sf", socket, "/run/docker.sock"); // where stack files expect it
   }
 
   /** Its containers stop too. */
@@ -199,7 +206,8 @@ function engineSocket(folder: string): string {
 
 function planHost(folder: string, station: Station, options: HostOptions): LocalNode {
   const { name, address } = station;
-  const socket = join(folder, "skep.sock");
+  const socket =
+    options.orchestrator === "swarm" ? engineSocket(folder) : join(folder, "skep.sock");
   const dataRoot = join(folder, "data");
   const execRoot = join(folder, "run");
   const metricsAddr = `${address}:${METRICS_PORT}`;

@@ -9,9 +9,9 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { cannotInstall, findCommand, install } from "../machine.ts";
 import { prepareReleases } from "../release.ts";
+import { installCondaPackages } from "./conda.ts";
 import { CACHE, debianRoot } from "./debian.ts";
 import { ENGINES, FORKY, POSTGRES, TRIXIE } from "./engines.ts";
-import { ensureNewestCli } from "./newest-cli.ts";
 import { Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
@@ -24,7 +24,7 @@ export async function prepareInside(): Promise<string | undefined> {
   if (reason !== undefined) return reason;
   install("mmdebstrap");
   const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE, POSTGRES];
-  await Promise.all([...releases.map(debianRoot), ensureNewestCli(), prepareReleases()]);
+  await Promise.all([...releases.map(debianRoot), installCondaPackages(), prepareReleases()]);
   return undefined;
 }
 

@@ -7,13 +7,15 @@ const values = readOptions({
   count: { type: "string", default: "3" },
   managers: { type: "string", default: "1" },
   engine: { type: "string", default: "docker-28" },
+  orchestrator: { type: "string", default: "skep" },
 });
 const count = wholeNumber("count", values.count, 1);
 const managers = wholeNumber("managers", values.managers, 1);
 // A second signal must not interrupt the cleanup.
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => process.exit(130));
 const engine = oneOf("engine", values.engine, Object.keys(ENGINES) as EngineName[]);
-const hosts = await startHosts({ count, managers, engine });
+const orchestrator = oneOf("orchestrator", values.orchestrator, ["skep", "swarm"] as const);
+const hosts = await startHosts({ count, managers, engine, orchestrator });
 hosts.image();
 await hosts.init();
 console.log(`folder ${hosts.folder}`);

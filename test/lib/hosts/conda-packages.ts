@@ -1,0 +1,18 @@
+/** The programs that tests take from conda-forge, because Debian lacks them or has older ones. */
+
+export interface CondaPackage {
+  /** What micromamba is asked for. */
+  readonly spec: string;
+  /** Below the tests' cache. */
+  readonly folder: string;
+  /** In that folder's `bin`. */
+  readonly command: string;
+}
+
+export const CONDA = {
+  "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
+  node: { spec: "nodejs=26", folder: "conda-node-26", command: "node" },
+  traefik: { spec: "traefik=3", folder: "conda-traefik-3", command: "traefik" },
+} as const satisfies Record<string, CondaPackage>;
+
+export type CondaName = keyof typeof CONDA;
