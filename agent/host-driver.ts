@@ -106,8 +106,13 @@ export async function listenAll(
   return servers;
 }
 
+/** The group that may use skepd's sockets. */
+export function socketGroup(config: SkepdConfig): number {
+  return config.group === "" ? (process.getgid?.() ?? 0) : groupId(config.group);
+}
+
 async function listenUnix(config: SkepdConfig, path: string, server: Server): Promise<Server> {
-  const group = config.group === "" ? (process.getgid?.() ?? 0) : groupId(config.group);
+  const group = socketGroup(config);
   mkdirSync(dirname(path), { recursive: true });
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found !== undefined) {

@@ -148,6 +148,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
             });
           },
           images,
+          createApi: () => proxy.createServer(),
         },
         membership,
       ),

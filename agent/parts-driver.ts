@@ -1,5 +1,6 @@
 /** Starts the tasks, the networks and the session of a node in a cluster. */
 import { setMaxListeners } from "node:events";
+import type { Server } from "node:http";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import type { Clock } from "../shared/clock.ts";
@@ -11,6 +12,7 @@ import { hostNetworks } from "../shared/node/host-networks.ts";
 import { issuerOfChain } from "../shared/node/pki.ts";
 import type { Rng } from "../shared/rng.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
+import { openTaskSockets } from "./api-sockets/open-driver.ts";
 import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { ClusterContent } from "./images/cluster-content-driver.ts";
@@ -53,6 +55,8 @@ export interface PartsOptions {
   /** Serves a manager's calls on a task's container, or without a task on the node's images. */
   readonly serveTask: (connection: Duplex, task: ServedTask | undefined) => void;
   readonly images: Pick<Images, "join">;
+  /** Creates a server of skepd's Docker API, for a task's socket. */
+  readonly createApi: () => Server;
 }
 
 const DESCRIBE_TIMEOUT_MS = 10_000;
@@ -72,11 +76,13 @@ export async function startParts(
   const describeHere = describer(options, membership, networks.network);
   const description = await describeHere(AbortSignal.timeout(DESCRIBE_TIMEOUT_MS));
   const db = new FileTaskDb(folder, logger);
+  const sockets = await openTaskSockets(options, membership, end.signal);
   const worker = new TaskWorker({
     nodeId,
     node: description,
     runtime,
     network: networks.network,
+    sockets,
     clock,
     rng,
     logger,
@@ -132,7 +138,7 @@ export async function startParts(
       end.abort(new Error(`skepd: ${why}`));
       await presence.close();
       await networks.network.close();
-      await Promise.all([db.flush(), networks.db.flush()]);
+      await Promise.all([db.flush(), networks.db.flush(), sockets?.close()]);
     },
   };
 }

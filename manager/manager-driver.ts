@@ -43,6 +43,7 @@ import { Dispatcher } from "./dispatcher/dispatcher-server.ts";
 import { readOverGrpc } from "./dispatcher/log-broker/leader-logs-driver.ts";
 import { LogBroker } from "./dispatcher/log-broker/log-broker-server.ts";
 import { createGateway } from "./gateway/gateway-server.ts";
+import type { GatewayPorts } from "./gateway/ports.ts";
 import type { IssuerInfo } from "./gateway/render-swarm.ts";
 import { establishIdentity, type ManagerIdentity } from "./identity-driver.ts";
 import { followLeadership, type LeaderDuty } from "./leader-loop.ts";
@@ -58,6 +59,7 @@ import type {
   StopCause,
 } from "./raft/options.ts";
 import { serveJoin } from "./raft/peers/adapters/join-server.ts";
+import { ReadApi } from "./read-api/read-api-server.ts";
 import type { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
 import { checkMayManage } from "./store/managers-level.ts";
 import { onChange } from "./store/on-change.ts";
@@ -277,14 +279,13 @@ class Manager implements RunningManager {
       this.#store.view((tx) => checkMayManage(tx, "this node", version)),
     );
     serveConsistency(server, consistency);
-    port.serve(server);
     const plans = new PlanThreads({
       ...common,
       nodeId: this.nodeId,
       image: () => this.#store.image(),
     });
     this.#closers.push(() => plans.closeAll());
-    const gateway = createGateway({
+    const ports: GatewayPorts = {
       ...common,
       control,
       plans,
@@ -296,9 +297,11 @@ class Manager implements RunningManager {
       image: () => this.#store.image(),
       issuerOf,
       now,
-    });
+    };
+    new ReadApi(ports, clock).register(server);
+    port.serve(server);
     const upgrade = createStreamGateway({ ...common, taskStreams });
-    await this.#openGateway(gateway, upgrade);
+    await this.#openGateway(createGateway(ports), upgrade);
     const { onUnlockKey } = this.#options;
     const { unlockKey } = this.#identity;
     const { signal: life } = this.#life;

@@ -11,6 +11,7 @@ import type { TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import type { Rng } from "../../shared/rng.ts";
+import type { TaskSockets } from "../api-sockets/task-sockets-driver.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import {
   type ContainerNetworking,
@@ -31,6 +32,8 @@ import { TaskVolumes, type VolumeHost } from "./volumes-driver.ts";
 export interface TaskHost extends VolumeHost {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
+  /** Absent in simulations. */
+  readonly sockets?: Pick<TaskSockets, "give" | "start"> | undefined;
   readonly rng: Rng;
   readonly logger: Logger;
   /** Aborts when the agent stops. */
@@ -309,17 +312,19 @@ export class TaskLoop {
   }
 
   #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {
-    const { runtime } = this.#host;
+    const { runtime, sockets } = this.#host;
+    const start = (): Promise<Observed> => runtime.start(this.id, signal);
     const executors: { [K in SlottedStep["kind"]]: () => Promise<Observed | undefined> } = {
       inspect: () => runtime.inspect(this.id, signal),
       prepare: async () => {
         const networking = this.#attached;
-        const runnable = this.#host.runnable(this.id);
+        const written = this.#host.runnable(this.id);
+        const runnable = sockets === undefined ? written : await sockets.give(written, signal);
         const onProgress = (text: string): void => this.#showProgress(text, signal);
         const prepared = { ...runnable, ...(networking && { networking }), onProgress };
         return await (this.#volumes ?? runtime).prepare(prepared, signal);
       },
-      start: () => runtime.start(this.id, signal),
+      start: () => sockets?.start(this.id, start) ?? start(),
       stop: async () => {
         const { signal: stopSignal, graceMs } = this.#host.stopOf(this.id);
         await runtime.stop(this.id, stopSignal, graceMs, signal);

@@ -13,6 +13,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Rng } from "../../shared/rng.ts";
+import type { TaskSockets } from "../api-sockets/task-sockets-driver.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import type { MeasuredTask } from "../stats/container-metrics.ts";
@@ -26,6 +27,8 @@ export interface TaskWorkerOptions {
   readonly runtime: Runtime;
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
+  /** Absent in simulations. */
+  readonly sockets?: TaskSockets | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -117,6 +120,7 @@ export class TaskWorker {
       onForgotten: (id) => {
         this.#loops.delete(id);
         this.#stopping.delete(id);
+        this.#options.sockets?.remove(id);
         this.#save({ kind: "gone", id });
       },
     };
@@ -238,6 +242,7 @@ export class TaskWorker {
       loop.found(observed);
       loop.release();
     }
+    if (listed !== undefined) this.#options.sockets?.keepOnly((id) => this.#loops.has(id));
   }
 
   async #list(): Promise<ReadonlyMap<TaskId, Observed> | undefined> {

@@ -61,6 +61,8 @@ export const RULES: Rules = {
   },
   // Pieces of 256 KB. The handler accepts only the node of the task.
   taskStreamsService: { open: node(1 * MB) },
+  // The handler answers only a node that holds a task with the label skep.api=read.
+  readApiService: { get: node(8 * KB) },
   resourceAllocatorService: { attachNetwork: node(16 * KB), detachNetwork: node(1 * KB) },
   // The names of 100 objects that differ, or of some thousand ranges of ids.
   consistencyService: { examine: manager(2 * MB), repair: manager(16 * KB) },

@@ -17,7 +17,7 @@ const fieldOf = (label: string): string => `Labels[${show(label)}]`;
 export function checkServiceLabels(spec: ServiceSpec, stored: ServiceSpec = {}): void {
   for (const [label, value] of Object.entries(spec.Labels ?? {})) {
     const before = stored.Labels?.[label];
-    const meant = before === undefined ? nearMissOf(label) : undefined;
+    const meant = before === undefined ? nearMissOf(label, value) : undefined;
     if (meant !== undefined) refuse(fieldOf(label), `unknown label: did you mean ${meant}?`);
     const problem = labelProblem(spec, label);
     const isOld = value === before && labelProblem(stored, label) !== undefined;

@@ -3,6 +3,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "../store/types.ts";
 import { volumeWarnings } from "../volumes/warnings.ts";
+import { checkApiAccess } from "./api-rules.ts";
 import { ignoredOptionWarnings } from "./ignored-options.ts";
 import { labelWarnings } from "./label-rules.ts";
 import { checkPorts, checkReferences } from "./service-references.ts";
@@ -22,6 +23,7 @@ export type ServiceCheck = (
 
 export const checkService: ServiceCheck = (tx, spec, stored) => {
   checkReferences(tx, spec);
+  checkApiAccess(spec, stored?.spec);
   checkPorts(tx, spec, stored?.id);
   const warnings = volumeWarnings(tx, spec, stored);
   const ignored = ignoredOptionWarnings(tx, spec, stored?.spec);

@@ -88,6 +88,8 @@ export interface GatewayPorts extends MemoryOption {
   readonly plans?: Plans;
   /** A plan has no other managers. */
   readonly consistency?: Consistency;
+  /** True if the caller passes the read barrier itself, before each request. */
+  readonly passesBarrier?: boolean;
   readonly details: () => RaftDetails;
   readonly image: () => StateImage;
   readonly issuerOf: (rootCertPem: string) => IssuerInfo;

@@ -82,6 +82,7 @@ export async function read<R>(
   signal: AbortSignal,
   look: (tx: ReadTx) => R,
 ): Promise<R> {
+  if (ports.passesBarrier === true) return ports.store.view(look);
   try {
     await ports.consensus.readBarrier(withTimeout(signal, REQUEST_TIMEOUT_MS));
   } catch (error) {

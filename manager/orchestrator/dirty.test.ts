@@ -37,6 +37,7 @@ describe("changes that replace tasks", () => {
     ["a further argument", container({ Args: ["a"] }), container({ Args: ["a", "b"] })],
     ["an argument that is empty", container({ Args: [] }), container({ Args: [""] })],
     ["no stop grace period", container({}), container({ StopGracePeriod: 0 })],
+    ["the label skep.api", {}, { Labels: { "skep.api": "read" } }],
     ["a published port", {}, { EndpointSpec: { Ports: [{ TargetPort: 80 }] } }],
   ])("%s", (_name, before, after) => {
     expect(compareSpecs(before, after)).toBe("task");

@@ -3,6 +3,7 @@
  * the task's node decides.
  */
 import { cached } from "../../shared/cached.ts";
+import { apiAccessOf } from "../../shared/domain/api-access.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -11,6 +12,8 @@ export type SpecChange = "none" | "placement" | "task";
 
 export function compareSpecs(task: ServiceSpec, current: ServiceSpec): SpecChange {
   if (!deepEqual(task.EndpointSpec ?? {}, current.EndpointSpec ?? {})) return "task";
+  // A container keeps the socket that it was created with.
+  if (apiAccessOf(task) !== apiAccessOf(current)) return "task";
   const { Placement: was, ...old } = task.TaskTemplate ?? {};
   const { Placement: is, ...wanted } = current.TaskTemplate ?? {};
   // A template without networks uses the service's.

@@ -35,6 +35,8 @@ export interface Context {
   readonly networkDrivers: readonly string[];
   /** At least one of its networks is. */
   readonly encrypted: boolean;
+  /** True if the service has the label `skep.api=read`. */
+  readonly readsApi?: boolean;
 }
 
 export interface Filter<Demand> {

@@ -30,3 +30,12 @@ test("a newer field keeps its task off older workers, and is named", () => {
     "the field ContainerSpec.User needs feature level 3, and it runs Skep 0.2.0 (level 2)",
   );
 });
+
+test("skep.api=read keeps a task off workers that would give it the engine's socket", () => {
+  const demand = filter.demand({}, { ...CONTEXT, readsApi: true }) ?? expect.unreachable();
+  expect(["0.2.0", "0.3.0"].map((one) => filter.refuses(demand, worker(one)))).toEqual([
+    true,
+    false,
+  ]);
+  expect(filter.detail(demand, worker("0.2.0"))).toContain("the label skep.api=read needs");
+});

@@ -1,6 +1,6 @@
 /**
- * Keeps a task off agents that would ignore a field of its spec. Labels of services need no level
- * of a worker, because managers act on them.
+ * Keeps a task off agents that would ignore a field of its spec, or the label `skep.api=read`. Other
+ * labels of services need no level of a worker, because managers act on them.
  */
 import type { Shape } from "../../shared/document.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
@@ -13,12 +13,17 @@ import {
 } from "../../shared/feature-level.ts";
 import type { Filter } from "./filters.ts";
 
+/** An older agent would mount the engine's own socket. */
+const READ_API: Feature = { name: "the label skep.api=read", level: 3, path: [] };
+
 /** @param shape of a task's spec */
 export function levelFilter(shape: Shape): Filter<Feature> {
   const newestFirst = featuresOfShape(shape).toSorted((a, b) => b.level - a.level);
   return {
     name: "level",
-    demand: (spec: TaskSpec) => newestFirst.find((feature) => valuesOf(spec, feature).length > 0),
+    demand: (spec: TaskSpec, { readsApi }) =>
+      newestFirst.find((feature) => valuesOf(spec, feature).length > 0) ??
+      (readsApi ? READ_API : undefined),
     refuses: ({ level }, { node }) => levelOf(node) < level,
     phrase: (nodes) => `Skep is too old for this task on ${nodes}`,
     detail: ({ name, level }, { node }) =>

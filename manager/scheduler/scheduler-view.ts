@@ -4,7 +4,9 @@
  * A task is pending (waits for a node), preassigned (pending, but created for a node) or holding
  * (uses its node's resources). New and ended tasks are not kept.
  */
+
 import type { Instant } from "../../shared/clock.ts";
+import { apiAccessOf } from "../../shared/domain/api-access.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
@@ -319,6 +321,7 @@ export class SchedulerView {
       networkDrivers: networks.map(({ Driver = "" }) => Driver),
       encrypted:
         networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
+      readsApi: service !== undefined && apiAccessOf(service) === "read",
     });
   }
 

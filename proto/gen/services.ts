@@ -65,6 +65,12 @@ export const raftService: {
   join: method("/skep.v1.Raft/Join", skep.v1.RaftJoinRequest, skep.v1.RaftJoinResponse, false, false),
 };
 
+export const readApiService: {
+  readonly get: Method<skep.v1.ReadApiRequest.$Properties, skep.v1.ReadApiChunk.$Properties>;
+} = {
+  get: method("/skep.v1.ReadApi/Get", skep.v1.ReadApiRequest, skep.v1.ReadApiChunk, true, true),
+};
+
 export const resourceAllocatorService: {
   readonly attachNetwork: Method<skep.v1.AttachNetworkRequest.$Properties, skep.v1.AttachNetworkResponse.$Properties>;
   readonly detachNetwork: Method<skep.v1.DetachNetworkRequest.$Properties, skep.v1.DetachNetworkResponse.$Properties>;

@@ -6735,6 +6735,80 @@ export namespace skep {
             type $Shape = skep.v1.RaftJoinResponse.$Properties;
         }
 
+        interface IReadApiRequest extends skep.v1.ReadApiRequest.$Properties {
+        }
+
+        class ReadApiRequest {
+
+            constructor(properties?: skep.v1.ReadApiRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            target: string;
+
+            static create(properties: skep.v1.ReadApiRequest.$Shape): skep.v1.ReadApiRequest & skep.v1.ReadApiRequest.$Shape;
+            static create(properties?: skep.v1.ReadApiRequest.$Properties): skep.v1.ReadApiRequest;
+
+            static encode(message: skep.v1.ReadApiRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadApiRequest & skep.v1.ReadApiRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ReadApiRequest {
+
+            interface $Properties {
+
+                target?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ReadApiRequest.$Properties;
+        }
+
+        interface IReadApiChunk extends skep.v1.ReadApiChunk.$Properties {
+        }
+
+        class ReadApiChunk {
+
+            constructor(properties?: skep.v1.ReadApiChunk.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            data: Uint8Array;
+
+            end: boolean;
+
+            static create(properties: skep.v1.ReadApiChunk.$Shape): skep.v1.ReadApiChunk & skep.v1.ReadApiChunk.$Shape;
+            static create(properties?: skep.v1.ReadApiChunk.$Properties): skep.v1.ReadApiChunk;
+
+            static encode(message: skep.v1.ReadApiChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadApiChunk & skep.v1.ReadApiChunk.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ReadApiChunk {
+
+            interface $Properties {
+
+                data?: (Uint8Array|null);
+
+                end?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ReadApiChunk.$Properties;
+        }
+
         interface ITaskStreamChunk extends skep.v1.TaskStreamChunk.$Properties {
         }
 

@@ -51,6 +51,7 @@ export const REBALANCE_LABEL = "skep.rebalance";
 export const AFTER_LABEL = "skep.after";
 export const FAILOVER_LABEL = "skep.failover";
 export const VOLUME_LABEL = "skep.volume";
+export const API_LABEL = "skep.api";
 
 export const SERVICE_LABELS: Readonly<Record<string, LabelRule>> = {
   ...NETWORK_LABELS,
@@ -71,6 +72,7 @@ export const SERVICE_LABELS: Readonly<Record<string, LabelRule>> = {
     level: 3,
   },
   [VOLUME_LABEL]: { ...oneOf("home", "anywhere", "shared"), level: 3 },
+  [API_LABEL]: { ...oneOf("read", "engine"), level: 3 },
   [AFTER_LABEL]: {
     expected: `SERVICE:CONDITION,… with the conditions ${CONDITIONS.join(", ")}`,
     accepts: (value) => parseAfter(value) !== undefined,

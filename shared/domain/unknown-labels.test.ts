@@ -37,6 +37,12 @@ test.each([
   expect(nearMissOf(label)).toBeUndefined();
 });
 
+test("a slip in a very short name counts only beside a value of the known label", () => {
+  expect(nearMissOf("skep.app", "shop")).toBeUndefined();
+  expect(nearMissOf("skep.app", "read")).toBe("skep.api");
+  expect(nearMissOf("SKEP_API", "readonly")).toBe("skep.api");
+});
+
 test.each([
   ["skep.schedule", ". Did you mean skep.cron?"],
   ["skep.depends_on", ". Did you mean skep.after?"],

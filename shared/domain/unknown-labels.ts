@@ -3,6 +3,8 @@ import { LABEL_PREFIX, SERVICE_LABELS } from "./service-labels.ts";
 
 /** Shorter names allow one slip. With two, `skep.core` would count as `skep.cron`. */
 const TWO_SLIPS_FROM = 8;
+/** Shorter names allow a slip only beside a value of the known label: `skep.app` is no typo. */
+const ONE_SLIP_FROM = 4;
 /** Only swapped letters: `step.cron` and `keep.volume` are other people's labels. */
 const PREFIX = /^(?:skep|ksep|sekp|skpe)/;
 /** What people type for a label whose name they do not remember. */
@@ -24,11 +26,12 @@ export function isUnknownLabel(label: string): boolean {
 }
 
 /** Returns the known label that `label` misspells, as `skep.corn` and `SKEP_CRON` do. */
-export function nearMissOf(label: string): string | undefined {
+export function nearMissOf(label: string, value = ""): string | undefined {
   if (Object.hasOwn(SERVICE_LABELS, label) || !PREFIX.test(lettersOf(label))) return undefined;
   const given = nameOf(label);
   const near = KNOWN.flatMap(({ label: known, name }) => {
-    const most = name.length < TWO_SLIPS_FROM ? 1 : 2;
+    const isTooShort = name.length < ONE_SLIP_FROM && !SERVICE_LABELS[known]?.accepts(value);
+    const most = isTooShort ? 0 : name.length < TWO_SLIPS_FROM ? 1 : 2;
     if (Math.abs(name.length - given.length) > most) return [];
     const slips = slipsBetween(given, name);
     return slips > most ? [] : [{ known, slips }];

@@ -100,6 +100,16 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     });
   });
 
+  test("an old worker gets no task with skep.api=read", async () => {
+    const read = ["--label", "skep.api=read", "--constraint", "node.role==worker"];
+    await manager(2).dockerOk(...CREATE.slice(0, -1), "proxy", ...read, ...SLEEP);
+    const errors = ["service", "ps", "--no-trunc", "--format", "{{.Error}}", "proxy"];
+    await eventually("the task says why it waits", WAIT_MS, async () =>
+      (await manager(2).dockerOk(...errors)).includes("Skep is too old for this task on 1 node"),
+    );
+    await manager(2).dockerOk("service", "rm", "proxy");
+  });
+
   test("an old worker runs the service, and is not promoted", async () => {
     expect(await manager(2).skepOk("info")).toMatch(/^Level: +3$/m);
     const tasks = ["service", "ps", "--format", "{{.Node}} {{.CurrentState}}", "db"];

@@ -149,6 +149,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await here("tar", "-C", layOutBusybox(machine.folder), "-cf", tree, ".");
     await machine.runOk("docker", "import", tree, "web:1");
     const service = ["service", "create", "--detach", "--name", "web", "--publish", "8080:8080"];
+    service.push("--mount", "type=bind,source=/var/run/docker.sock,target=/docker.sock");
     await machine.runOk("docker", ...service, "web:1", "httpd", "-f", "-p", "8080", "-h", "/www");
     await answers();
 
@@ -167,6 +168,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await machine.runOk("curl", "--silent", "--fail", "http://127.0.0.1:9400/healthz");
     expect(await containers()).toBe(before);
     await answers();
+    const pid = await machine.runOk("docker", "inspect", "--format", "{{.State.Pid}}", before);
+    const asTask = ["-H", `unix:///proc/${pid}/root/docker.sock`];
+    expect(await machine.runOk("docker", ...asTask, "node", "ls", "--quiet")).toBe(nodeId);
   });
 
   test("configuration and state stay until the package is purged", async () => {

@@ -1,12 +1,24 @@
-import { expect, test } from "vitest";
-import { WEB_IMAGE } from "../lib/engine.ts";
-import { on, type Site } from "./site.ts";
+/** Tasks that mount /var/run/docker.sock. */
+import { beforeAll } from "vitest";
+import { loadProgramImage } from "../lib/hosts/program-image.ts";
+import type { Site } from "./site.ts";
+import { CLIENT_IMAGE } from "./sockets/client.ts";
+import { fullApi } from "./sockets/full-api.ts";
+import { programs } from "./sockets/programs.ts";
+import { readApi } from "./sockets/read-api.ts";
 
 export function sockets(site: Site): void {
-  test("a task runs behind the firewall", async () => {
-    await site.create("web", ...on(site.guarded), WEB_IMAGE);
-    await site.running("web", 1);
-    const container = await site.container(site.guarded, "web");
-    expect((await site.exec(site.guarded, container, "echo up")).stdout).toBe("up\n");
-  });
+  beforeAll(
+    () =>
+      loadProgramImage(
+        [site.manager, site.guarded],
+        CLIENT_IMAGE,
+        ["docker"],
+        ['CMD ["sleep","1d"]'],
+      ),
+    120_000,
+  );
+  fullApi(site);
+  readApi(site);
+  programs(site);
 }

@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import {
   controlService,
+  readApiService,
   resourceAllocatorService,
   taskStreamsService,
 } from "../../proto/gen/services.ts";
@@ -81,6 +82,45 @@ describe("a worker that lies", () => {
     expect((await cluster.named("worker-1").docker("top", "target.1")).code).toBe(1);
     expect(await manager.dockerOk("top", "target.1")).toContain("sleep 100000");
     await manager.dockerOk("service", "rm", "target");
+  });
+
+  test("reads the cluster only while the managers want its task with skep.api=read", async () => {
+    const read = (target: string) => {
+      const call = channel.open(readApiService.get);
+      const answer = { text: "", hasBegun: false, code: "" };
+      call.onMessage(({ data, end }) => {
+        answer.hasBegun = true;
+        answer.text += Buffer.from(data ?? []).toString();
+        if (end) call.end();
+      });
+      const ended = new Promise<typeof answer>((resolve) =>
+        call.onClose((error) => resolve({ ...answer, code: error?.code ?? "OK" })),
+      );
+      call.send({ target });
+      return { answer, ended };
+    };
+    const refused = { text: "", code: "PERMISSION_DENIED" };
+    pose();
+    expect(await read("/services").ended).toMatchObject(refused);
+    const create = ["service", "create", "--detach", "--name", "proxy", "--env", "KEY=hunter2"];
+    const reads = ["--label", "skep.api=read", "--constraint", `node.id==${nodeId}`];
+    await manager.dockerOk(...create, ...reads, "host", "sleep", "100000");
+    const { text } = await eventually("the node holds the task", SOON_MS, async () => {
+      const answer = await read("/services/proxy").ended;
+      return answer.code === "OK" && answer;
+    });
+    expect(text).toContain('"Name":"proxy"');
+    expect(text).not.toMatch(/hunter2|sleep/);
+    for (const target of ["/swarm", "/secrets", "/services/proxy/logs?stdout=1"]) {
+      expect(await read(target).ended).toMatchObject(refused);
+    }
+    const events = read("/events");
+    await eventually("the stream is open", SOON_MS, () => events.answer.hasBegun);
+    // The node never reports that the task has ended.
+    await manager.dockerOk("service", "scale", "--detach", "proxy=0");
+    expect((await events.ended).code).toBe("PERMISSION_DENIED");
+    expect(await read("/nodes").ended).toMatchObject(refused);
+    await manager.dockerOk("service", "rm", "proxy");
   });
 
   test("gets no tasks pinned to another node's hostname", async () => {

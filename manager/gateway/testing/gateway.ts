@@ -14,7 +14,7 @@ import { newMeta } from "../../store/new-meta.ts";
 import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { createGateway } from "../gateway-server.ts";
-import type { SwarmEvent } from "../ports.ts";
+import type { GatewayPorts, SwarmEvent } from "../ports.ts";
 
 export const NODE_ID: NodeId = "node0000000000000000000m1" as NodeId;
 export const CLUSTER_ID: ClusterId = "cluster000000000000000001" as ClusterId;
@@ -22,6 +22,7 @@ const START_MS = 1_700_000_000_000;
 
 export interface GatewayForTest {
   readonly listener: RequestListener;
+  readonly ports: GatewayPorts;
   readonly store: RaftStore;
   readonly consensus: LoopbackConsensus;
   readonly control: Control;
@@ -125,7 +126,7 @@ export async function gatewayForTest(): Promise<GatewayForTest> {
     sendTaskStream: () => false,
     now,
   });
-  const listener = createGateway({
+  const ports: GatewayPorts = {
     store,
     consensus,
     control,
@@ -139,7 +140,7 @@ export async function gatewayForTest(): Promise<GatewayForTest> {
     }),
     logger: silentLogger,
     now,
-  });
+  };
   await store.update((tx) => {
     tx.create("cluster", clusterForTest());
     tx.create(
@@ -151,5 +152,5 @@ export async function gatewayForTest(): Promise<GatewayForTest> {
       }),
     );
   });
-  return { listener, store, consensus, control, lines, events };
+  return { listener: createGateway(ports), ports, store, consensus, control, lines, events };
 }

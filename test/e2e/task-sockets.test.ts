@@ -1,0 +1,132 @@
+/** The Docker sockets of tasks on every runtime, while daemons and leaders come and go. */
+import { writeFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { BUSYBOX_IMAGE } from "../lib/engine.ts";
+import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { unavailable } from "../lib/machine.ts";
+import { eventually } from "../lib/wait.ts";
+import { LONG, on } from "../scenarios/site.ts";
+import { bind, SOCKET } from "../scenarios/sockets/client.ts";
+
+const WAIT_MS = 60_000;
+const ENGINES = ["docker-28", "podman", "docker-20", "none"] as const;
+const READ = ["--label", "skep.api=read"];
+
+// SCENARIOS_LONG=1 runs it: it takes minutes.
+describe.skipIf(!LONG || unavailable(...HOSTS_NEED))("task sockets", { timeout: 240_000 }, () => {
+  let hosts: Hosts;
+
+  beforeAll(async () => {
+    hosts = await startHosts({ count: 4, managers: 3, engine: ENGINES });
+    await hosts.first.runOk("mkdir", "-p", "/etc/docker");
+    writeFileSync(hosts.first.file("/etc/docker/daemon.json"), '{"live-restore": true}');
+    await hosts.first.stopEngine();
+    await hosts.first.startEngine();
+    await hosts.node(1).runOk("rm", SOCKET); // Podman has no such file
+    hosts.image();
+    await hosts.init();
+  }, 600_000);
+  afterAll(() => hosts?.stop());
+
+  async function create(name: string, host: Host, ...flags: readonly string[]): Promise<void> {
+    const image = host === hosts.node(3) ? "host" : BUSYBOX_IMAGE;
+    const quick = ["--detach", "--no-resolve-image", "--stop-signal", "SIGKILL", "--read-only"];
+    const all = ["--name", name, ...quick, ...on(host), ...flags];
+    await hosts.first.dockerOk("service", "create", ...all, image, "sleep", "100000");
+  }
+
+  /** Returns the path of the socket as the service's running task sees it. */
+  function socketOf(service: string): Promise<string> {
+    return eventually(`${service} runs`, WAIT_MS, async () => {
+      const filters = JSON.stringify({ service: [service] });
+      const tasks = await hosts.first.api<
+        { Status: { State: string; ContainerStatus?: { PID: number } } }[]
+      >("/tasks", { query: { filters } });
+      const running = tasks.find(({ Status }) => Status.State === "running");
+      if (running === undefined) throw new Error(JSON.stringify(tasks.map((one) => one.Status)));
+      return `/proc/${running.Status.ContainerStatus?.PID}/root${SOCKET}`;
+    });
+  }
+
+  function get(host: Host, socket: string, path: string): Promise<string> {
+    return host.runOk("curl", "-sS", "--fail-with-body", "--unix-socket", socket, `http://api${path}`);
+  }
+
+  function answers(host: Host, socket: string, path: string): Promise<boolean> {
+    return eventually(`${host.name} answers ${path}`, WAIT_MS, async () =>
+      (await get(host, socket, path)).includes("NodeID"),
+    );
+  }
+
+  test.each(ENGINES.map((engine, at) => [engine, at] as const))(
+    "on %s both kinds of socket outlast skepd",
+    async (_engine, at) => {
+      const host = hosts.node(at);
+      await create(`full-${at}`, host, ...bind(SOCKET, `${SOCKET},readonly`));
+      await create(`read-${at}`, host, ...READ);
+      const [full, read] = [await socketOf(`full-${at}`), await socketOf(`read-${at}`)];
+      for (const end of [undefined, "stop", "crash"] as const) {
+        if (end !== undefined) {
+          await host[end]();
+          await host.start();
+        }
+        await answers(host, full, "/info");
+        await answers(host, read, "/tasks");
+        expect(await get(host, full, "/info")).toContain('"LocalNodeState":"active"');
+        await expect(get(host, read, "/secrets")).rejects.toThrow("403");
+      }
+    },
+  );
+
+  test("skep.api=engine finds Podman's socket under Docker's path", async () => {
+    await create("own", hosts.node(1), "--label", "skep.api=engine", ...bind(SOCKET));
+    expect(await get(hosts.node(1), await socketOf("own"), "/version")).not.toContain("Skep");
+  });
+
+  test("a socket outlasts an engine with live-restore, and then skepd", async () => {
+    const { first } = hosts;
+    const socket = await socketOf("full-0");
+    await first.stopEngine();
+    await first.startEngine();
+    await first.crash();
+    await first.start();
+    await answers(first, socket, "/tasks");
+    expect(await get(first, socket, "/containers/json")).toContain("full-0.1");
+  });
+
+  test("a task that one skepd prepared and the next one started outlasts that too", async () => {
+    const { first } = hosts;
+    await create("late", first, "--restart-delay", "15s", ...bind(SOCKET));
+    await socketOf("late");
+    await first.dockerOk("kill", "late.1");
+    const created = ["ps", "-aq", "--filter", "status=created", "--filter", "name=late"];
+    await eventually("the next task is ready", WAIT_MS, async () => (await first.engine(...created)) !== "");
+    await first.crash();
+    await first.start();
+    const socket = await socketOf("late");
+    await answers(first, socket, "/tasks");
+    await first.crash();
+    await first.start();
+    await answers(first, socket, "/tasks");
+  });
+
+  test("a worker's task reads on, whichever manager is cut off", async () => {
+    const worker = hosts.node(3);
+    const socket = await socketOf("read-3");
+    for (const manager of hosts.nodes.slice(0, 3)) {
+      manager.cut();
+      expect(await get(worker, socket, "/nodes")).toContain(manager.name);
+      manager.heal();
+      await eventually(`${manager.name} is back`, WAIT_MS, () => manager.dockerOk("node", "ls"));
+    }
+  });
+
+  test("a slow reader gets the whole of a long answer", async () => {
+    const labels = ["a", "b", "c"].flatMap((key) => ["--label", `${key}=${"x".repeat(100_000)}`]);
+    const worker = hosts.node(3);
+    for (let at = 0; at < 8; at++) await create(`big-${at}`, worker, "--replicas", "0", ...labels);
+    const curl = `curl -sS --fail --limit-rate 1M --unix-socket ${await socketOf("read-3")}`;
+    const names = await worker.runOk("sh", "-c", `${curl} http://api/services | grep -o big-.`);
+    expect(names.split("\n")).toHaveLength(8);
+  });
+});
