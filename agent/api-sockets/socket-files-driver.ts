@@ -62,6 +62,7 @@ export class SocketFiles {
 
   /** Makes the folder a shared mount, unless it lies on one, as it does under systemd. */
   async ensureShared(): Promise<void> {
+    if (!this.#isRoot) throw new Error("skepd is not root");
     const folder = this.#folder;
     const mounts = await run("findmnt", "--noheadings", "--output", "PROPAGATION", "-T", folder);
     if (mounts.trim().split("\n").at(-1)?.includes("shared")) return;

@@ -63,6 +63,7 @@ export class TaskSockets {
       const [id, kind] = name.split(".") as [TaskId, string?];
       const server = this.#options.createServer(kind === "full" ? "full" : "read");
       this.#sockets.set(id, { name, server });
+      this.#isShared ??= await this.#share();
       try {
         await this.#files.createCover(server, name);
         await this.#files.cover(name);

@@ -1,6 +1,9 @@
 # Like prometheus.yml, but with Prometheus' Docker Swarm discovery in all three roles, as set up
-# for Docker Swarm: it reads the Docker API of a manager. Point `host` at a manager's socket, or at
-# a TCP listener that is protected by TLS.
+# for Docker Swarm. It is written for a Prometheus that runs as a task, on any node, of a service
+# with the label skep.api=read: skepd answers such a task at /var/run/docker.sock.
+#
+# Outside a task that path is the engine, which is in no swarm. Run Prometheus on a manager then,
+# and change each `host` to unix:///run/skep/skep.sock.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -62,7 +62,7 @@ async function world(source?: EventSource) {
     const status = { state: "ready", message: HIDDEN, addr: "192.0.2.2" } as const;
     for (const id of ["w1", "w2"]) tx.create("node", { ...node(id), status });
     const spec = { Name: "net", Options: DRIVER.Options, IPAM: { Options: DRIVER.Options } };
-    tx.create("network", { id: NETWORK, meta: META, spec });
+    tx.create("network", { id: NETWORK, meta: META, spec, pendingDelete: false });
     const updateStatus = { state: "paused", startedMs: 1, message: HIDDEN } as const;
     const db = { ...service("db", DB), previousSpec: DB, updateStatus };
     for (const one of [db, service("proxy", { Labels: { "skep.api": "read" } })]) {

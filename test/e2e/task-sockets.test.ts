@@ -49,7 +49,14 @@ describe.skipIf(!LONG || unavailable(...HOSTS_NEED))("task sockets", { timeout: 
   }
 
   function get(host: Host, socket: string, path: string): Promise<string> {
-    return host.runOk("curl", "-sS", "--fail-with-body", "--unix-socket", socket, `http://api${path}`);
+    return host.runOk(
+      "curl",
+      "-sS",
+      "--fail-with-body",
+      "--unix-socket",
+      socket,
+      `http://api${path}`,
+    );
   }
 
   function answers(host: Host, socket: string, path: string): Promise<boolean> {
@@ -100,7 +107,11 @@ describe.skipIf(!LONG || unavailable(...HOSTS_NEED))("task sockets", { timeout: 
     await socketOf("late");
     await first.dockerOk("kill", "late.1");
     const created = ["ps", "-aq", "--filter", "status=created", "--filter", "name=late"];
-    await eventually("the next task is ready", WAIT_MS, async () => (await first.engine(...created)) !== "");
+    await eventually(
+      "the next task is ready",
+      WAIT_MS,
+      async () => (await first.engine(...created)) !== "",
+    );
     await first.crash();
     await first.start();
     const socket = await socketOf("late");

@@ -93,9 +93,9 @@ export function programs(site: Site): void {
     });
   }
 
-  describe.runIf(LONG && !lacksConda("traefik"))("Traefik and Prometheus", () => {
+  describe.skipIf(lacksConda("traefik"))("Traefik and Prometheus", () => {
     beforeAll(async () => {
-      const hosts = [site.manager, site.guarded];
+      const hosts = LONG ? [site.manager, site.guarded] : [site.guarded];
       await loadProgramImage(hosts, IMAGE, [condaProgram("traefik"), "prometheus"]);
       const often = readFileSync(SHIPPED, "utf8").replaceAll(
         /^( +)role: .*/gm,
@@ -110,7 +110,7 @@ export function programs(site: Site): void {
       );
     }, TEST_MS);
 
-    test("work on the manager", { timeout: TEST_MS }, async () => {
+    test.runIf(LONG)("work on the manager", { timeout: TEST_MS }, async () => {
       const group = await site.manager.runOk("stat", "-L", "-c", "%g", "/var/run/docker.sock");
       await discovers(site.manager, "", group);
     });
