@@ -1,7 +1,7 @@
 /** The Docker sockets of tasks on every runtime, while daemons and leaders come and go. */
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { BUSYBOX_IMAGE } from "../lib/engine.ts";
+import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
@@ -23,7 +23,7 @@ describe.skipIf(!LONG || unavailable(...HOSTS_NEED))("task sockets", { timeout: 
     await hosts.first.stopEngine();
     await hosts.first.startEngine();
     await hosts.node(1).runOk("rm", SOCKET); // Podman has no such file
-    hosts.image();
+    for (const host of hosts.nodes.slice(0, 3)) buildTestImages(host.engineAddress);
     await hosts.init();
   }, 600_000);
   afterAll(() => hosts?.stop());
