@@ -21,8 +21,15 @@ export interface NetworkDiagnosis {
   readonly leftOut?: readonly LeftOut[];
   /** Absent: none, or another agent runs it. */
   readonly names?: NameServerStatus;
+  /** Running containers whose namespaces this agent has programmed. */
+  readonly containers?: readonly TaskProcess[];
   readonly closedPorts?: readonly { readonly port: string; readonly reason: string }[];
   readonly encryption?: EncryptionStatus;
+}
+
+export interface TaskProcess {
+  readonly taskId: TaskId;
+  readonly pid: number;
 }
 
 export interface EncryptionStatus {
@@ -39,8 +46,8 @@ export interface EncryptionStatus {
 
 export interface NameServerStatus {
   readonly running: boolean;
-  readonly addresses: readonly string[];
-  readonly failed: readonly { readonly address: string; readonly reason: string }[];
+  /** Why the last server did not start, else empty. */
+  readonly failing: string;
 }
 
 export type NetworkDescription = Pick<

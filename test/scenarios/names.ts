@@ -1,12 +1,13 @@
-import { expect, test } from "vitest";
-import { WEB_IMAGE } from "../lib/engine.ts";
-import { on, type Site } from "./site.ts";
+/** Names resolve as in Swarm, behind any firewall, and leave port 53 to others. */
+import { beforeAll } from "vitest";
+import { Askers } from "./names/askers.ts";
+import { behindFirewalls } from "./names/firewalls.ts";
+import { port53 } from "./names/port-53.ts";
+import type { Site } from "./site.ts";
 
 export function names(site: Site): void {
-  test("a task runs behind the firewall", async () => {
-    await site.create("web", ...on(site.guarded), WEB_IMAGE);
-    await site.running("web", 1);
-    const container = await site.container(site.guarded, "web");
-    expect((await site.exec(site.guarded, container, "echo up")).stdout).toBe("up\n");
-  });
+  const askers = new Askers(site);
+  beforeAll(() => askers.start(), 120_000);
+  behindFirewalls(site, askers);
+  port53(site, askers);
 }

@@ -2,19 +2,20 @@
 import { connect } from "node:net";
 import { messageOf } from "../../../shared/errors.ts";
 import type { NodeId } from "../../../shared/ids.ts";
-import { packageFile } from "../../../shared/node/package-file.ts";
 import { type CommandOutcome, enterProcess, NetCommands } from "../kernel/commands-driver.ts";
 import type { LinkView } from "../kernel/links.ts";
 import { bridgeName, vxlanName } from "../kernel/names.ts";
 import { isIpv6 } from "../kernel/topology.ts";
 import type { NetworkModel } from "../model.ts";
-import type { EncryptionStatus, NameServerStatus, NetworkDiagnosis } from "../network.ts";
+import type { EncryptionStatus, NetworkDiagnosis } from "../network.ts";
 import { networkNamespaceOf } from "../network-namespace-driver.ts";
 import { type Overlay, overlaysOf } from "../segments.ts";
 import { parseDump } from "../tunnel/plan-tunnel.ts";
 import type { EncryptionFacts } from "./encryption.ts";
 import type { DoctorFacts, KernelFacts, NetworkFact, ProbeFact } from "./findings.ts";
 import { droppingChains } from "./firewall.ts";
+import type { Probe } from "./probe.ts";
+import { askFromContainers, probe } from "./probe-driver.ts";
 import { senderTo } from "./sender.ts";
 
 export interface DoctorOptions {
@@ -34,22 +35,26 @@ const SMALL_BYTES = 12;
 const HEADER_BYTES = 28;
 const HEADER6_BYTES = 48;
 const DEFAULT_PORT = 4789;
-const PROBE = packageFile("dist/agent/network/doctor/main.js");
 const HEALTHY = { lacking: "", failing: "", failed: [], leftOut: [], closedPorts: [] };
 
 export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> {
   const { runtime, engine, nodeAddr, nodeId, model, managers } = options;
-  const { names, encryption, ...diagnosis } = { ...HEALTHY, ...options.diagnose() };
+  const {
+    names,
+    encryption,
+    containers = [],
+    ...diagnosis
+  } = { ...HEALTHY, ...options.diagnose() };
   const hasKernel = runtime === "docker" && diagnosis.lacking === "";
   const host = new NetCommands(hasKernel ? enterProcess(networkNamespaceOf(engine).pid) : []);
   const signal = AbortSignal.timeout(BOUND_MS);
   const kernel = hasKernel ? await kernelFacts(options, host, signal) : undefined;
-  const wanted = [
-    ...(kernel === undefined ? [] : peerProbes(model, kernel)),
-    ...(names === undefined ? [] : ownProbes(model, names)),
-  ];
+  const wanted = kernel === undefined ? [] : peerProbes(model, kernel);
   const probes = await probe(wanted, host, signal);
+  const answering = probes.filter(({ ms }) => ms !== undefined).map(({ address }) => address);
+  const asked = await askFromContainers(model, containers, answering, signal);
   const probesOf = (id: string): readonly ProbeFact[] => probes.filter((one) => one.nodeId === id);
+  const serving = new Set([...model.members()].flatMap((one) => (one.ready ? one.nodeId : [])));
   const others = managers().filter((manager) => manager.nodeId !== nodeId);
   return {
     ...diagnosis,
@@ -62,8 +67,10 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
       name: peer.nodeId,
       addr: peer.addr,
       probes: probesOf(peer.nodeId),
+      serves: serving.has(peer.nodeId),
     })),
-    names: names && { ...names, probes: probesOf(OWN) },
+    names,
+    asked,
     encryption: encryption && (await encryptionFacts(encryption, model, signal)),
   };
 }
@@ -152,55 +159,33 @@ async function vxlanProblem(host: NetCommands, signal: AbortSignal): Promise<str
   return problem;
 }
 
-interface Wanted extends Omit<ProbeFact, "ms"> {
+interface Wanted extends Probe {
   readonly nodeId: string;
-  /** Empty: the kernel chooses. */
-  readonly from: string;
+  readonly network: string;
+  readonly bytes: number;
 }
-
-/** Node of this host's own name server. */
-const OWN = "";
 
 /** Sends each peer a small and a full-size packet on each network. */
 function peerProbes(model: NetworkModel, kernel: KernelFacts): readonly Wanted[] {
-  return [...model.peers()].flatMap(({ nodeId, gateways }) =>
+  // A node whose tasks are processes has no VXLAN device.
+  const plain = new Set([...model.members()].flatMap((one) => (one.hostAddr ? one.nodeId : [])));
+  const peers = [...model.peers()].filter(({ nodeId }) => !plain.has(nodeId));
+  return peers.flatMap(({ nodeId, gateways }) =>
     gateways.flatMap(({ networkId, addresses }) => {
       const network = model.network(networkId);
-      if (network === undefined || network.ingress) return [];
+      if (network === undefined) return [];
       const mtu = kernel.networks.find(({ name }) => name === network.name)?.mtu ?? 0;
       return addresses.flatMap((address) => {
         const from = senderTo(network, address);
         const full = mtu - (isIpv6(address) ? HEADER6_BYTES : HEADER_BYTES);
+        // Release 0.2.0 has no server on the ingress network, but its refusal also comes back.
+        const to = { nodeId, from, network: network.name, address, mayRefuse: network.ingress };
         return [SMALL_BYTES, full]
           .filter((bytes) => bytes >= SMALL_BYTES)
-          .map((bytes) => ({ nodeId, from, network: network.name, address, bytes }));
+          .map((bytes) => ({ ...to, bytes }));
       });
     }),
   );
-}
-
-function ownProbes(model: NetworkModel, names: NameServerStatus): readonly Wanted[] {
-  return [...model.networks()].flatMap(({ name, subnets }) =>
-    subnets
-      .filter(({ gateway }) => names.addresses.includes(gateway))
-      .map(({ gateway: address }) => ({
-        ...{ nodeId: OWN, from: "", network: name, address, bytes: SMALL_BYTES },
-      })),
-  );
-}
-
-async function probe(
-  probes: readonly Wanted[],
-  host: NetCommands,
-  signal: AbortSignal,
-): Promise<readonly (Wanted & ProbeFact)[]> {
-  if (probes.length === 0) return [];
-  const asked = JSON.stringify(
-    probes.map(({ from, address, bytes }) => ({ from, address, bytes })),
-  );
-  const answers = await host.must(process.execPath, [PROBE, asked], signal);
-  const times = JSON.parse(answers) as readonly (number | null)[];
-  return probes.map((one, at) => ({ ...one, ms: times[at] ?? undefined }));
 }
 
 function reach(addr: string): Promise<{ readonly addr: string; readonly reason: string }> {

@@ -35,6 +35,7 @@ const probe = (bytes: number, ms?: number) => ({
   bytes,
   ms,
 });
+const ASKED = { network: "front", name: "web", unanswered: [], reachesPeer: true };
 const WELL: DoctorFacts = {
   runtime: "docker",
   lacking: "",
@@ -46,7 +47,8 @@ const WELL: DoctorFacts = {
   kernel: KERNEL,
   managers: [{ addr: "192.0.2.2:2377", reason: "" }],
   peers: [{ name: "n2", addr: "192.0.2.2", probes: [probe(12, 1), probe(1422, 2)] }],
-  names: { running: true, addresses: ["10.0.1.2"], failed: [], probes: [probe(12, 1)] },
+  names: { running: true, failing: "" },
+  asked: [ASKED],
   closedPorts: [],
   encryption: undefined,
 };
@@ -119,21 +121,23 @@ test.each<[string, DoctorFacts, string]>([
   ],
   [
     "no name server",
-    { ...WELL, names: { running: false, addresses: [], failed: [], probes: [] } },
+    { ...WELL, names: { running: false, failing: "" } },
     "the name server does not run",
   ],
   [
-    "an address taken",
-    {
-      ...WELL,
-      names: {
-        running: true,
-        addresses: [],
-        failed: [{ address: "10.0.1.2", reason: "EADDRINUSE" }],
-        probes: [],
-      },
-    },
-    "cannot listen on 10.0.1.2, port 53: EADDRINUSE",
+    "a name server that cannot start",
+    { ...WELL, names: { running: false, failing: "unshare: Operation not permitted" } },
+    "does not run: unshare: Operation not permitted",
+  ],
+  [
+    "a container gets no answer",
+    { ...WELL, asked: [{ ...ASKED, unanswered: ["udp", "tcp"] }] },
+    "network front: a container here does not resolve web over UDP or TCP",
+  ],
+  [
+    "a container is cut off from a node that the host reaches",
+    { ...WELL, asked: [{ ...ASKED, reachesPeer: false }] },
+    "drops forwarded packets",
   ],
   [
     "a failing pass",
@@ -208,7 +212,7 @@ test("finds foreign firewall chains with a DROP policy", () => {
   expect(droppingChains(ruleset, "input")).toEqual(["chain inet filter c (policy drop)"]);
   const words = "chain inet filter c (policy drop) drops packets by default";
   expect(droppingChains(ruleset, "forward")).toEqual(["chain inet filter c (policy drop)"]);
-  const facts = withKernel({ blocking: droppingChains(ruleset, "forward") });
+  const facts = { ...withKernel({ blocking: droppingChains(ruleset, "forward") }), asked: [] };
   const warned = findingsOf(facts).filter(({ level }) => level === "warning");
   expect(warned.map(({ message }) => message).join()).toContain(words);
 });

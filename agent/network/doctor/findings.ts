@@ -1,5 +1,6 @@
 /** Turns facts about this node's networks into findings in words. */
 import type { NameServerStatus, NetworkDiagnosis } from "../network.ts";
+import { type AskedFact, containerFindings } from "./containers.ts";
 import { type EncryptionFacts, encryptionFindings } from "./encryption.ts";
 import { type Finding, foundBy, ok, problem, warning } from "./finding.ts";
 
@@ -7,6 +8,8 @@ export interface ProbeFact {
   readonly network: string;
   readonly address: string;
   readonly bytes: number;
+  /** True on the ingress network, which all nodes are on. */
+  readonly mayRefuse?: boolean;
   /** Undefined: no answer. */
   readonly ms: number | undefined;
 }
@@ -38,7 +41,8 @@ export interface KernelFacts {
   readonly blocking: readonly string[];
 }
 
-export interface DoctorFacts extends Required<Omit<NetworkDiagnosis, "names" | "encryption">> {
+export interface DoctorFacts
+  extends Required<Omit<NetworkDiagnosis, "names" | "encryption" | "containers">> {
   readonly runtime: string;
   readonly nodeAddr: string;
   readonly dataPathPort: number;
@@ -48,9 +52,12 @@ export interface DoctorFacts extends Required<Omit<NetworkDiagnosis, "names" | "
     readonly name: string;
     readonly addr: string;
     readonly probes: readonly ProbeFact[];
+    /** False: it has no ready task on this node's networks, and may be down. */
+    readonly serves?: boolean;
   }[];
   /** Undefined: another agent runs the name server. */
-  readonly names: (NameServerStatus & { readonly probes: readonly ProbeFact[] }) | undefined;
+  readonly names: NameServerStatus | undefined;
+  readonly asked: readonly AskedFact[];
   readonly encryption: EncryptionFacts | undefined;
 }
 
@@ -77,6 +84,7 @@ export function findingsOf(facts: DoctorFacts): readonly Finding[] {
     ...facts.peers.flatMap((peer) => peerFindings(facts, peer)),
     ...(encryption === undefined ? [] : encryptionFindings(encryption)),
     ...namesFindings(facts),
+    ...containerFindings(facts.asked, kernel?.blocking ?? []),
     ...facts.closedPorts.map(({ port, reason }) =>
       problem("published ports", `${port} is not open here: ${reason}`),
     ),
@@ -84,7 +92,7 @@ export function findingsOf(facts: DoctorFacts): readonly Finding[] {
 }
 
 function kernelFindings(
-  { nodeAddr }: DoctorFacts,
+  { nodeAddr, asked }: DoctorFacts,
   { vxlan, nft, nftBridge, ipForward, bridgeFilter, underlay, networks, blocking }: KernelFacts,
 ): readonly Finding[] {
   const findings = foundBy([
@@ -100,7 +108,9 @@ function kernelFindings(
       problem("kernel", "net.ipv4.ip_forward is 0: no container reaches another host; set it to 1"),
     !bridgeFilter &&
       warning("kernel", "br_netfilter is not loaded: replies over bridges miss translation"),
+    // A container that has tried the way to another node says more than a policy.
     blocking.length > 0 &&
+      asked.every(({ reachesPeer }) => reachesPeer === undefined) &&
       warning(
         "firewall",
         `${blocking.join(" and ")} drops packets by default: let it accept what comes ` +
@@ -151,7 +161,7 @@ function managerFinding({ addr, reason }: DoctorFacts["managers"][number]): Find
 
 function peerFindings(
   { dataPathPort, kernel, encryption }: DoctorFacts,
-  { name, addr, probes }: DoctorFacts["peers"][number],
+  { name, addr, probes, serves }: DoctorFacts["peers"][number],
 ): readonly Finding[] {
   const subject = `peer ${name}`;
   if (probes.length === 0) return [];
@@ -166,11 +176,12 @@ function peerFindings(
       const [way, ports] = secret
         ? ["WireGuard", encryption.ports.join(" or ")]
         : ["VXLAN", String(dataPathPort)];
+      const isIdle = serves === false && own.some(({ mayRefuse }) => mayRefuse);
       return [
-        problem(
+        (isIdle ? warning : problem)(
           subject,
           `network ${network}: no answer through ${way}: ${ports}/udp between this node and ` +
-            `${addr} is closed somewhere, or its name server does not run.${because}`,
+            `${addr} is closed somewhere, or that node runs no name server.${because}`,
         ),
       ];
     }
@@ -189,30 +200,11 @@ function peerFindings(
   return [ok(subject, `answers on ${networks.join(", ")} within ${Math.ceil(slowest)} ms`)];
 }
 
-function namesFindings({ names, kernel }: DoctorFacts): readonly Finding[] {
+function namesFindings({ names, asked }: DoctorFacts): readonly Finding[] {
   if (names === undefined) return [];
-  if (!names.running) return [problem("names", "the name server does not run")];
-  const failed = names.failed.map(({ address, reason }) =>
-    problem("names", `cannot listen on ${address}, port 53: ${reason}`),
-  );
-  const silent = names.probes.filter(({ ms }) => ms === undefined);
-  const dropping = kernel?.dropping ?? [];
-  const unheard = silent.map(({ network, address }) =>
-    problem(
-      "names",
-      `network ${network}: the name server listens on ${address} but does not answer`,
-    ),
-  );
-  const shut = foundBy([
-    // Most firewalls accept the host's packets to itself, but not containers'.
-    dropping.length > 0 &&
-      names.addresses.length > 0 &&
-      warning(
-        "names",
-        `${dropping.join(" and ")} drops packets by default: containers need port 53 of ` +
-          `${names.addresses.join(", ")}`,
-      ),
-  ]);
-  const all = [...failed, ...unheard, ...shut];
-  return all.length > 0 ? all : [ok("names", `answers on ${names.addresses.length} addresses`)];
+  if (!names.running) {
+    const because = names.failing === "" ? "" : `: ${names.failing}`;
+    return [problem("names", `the name server does not run${because}`)];
+  }
+  return asked.length > 0 ? [] : [ok("names", "the name server runs; no container here uses it")];
 }

@@ -1,16 +1,13 @@
 /**
- * Probes overlays' name servers from inside a network namespace with packets of given sizes, and
- * prints which ones answered.
+ * Sends the probes on its standard input from the network namespace that it runs in, and prints how
+ * many milliseconds each answer took.
  */
 import { createSocket } from "node:dgram";
-import { isIPv6 } from "node:net";
-
-interface Probe {
-  /** Empty: the kernel chooses. */
-  readonly from: string;
-  readonly address: string;
-  readonly bytes: number;
-}
+import { connect, isIPv6 } from "node:net";
+import { json } from "node:stream/consumers";
+import { AUTHORITATIVE_ANSWER, encode, RECURSION_DESIRED } from "dns-packet";
+import { frame, readFrames } from "../names/frames.ts";
+import type { Probe } from "./probe.ts";
 
 const DNS_PORT = 53;
 const TRIES = 3;
@@ -18,34 +15,67 @@ const TRY_MS = 500;
 const HEADER_BYTES = 12;
 /** Opcode 2 (server status): name servers refuse it and never forward it. */
 const STATUS = 0x1000;
+const CODE_BITS = 0xf;
 
-function ask({ from, address, bytes }: Probe, id: number): Promise<number | null> {
-  return new Promise((resolve) => {
-    const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
-    const message = Buffer.alloc(Math.max(bytes, HEADER_BYTES));
-    message.writeUInt16BE(id, 0);
-    message.writeUInt16BE(STATUS, 2);
-    const begin = performance.now();
-    let tries = 0;
-    const finish = (ms: number | null): void => {
-      clearInterval(timer);
-      socket.close();
-      resolve(ms);
-    };
-    const send = (): void => {
-      if (++tries > TRIES) finish(null);
-      else socket.send(message, DNS_PORT, address, () => {});
-    };
-    socket.on("error", () => {});
-    socket.on("message", (answer) => {
-      if (answer.length >= 2 && answer.readUInt16BE(0) === id) finish(performance.now() - begin);
-    });
-    const timer = setInterval(send, TRY_MS);
-    if (from === "") send();
-    else socket.bind({ address: from }, send);
+/** Returns a function that ends the attempt. Without an answer, `hear` reports a closed port. */
+type Send = (probe: Probe, message: Buffer, hear: (answer?: Buffer) => void) => () => void;
+
+const sendUdp: Send = ({ from = "", address }, message, hear) => {
+  const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
+  let timer: NodeJS.Timeout | undefined;
+  const onError = (error: NodeJS.ErrnoException | null): void => {
+    if (error?.code === "ECONNREFUSED") hear();
+  };
+  socket.on("error", onError).on("message", (answer) => hear(answer));
+  socket.once("connect", () => {
+    timer = setInterval(() => socket.send(message, onError), TRY_MS);
+    socket.send(message, onError);
   });
+  socket.bind(from === "" ? {} : { address: from }, () => socket.connect(DNS_PORT, address));
+  return () => {
+    clearInterval(timer);
+    socket.close();
+  };
+};
+
+const sendTcp: Send = ({ address }, message, hear) => {
+  const socket = connect({ host: address, port: DNS_PORT });
+  socket.on("error", () => hear()).on("data", readFrames(hear));
+  socket.write(frame(message));
+  return () => socket.destroy();
+};
+
+function messageOf({ name, bytes = 0 }: Probe): Buffer {
+  if (name !== undefined) {
+    return encode({ type: "query", flags: RECURSION_DESIRED, questions: [{ name, type: "A" }] });
+  }
+  const message = Buffer.alloc(Math.max(bytes, HEADER_BYTES));
+  message.writeUInt16BE(STATUS, 2);
+  return message;
 }
 
-const probes = JSON.parse(process.argv[2] ?? "[]") as readonly Probe[];
-const answers = await Promise.all(probes.map((probe, at) => ask(probe, at + 1)));
-process.stdout.write(JSON.stringify(answers));
+/** The engine's resolver knows some names too, but does not answer with authority. */
+function isAnswered({ name, mayRefuse = false }: Probe, answer: Buffer | undefined): boolean {
+  if (answer === undefined) return mayRefuse;
+  if (name === undefined) return true;
+  const flags = answer.length < HEADER_BYTES ? 0 : answer.readUInt16BE(2);
+  return (flags & (AUTHORITATIVE_ANSWER | CODE_BITS)) === AUTHORITATIVE_ANSWER;
+}
+
+async function ask(probe: Probe): Promise<number | null> {
+  const begin = performance.now();
+  let end = (): void => {};
+  let timer: NodeJS.Timeout | undefined;
+  const ms = await new Promise<number | null>((resolve) => {
+    timer = setTimeout(() => resolve(null), TRIES * TRY_MS);
+    end = (probe.transport === "tcp" ? sendTcp : sendUdp)(probe, messageOf(probe), (answer) => {
+      if (isAnswered(probe, answer)) resolve(performance.now() - begin);
+    });
+  });
+  clearTimeout(timer);
+  end();
+  return ms;
+}
+
+const probes = (await json(process.stdin)) as readonly Probe[];
+process.stdout.write(JSON.stringify(await Promise.all(probes.map(ask))));

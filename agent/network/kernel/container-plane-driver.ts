@@ -5,6 +5,7 @@ import { messageOf } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
+import type { TaskProcess } from "../network.ts";
 import { namespaceInode } from "../network-namespace-driver.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { cmd } from "./command-text.ts";
@@ -114,6 +115,12 @@ export class ContainerPlane {
       else this.#containers.delete(namespace);
     }
     return left;
+  }
+
+  get programmed(): readonly TaskProcess[] {
+    return [...this.#containers.values()]
+      .filter((one) => one.table !== null && !one.stopping && this.#alive(one))
+      .flatMap(({ tasks, pid }) => [...tasks].map((taskId) => ({ taskId, pid })));
   }
 
   get size(): number {

@@ -23,6 +23,7 @@ import {
 } from "./links.ts";
 import { Mesh } from "./mesh-driver.ts";
 import type { BridgePort, Removed } from "./monitor-line.ts";
+import { NamePath } from "./name-path-driver.ts";
 import { isVxlan, RETURNS_TABLE, TABLE } from "./names.ts";
 import { hostSettings } from "./plan-filter.ts";
 import {
@@ -54,6 +55,7 @@ export interface HostFailures {
 }
 
 export class HostPlane {
+  readonly names: NamePath;
   readonly #commands: NetCommands;
   readonly #tunnels: HostPlaneOptions["tunnels"];
   readonly #portsOf: HostPlaneOptions["portsOf"];
@@ -74,6 +76,7 @@ export class HostPlane {
     this.#tunnels = tunnels;
     this.#portsOf = portsOf;
     this.#logger = logger;
+    this.names = new NamePath(commands);
     this.#filter = new HostFilter(commands, logger);
     this.#mesh = new Mesh(commands, networkHost, logger);
     this.#guard = new Guard(commands, tunnels.commands, networkHost);
@@ -99,12 +102,28 @@ export class HostPlane {
       }
     }
     await this.#applySettings(overlays, signal);
+    // Before the mesh's table, which keeps queries from a server of release 0.2.0.
+    const unnamed = await this.#applyNames(overlays, signal);
     const services = await this.#mesh.apply(overlays, topology, signal);
     await this.#filter.apply(overlays, signal);
     for (const id of this.#entries.keys()) {
       if (!overlays.some((overlay) => overlay.id === id)) this.#entries.delete(id);
     }
-    return { overlays: failed, services };
+    return { overlays: failed, services: [...services, ...unnamed] };
+  }
+
+  /** Returns the failure. Networks and published ports work without names. */
+  async #applyNames(
+    overlays: readonly OverlayPlan[],
+    signal: AbortSignal,
+  ): Promise<readonly LeftOut[]> {
+    try {
+      await this.names.apply(overlays, signal);
+      return [];
+    } catch (error) {
+      if (signal.aborted) throw error;
+      return [{ row: "names", why: messageOf(error) }];
+    }
   }
 
   /** The next `apply` restores what is missing. */
@@ -130,6 +149,7 @@ export class HostPlane {
     if (!isRight) this.#mesh.forget();
     await this.#guard.verify(overlays, signal);
     await this.#filter.verify(signal);
+    await this.names.verify(signal);
     this.#settings = "";
     await this.#mesh.lookForPorts(topology, signal);
   }
@@ -155,10 +175,12 @@ export class HostPlane {
   forgetTables(): void {
     this.#mesh.forget();
     this.#guard.forget();
+    this.names.forget();
   }
 
   forgetEntries(): void {
     this.#entries.clear();
+    this.names.forget();
   }
 
   /** Such as `80/tcp`. */
@@ -212,6 +234,7 @@ export class HostPlane {
       }
       await this.#commands.ip(createBridge(overlay, ports), signal);
       this.#settings = "";
+      this.names.forget();
     } else if (bridge === "astray") {
       // Each new address makes the kernel forget the bridge's neighbours.
       await this.#commands.ip(rightBridge(overlay), signal);
@@ -260,6 +283,7 @@ export class HostPlane {
   async removeAll(signal: AbortSignal): Promise<void> {
     await this.#mesh.removeAll(signal);
     await this.#filter.removeAll(signal);
+    await this.names.removeAll(signal);
     await this.removeDevices([], signal);
     // After the devices that it guards.
     await this.#guard.removeAll(signal);

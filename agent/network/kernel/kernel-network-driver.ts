@@ -32,6 +32,7 @@ import { blockedBy } from "./host-routes.ts";
 import { ingressIpv6, withIngressIpv6 } from "./ingress-ipv6.ts";
 import { leaveOut } from "./leave-out.ts";
 import { type LinkView, vxlanState } from "./links.ts";
+import type { NameServerLink } from "./name-path-driver.ts";
 import { OwnChanges } from "./own-changes-driver.ts";
 import { Ownership } from "./owner-driver.ts";
 import { macOf, type OverlayPlan, planOverlay } from "./plan-overlay.ts";
@@ -145,6 +146,12 @@ export class KernelNetwork implements NodeNetwork {
     await this.#reconciler.next(this.#end.signal);
   }
 
+  /** Resolves after a pass that led containers' queries to the server. */
+  async leadQueries(link: NameServerLink): Promise<void> {
+    this.#host.names.use(link);
+    await this.#reconciler.next(this.#end.signal);
+  }
+
   async attach(runnable: RunnableTask, signal: AbortSignal): Promise<ContainerNetworking> {
     const wanted = parseTaskAddresses(runnable.task.networks);
     if (wanted.length === 0) return { networks: [], nameServers: [], env: [], hostPorts: [] };
@@ -254,6 +261,7 @@ export class KernelNetwork implements NodeNetwork {
     return {
       ...this.#troubles.diagnosis,
       encryption: this.#tunnels.status,
+      containers: this.#containers.programmed,
       closedPorts: this.#host.taken.map((port) => ({
         port,
         reason: "something else on this host listens on it",

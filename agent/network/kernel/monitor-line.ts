@@ -39,10 +39,10 @@ export function toldBy(line: string): MonitorEvent {
   if (port !== "") return { kind: "port", port: identifier(port), bridge };
   // A removed port needs no work.
   if (line.endsWith(" event FEATURE CHANGE ") || /^Deleted \d+: veth/.test(line)) return "nothing";
-  return /sk[bx]/.test(line) ? "look" : "nothing";
+  return /sk[bnx]/.test(line) ? "look" : "nothing";
 }
 
-const OUR_TABLE = / (?:inet|bridge) skep(?:_vxlan|_zones)?\b/;
+const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names)?\b/;
 /** Foreign rules that our way through the engine's filters depends on. */
 const UNDER_US =
   /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER|SKEP-))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b/;

@@ -14,6 +14,9 @@ function deviceId(id: string): string {
   return `${networkId.slice(0, ID_PART - 1 - segment.length)}-${segment}`;
 }
 
+/** The host's end of the link to the name server with that process id. */
+export const namesDevice = (pid: number): CommandText => cmd`skn${pid}`;
+
 export const isVxlan = (device: string): boolean => device.startsWith("skx");
 export const isOverlayDevice = (device: string): boolean =>
   isVxlan(device) || device.startsWith("skb");
@@ -26,6 +29,8 @@ export const RETURNS_TABLE: CommandText = cmd`bridge skep`;
 export const ZONES_TABLE: CommandText = cmd`inet skep_zones`;
 /** For incoming VXLAN packets, also in the tunnels' namespace. */
 export const GUARD_TABLE: CommandText = cmd`inet skep_vxlan`;
+/** On the host, between the bridges and the name server. */
+export const NAMES_TABLE: CommandText = cmd`netdev skep_names`;
 export const NETWORK_LABEL = "skep.network.id";
 
 /**

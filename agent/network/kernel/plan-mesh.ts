@@ -21,6 +21,7 @@ import {
   nftMap,
   nftSet,
 } from "./nft-table.ts";
+import { unansweredChains } from "./plan-name-path.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 import { isSticky } from "./plan-virtual.ts";
@@ -101,7 +102,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
     table: {
       name: TABLE,
       sets: new Map([...balancer.sets, ...hostSets(open, overlays, returns)]),
-      chains: new Map([...chains, ...hostChains(overlays, ingress)]),
+      chains: new Map([...chains, ...hostChains(overlays, ingress), ...unansweredChains(overlays)]),
     },
     returns: returns.table,
     ports,
@@ -266,10 +267,10 @@ function hostChains(
     cmd`fib daddr type local meta l4proto . th dport vmap @ports`,
   ];
   // All packets pass here, so the cheapest match comes first.
-  const zone = cmd`meta l4proto udp fib daddr type local udp dport vmap @zones`;
+  const zone = cmd`meta l4proto udp ct state != untracked fib daddr type local udp dport vmap @zones`;
   // Containers must not reach the host's loopback addresses.
   const lockOut = ingress ? [cmd`iifname "${ingress.bridge}" ip daddr 127.0.0.0/8 drop`] : [];
-  // Only our networks may query this name server.
+  // Only our networks may reach the bridges' addresses.
   const strangers = eachFamily(
     ({ nft, suffix }) => cmd`iifname != "skb*" iifname != "lo" ${nft} daddr @own_${suffix} drop`,
   );

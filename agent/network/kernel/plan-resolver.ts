@@ -9,7 +9,7 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 import { isIpv6 } from "./topology.ts";
 
 /** Docker's name server in each container. */
-const ENGINE_RESOLVER = cmd`127.0.0.11`;
+export const ENGINE_RESOLVER: CommandText = cmd`127.0.0.11`;
 
 export const ASK: CommandText = cmd`ask`;
 

@@ -1,70 +1,44 @@
-/** Listens for queries on UDP and TCP port 53 of our own addresses. */
-import { createServer, type Socket } from "node:net";
-import type { Clock } from "../../../shared/clock.ts";
-import { type Listener, listenTcp, listenUdp, type OnDatagram } from "../../sockets/bind-driver.ts";
-import { ListenerSet } from "../../sockets/listener-set-driver.ts";
+/** Reads queries from UDP and TCP sockets, and sends the answers. */
+import type { Socket } from "node:net";
 import { frame, readFrames } from "./frames.ts";
 import type { Place } from "./name-resolver-driver.ts";
+import type { SocketUsers } from "./sockets/sockets-driver.ts";
 
 export interface DnsListenersOptions {
-  readonly clock: Clock;
   readonly answer: (question: Buffer, place: Place) => Promise<Buffer | undefined>;
-  readonly onChange: () => void;
   readonly onError: (error: unknown) => void;
 }
 
-const DNS_PORT = 53;
-/** A bridge may appear shortly after the state that names it, and its IPv6 address later. */
-const RETRY_MS = 250;
 const TCP_IDLE_MS = 10_000;
-const MAX_TCP_CONNECTIONS = 256;
+const MAX_TCP_CONNECTIONS = 1_024;
 const MAX_PIPELINED = 64;
 
-type Respond = (
-  question: Buffer,
-  place: Pick<Place, "source" | "transport">,
-  reply: (answer: Buffer) => void,
-) => Promise<void>;
+type Respond = (question: Buffer, place: Place, reply: (answer: Buffer) => void) => Promise<void>;
 
-/** The keys of the set are addresses. */
-export function dnsListeners(options: DnsListenersOptions): ListenerSet {
-  const { clock, onChange } = options;
-  return new ListenerSet({
-    open: (address) => listen(address, options),
-    onChange,
-    retryMs: RETRY_MS,
-    clock,
-  });
-}
-
-async function listen(askedAt: string, options: DnsListenersOptions): Promise<Listener> {
-  const { answer, onError } = options;
+export function dnsListeners({ answer, onError }: DnsListenersOptions): SocketUsers {
   const respond: Respond = async (question, place, reply) => {
     try {
-      const answered = await answer(question, { ...place, askedAt });
+      const answered = await answer(question, place);
       if (answered !== undefined) reply(answered);
     } catch (error) {
       onError(error);
     }
   };
-  const onDatagram: OnDatagram = (question, { address }, reply) => {
-    void respond(question, { source: address, transport: "udp" }, reply);
+  return {
+    udp: (socket) => {
+      socket.on("error", onError);
+      socket.on("message", (question, { address, port }) => {
+        // Sending fails if the client has gone.
+        const reply = (bytes: Buffer): void => socket.send(bytes, port, address, () => {});
+        void respond(question, { source: address, transport: "udp" }, reply);
+      });
+    },
+    tcp: (server) => {
+      server.maxConnections = MAX_TCP_CONNECTIONS;
+      server.on("error", onError);
+      server.on("connection", (socket) => serveTcp(socket, respond));
+    },
   };
-  const udp = await listenUdp(askedAt, DNS_PORT, onDatagram, onError);
-  try {
-    const server = createServer((socket) => serveTcp(socket, respond));
-    server.maxConnections = MAX_TCP_CONNECTIONS;
-    const tcp = await listenTcp(askedAt, DNS_PORT, server, onError);
-    return {
-      close: () => {
-        udp.close();
-        tcp.close();
-      },
-    };
-  } catch (error) {
-    udp.close();
-    throw error;
-  }
 }
 
 function serveTcp(socket: Socket, respond: Respond): void {

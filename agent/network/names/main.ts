@@ -13,8 +13,10 @@ import { dnsListeners } from "./listeners-driver.ts";
 import { NameResolver } from "./name-resolver-driver.ts";
 import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
 import { nameServersOf } from "./resolv-conf.ts";
+import { openSockets } from "./sockets/sockets-driver.ts";
 
 const ORPHAN_LIFE_MS = 120_000;
+const OPEN_BOUND_MS = 20_000;
 const LAST_WORDS_MS = 100;
 const RESOLV_CONF = "/etc/resolv.conf";
 const RESOLV_CONF_LIFE_MS = 1_000;
@@ -49,12 +51,7 @@ const service = new NameResolver({
 });
 
 const listeners = dnsListeners({
-  clock: systemClock,
   answer: (question, place) => service.answer(question, place),
-  onChange: () => {
-    const failed = listeners.problems().map(({ key, reason }) => ({ address: key, reason }));
-    tell({ kind: "listening", addresses: listeners.open().toSorted(), failed });
-  },
   onError: (error) => tell({ kind: "warning", message: messageOf(error) }),
 });
 
@@ -62,7 +59,6 @@ function hear(message: ToNameServer): void {
   if (message.kind === "update") service.apply(message.update);
   else if (message.kind === "task") service.know(message.taskId, message.facts);
   else service.gone(message.taskId);
-  void listeners.set(service.addresses());
 }
 
 for (const event of ["uncaughtException", "unhandledRejection"] as const) {
@@ -79,3 +75,11 @@ process.on("disconnect", () => {
 // Ctrl-C reaches all processes of a terminal.
 process.on("SIGINT", () => {});
 process.on("SIGTERM", () => process.exit(0));
+
+try {
+  const device = await openSockets(listeners, AbortSignal.timeout(OPEN_BOUND_MS));
+  tell({ kind: "listening", device });
+} catch (error) {
+  tell({ kind: "failed", reason: messageOf(error) });
+  systemClock.after(LAST_WORDS_MS, () => process.exit(1));
+}

@@ -12,7 +12,7 @@ import { NameResolver } from "./name-resolver-driver.ts";
 
 const HERE = "here" as NodeId;
 const T = "t" as TaskId;
-const UDP = { source: "10.0.1.10", askedAt: "10.0.1.2", transport: "udp" } as const;
+const UDP = { source: "10.0.1.10", transport: "udp" } as const;
 const ends: (() => void)[] = [];
 afterEach(() => {
   for (const end of ends.splice(0)) end();
@@ -178,11 +178,6 @@ test("answers SERVFAIL when no other resolver answers", async () => {
   const { service } = serviceFor();
   service.know(T, { programmed: true });
   expect(read(await service.answer(question("example.com"), UDP)).rcode).toBe("SERVFAIL");
-});
-
-test("listens on its address in each subnet", () => {
-  const { service } = serviceFor();
-  expect(service.addresses()).toEqual(["10.0.1.2"]);
 });
 
 /** A name server that always answers `rcode`, or never. */

@@ -27,7 +27,6 @@ export interface NameResolverOptions {
 
 export interface Place {
   readonly source: string;
-  readonly askedAt: string;
   readonly transport: DnsTransport;
 }
 
@@ -89,7 +88,7 @@ export class NameResolver {
     return [...this.#tasks].findLast(([, { addresses }]) => addresses?.includes(address))?.[0];
   }
 
-  addresses(): readonly string[] {
+  #gateways(): readonly string[] {
     const gateways = [...this.#index.model.networks()].flatMap(({ subnets, ingress }) =>
       ingress ? [] : subnets.map(({ gateway }) => gateway),
     );
@@ -118,9 +117,9 @@ export class NameResolver {
     }
   }
 
-  #askerAt({ source, askedAt }: Place): Asker {
+  #askerAt({ source }: Place): Asker {
     const { nodeId } = this.#options;
-    const asker = askerOf(this.#index, source, askedAt);
+    const asker = askerOf(this.#index, source, nodeId);
     if (asker.taskId === "") return asker;
     const beside = this.#tasks.get(asker.taskId)?.beside;
     return beside === undefined ? asker : taskAsker(this.#index, asker.taskId, nodeId, beside);
@@ -169,8 +168,8 @@ export class NameResolver {
   #resolversOf({ taskId }: Asker): readonly Resolver[] {
     const chosen = taskId === "" ? [] : (this.#tasks.get(taskId)?.resolvers ?? []);
     const servers = chosen.length > 0 ? chosen : this.#options.hostResolvers();
-    const own = new Set(this.addresses());
-    // Prevents loops.
+    const own = new Set(this.#gateways());
+    // No server answers the host at a bridge's address.
     return servers
       .filter((host) => !own.has(plainAddress(host)))
       .map((host) => ({ host, port: DNS_PORT }));

@@ -7,6 +7,7 @@ import { messageOf } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import type { NameServerLink } from "../kernel/name-path-driver.ts";
 import type { NetworkModel, NetworkUpdate } from "../model.ts";
 import type { NameServerStatus } from "../network.ts";
 import { type NetworkNamespace, namespaceInode } from "../network-namespace-driver.ts";
@@ -14,7 +15,13 @@ import type { FromNameServer, TaskFacts, ToNameServer } from "./name-server-prot
 
 const PROGRAM = packageFile("dist/agent/network/names/main.js");
 
+export interface QueryPath {
+  /** Resolves when containers' queries go to that server. */
+  leadQueries(link: NameServerLink): Promise<void>;
+}
+
 export interface NameServerOptions {
+  readonly path: QueryPath;
   readonly nodeId: NodeId;
   readonly networkHost: NetworkNamespace;
   readonly model: Pick<NetworkModel, "snapshot">;
@@ -23,10 +30,12 @@ export interface NameServerOptions {
 }
 
 const RESTART_MS = 500;
-const SETTLE_MS = 3_000;
+/** A server that can't open its sockets will hardly succeed at once. */
+const RETRY_MS = 5_000;
+/** The last server may still wait for an outside resolver's answer. */
+const LAST_ANSWERS_MS = 5_000;
 const END_BOUND_MS = 2_000;
 const POLL_MS = 20;
-const DOWN: NameServerStatus = { running: false, addresses: [], failed: [] };
 
 export class NameServer {
   readonly #options: NameServerOptions;
@@ -36,8 +45,7 @@ export class NameServer {
   #child: ChildProcess | undefined;
   #wanted = false;
   #restart: Timer | undefined;
-  #complaint: Timer | undefined;
-  #status: NameServerStatus = DOWN;
+  #status: NameServerStatus = { running: false, failing: "" };
 
   constructor(options: NameServerOptions) {
     this.#options = options;
@@ -86,23 +94,32 @@ export class NameServer {
   close(): void {
     this.#wanted = false;
     this.#restart?.cancel();
-    this.#complaint?.cancel();
     if (this.#child?.connected === true) this.#child.disconnect();
-    this.#status = DOWN;
+    this.#status = { running: false, failing: "" };
   }
 
   #launch(): void {
-    this.#spawn().catch((error: unknown) => {
+    this.#replace().catch((error: unknown) => {
+      if (!this.#wanted) return;
       this.#options.logger.error({ err: messageOf(error) }, "the name server cannot be started");
     });
   }
 
-  async #spawn(): Promise<void> {
-    const { nodeId, model, logger } = this.#options;
+  /** The last server answers until queries go to the new one. */
+  async #replace(): Promise<void> {
+    const { child, device } = this.#spawn();
+    await this.#options.path.leadQueries({ device, onLost: () => child.kill("SIGTERM") });
+    if ((await device) === "") return;
+    await pause(LAST_ANSWERS_MS, undefined, { ref: false });
+    if (!this.#wanted || this.#child !== child) return;
     const namespace = this.#namespace;
     const inode = namespace === undefined ? namespaceInode("self") : statSync(namespace).ino;
-    await endOthers(inode);
-    if (!this.#wanted) return;
+    await endOthers(inode, child.pid);
+  }
+
+  #spawn(): { readonly child: ChildProcess; readonly device: Promise<string> } {
+    const { nodeId, model, logger } = this.#options;
+    const namespace = this.#namespace;
     const node = [process.execPath, "--max-old-space-size=256", PROGRAM, nodeId];
     const [file = "", ...args] =
       namespace === undefined ? node : ["nsenter", `--net=${namespace}`, "--", ...node];
@@ -115,39 +132,47 @@ export class NameServer {
     this.#child = child;
     child.unref();
     child.channel?.unref();
-    child.on("message", (message) => this.#hear(message as FromNameServer));
     child.on("error", (error) =>
       logger.warn({ err: messageOf(error) }, "the name server's process failed"),
     );
-    child.once("close", (code, signal) => this.#ended(child, signal ?? `exit code ${code}`));
-    this.#status = { ...DOWN, running: true };
+    const device = new Promise<string>((resolve) => {
+      child.on("message", (message: FromNameServer) => {
+        this.#hear(message);
+        if (message.kind === "listening") resolve(message.device);
+      });
+      child.once("disconnect", () => resolve(""));
+      child.once("close", (code, signal) => {
+        resolve("");
+        this.#ended(child, signal ?? `exit code ${code}`);
+      });
+    });
     this.apply({ ...model.snapshot(), peers: [] });
     for (const [taskId, facts] of this.#tasks) this.#send({ kind: "task", taskId, facts });
+    return { child, device };
   }
 
   #ended(child: ChildProcess, why: string): void {
     if (this.#child !== child) return;
+    const { clock, logger } = this.#options;
+    const { failing } = this.#status;
     this.#child = undefined;
-    this.#status = DOWN;
+    this.#status = { running: false, failing };
     if (!this.#wanted) return;
-    this.#options.logger.warn({ why }, "the name server exited, restarting it");
-    this.#restart = this.#options.clock.after(RESTART_MS, () => this.#launch());
+    if (failing === "") logger.warn({ why }, "the name server exited, restarting it");
+    this.#restart = clock.after(failing === "" ? RESTART_MS : RETRY_MS, () => this.#launch());
   }
 
   #hear(message: FromNameServer): void {
-    const { logger, clock } = this.#options;
+    const { logger } = this.#options;
     if (message.kind === "warning") {
       logger.warn({}, message.message);
       return;
     }
-    const { addresses, failed } = message;
-    this.#status = { running: true, addresses, failed };
-    this.#complaint?.cancel();
-    if (failed.length === 0) return;
-    // No warning while a bridge is just being made.
-    this.#complaint = clock.after(SETTLE_MS, () => {
-      logger.warn({ failed }, "the name server cannot listen at these addresses");
-    });
+    const failing = message.kind === "failed" ? message.reason : "";
+    if (failing !== "" && failing !== this.#status.failing) {
+      logger.error({ err: failing }, "the name server cannot open its sockets");
+    }
+    this.#status = { running: failing === "", failing };
   }
 
   #send(message: ToNameServer): void {
@@ -160,11 +185,11 @@ export class NameServer {
 }
 
 /** Ends servers that killed agents left in the namespace. */
-async function endOthers(namespace: number | undefined): Promise<void> {
+async function endOthers(namespace: number | undefined, own?: number): Promise<void> {
   const untilMs = performance.now() + END_BOUND_MS;
   let signal: NodeJS.Signals = "SIGTERM";
   for (;;) {
-    const others = othersIn(namespace);
+    const others = othersIn(namespace).filter((pid) => pid !== own);
     if (others.length === 0 || performance.now() > untilMs + END_BOUND_MS) return;
     if (performance.now() > untilMs) signal = "SIGKILL";
     for (const pid of others) {

@@ -1,7 +1,6 @@
 /** Messages between the agent and its name server. */
 import type { TaskId } from "../../../shared/ids.ts";
 import type { NetworkUpdate } from "../model.ts";
-import type { NameServerStatus } from "../network.ts";
 import type { Beside } from "./resolve.ts";
 
 /** What the agent knows of a task that it runs. */
@@ -24,4 +23,6 @@ export type ToNameServer =
 
 export type FromNameServer =
   | { readonly kind: "warning"; readonly message: string }
-  | ({ readonly kind: "listening" } & Omit<NameServerStatus, "running">);
+  /** `device` is the host's end of the link to the server's sockets. */
+  | { readonly kind: "listening"; readonly device: string }
+  | { readonly kind: "failed"; readonly reason: string };

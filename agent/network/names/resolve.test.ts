@@ -132,23 +132,21 @@ test.each<[string, string, string, string, string]>([
   ["an IPv6 address", WEB, `3.${"0.".repeat(23)}1.0.0.0.0.0.d.f.ip6.arpa`, "PTR", "web.front"],
 ])("%s", (_name, source, name, type, expected) => {
   const index = indexOf(STATE);
-  expect(shown(resolve(index, askerOf(index, source, "10.0.1.2"), { name, type }, 0))).toBe(
-    expected,
-  );
+  expect(shown(resolve(index, askerOf(index, source, NODE), { name, type }, 0))).toBe(expected);
 });
 
 test("rotates the order of the tasks between answers", () => {
   const index = indexOf(STATE);
-  const asker = askerOf(index, WEB, "10.0.1.2");
+  const asker = askerOf(index, WEB, NODE);
   const answers = [0, 1, 2].map((turn) =>
     shown(resolve(index, asker, { name: "db", type: "A" }, turn)),
   );
   expect(answers).toEqual(["10.0.1.12 10.0.1.13", "10.0.1.13 10.0.1.12", "10.0.1.12 10.0.1.13"]);
 });
 
-test("the host resolves names of the network whose name server it asks", () => {
+test("an unknown client resolves the names of the network that its address is in", () => {
   const index = indexOf(STATE);
-  const asker = askerOf(index, "10.0.1.2", "10.0.1.2");
+  const asker = askerOf(index, "10.0.1.2", NODE);
   expect(shown(resolve(index, asker, { name: "web", type: "A" }, 0))).toBe("10.0.1.3");
   expect(shown(resolve(index, asker, { name: "box", type: "A" }, 0))).toBe("forward");
 });
@@ -182,7 +180,7 @@ test("a container cannot take over a service's name", () => {
   const aliases = ["web", "tasks.web", "shop"];
   const posing = member("t9", "n1", "10.0.1.99/24", { serviceId: "", taskName: "", aliases });
   const index = indexOf(STATE, { members: [posing] });
-  const asker = askerOf(index, WEB, "10.0.1.2");
+  const asker = askerOf(index, WEB, NODE);
   const answers = aliases.map((name) => shown(resolve(index, asker, { name, type: "A" }, 0)));
   expect(answers).toEqual(["10.0.1.3", "10.0.1.10", "10.0.1.3"]);
 });
@@ -200,7 +198,7 @@ test("applies removed tasks, removed names and complete updates", () => {
     services: [{ id: "web", name: "web", networkIds: ["n1"] }],
   });
   const ask = (name: string): string =>
-    shown(resolve(index, askerOf(index, WEB, "10.0.1.2"), { name, type: "A" }, 0));
+    shown(resolve(index, askerOf(index, WEB, NODE), { name, type: "A" }, 0));
   expect([ask("web"), ask("shop"), ask("first"), ask("db")]).toEqual([
     "no-data",
     "forward",
@@ -208,8 +206,8 @@ test("applies removed tasks, removed names and complete updates", () => {
     "10.0.1.12",
   ]);
   index.apply(networkUpdate({ complete: true, networks: [FRONT] }));
-  expect(askerOf(index, WEB, "10.0.1.2").taskId).toBe("");
-  expect(shown(resolve(index, askerOf(index, WEB, "10.0.1.2"), { name: "db", type: "A" }, 0))).toBe(
+  expect(askerOf(index, WEB, NODE).taskId).toBe("");
+  expect(shown(resolve(index, askerOf(index, WEB, NODE), { name: "db", type: "A" }, 0))).toBe(
     "forward",
   );
 });

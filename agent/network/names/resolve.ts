@@ -6,10 +6,10 @@ import type { NetworkId, NodeId, TaskId } from "../../../shared/ids.ts";
 import { parseIp } from "../../../shared/ip.ts";
 import { isWithin } from "../../../shared/network/segments.ts";
 import type { NetworkMember, NetworkService, OverlayNetwork } from "../model.ts";
-import { type NameIndex, plainAddress, plainName, sorted } from "./name-index.ts";
+import { type NameIndex, plainName, sorted } from "./name-index.ts";
 
 export interface Asker {
-  /** Empty: the host itself or a stranger. */
+  /** Empty: a container that the managers have not reported. */
   readonly taskId: TaskId | "";
   readonly nodeId: NodeId | "";
   /** In search order. */
@@ -52,17 +52,16 @@ const NO_DATA: Resolution = { kind: "no-data" };
 const NO_NAME: Resolution = { kind: "no-name" };
 const TASKS = "tasks.";
 
-/** @param askedAt our own address that received the query */
-export function askerOf(index: NameIndex, source: string, askedAt: string): Asker {
-  const { model } = index;
+/** @param here the node of this server, which decides if two networks use the same address */
+export function askerOf(index: NameIndex, source: string, here: NodeId): Asker {
   const at = index.membersAt(source);
-  const here = at.find(({ networkId }) => hasGateway(model.network(networkId), askedAt));
-  const member = here ?? at[0];
+  const member = at.find(({ nodeId }) => nodeId === here) ?? at[0];
   if (member !== undefined) return taskAsker(index, member.taskId, member.nodeId);
-  const networks = [...model.networks()].filter(
-    (network) => !network.ingress && hasGateway(network, askedAt),
+  const networks = [...index.model.networks()].filter(
+    ({ ingress, subnets }) => !ingress && subnets.some((subnet) => isWithin(subnet, source)),
   );
-  return { taskId: "", nodeId: "", networks, local: [], confined: false };
+  const confined = networks.length > 0 && networks.every(({ internal }) => internal);
+  return { taskId: "", nodeId: "", networks, local: [], confined };
 }
 
 export function taskAsker(
@@ -76,11 +75,6 @@ export function taskAsker(
   const searched = networks.filter(({ ingress }) => !ingress).sort(byName);
   const confined = searched.length > 0 && [...networks, ...local].every(({ internal }) => internal);
   return { taskId, nodeId, networks: searched, local, confined };
-}
-
-function hasGateway(network: OverlayNetwork | undefined, address: string): boolean {
-  const own = plainAddress(address);
-  return network?.subnets.some(({ gateway }) => gateway === own) ?? false;
 }
 
 function byName(a: { readonly name: string }, b: { readonly name: string }): number {

@@ -6,7 +6,7 @@ import type { Changed, NetworkChange, NetworkModel, NetworkUpdate } from "../mod
 import type { NodeNetwork } from "../network.ts";
 import type { NetworkNamespace } from "../network-namespace-driver.ts";
 import { plainAddress } from "./name-index.ts";
-import { NameServer } from "./name-server-driver.ts";
+import { NameServer, type QueryPath } from "./name-server-driver.ts";
 
 export interface WithNamesOptions {
   readonly nodeId: NodeId;
@@ -21,9 +21,10 @@ export interface NamedNetwork extends NodeNetwork {
   own(owned: boolean): void;
 }
 
-export function withNames(options: WithNamesOptions, inner: NodeNetwork): NamedNetwork {
+export function withNames(options: WithNamesOptions, inner: NodeNetwork & QueryPath): NamedNetwork {
   const { model } = options;
-  const server = new NameServer({ ...options, logger: options.logger.child({ part: "names" }) });
+  const logger = options.logger.child({ part: "names" });
+  const server = new NameServer({ ...options, path: inner, logger });
   return {
     own: (owned) => (owned ? server.start() : server.stop()),
     describe: () => inner.describe(),

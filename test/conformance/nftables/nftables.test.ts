@@ -236,10 +236,10 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
     await client.runOk("ip", "route", "add", "10.0.1.0/24", "via", address);
     expect(await ask(client, "tcp", "10.0.1.11", 80, 1), "a task").toEqual([]);
     expect(await ask(client, "udp", "10.0.1.11", 80, 1), "a task, by a datagram").toEqual([]);
-    await serve(first.station, 53, sandbox.folder);
-    expect(await ask(client, "udp", "10.0.1.1", 53, 1), "the name server").toEqual([]);
-    expect(await ask(client, "udp", address, 53, 1), "the host itself").toHaveLength(1);
-    expect(await ask(asker, "udp", "10.0.1.1", 53, 1), "from the network").toHaveLength(1);
+    await serve(first.station, 123, sandbox.folder);
+    expect(await ask(client, "udp", "10.0.1.1", 123, 1), "the bridge's address").toEqual([]);
+    expect(await ask(client, "udp", address, 123, 1), "the host itself").toHaveLength(1);
+    expect(await ask(asker, "udp", "10.0.1.1", 123, 1), "from the network").toHaveLength(1);
   });
 
   test("a forged hardware address does not receive another container's packets", async () => {

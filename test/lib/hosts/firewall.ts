@@ -49,11 +49,13 @@ const CLOSE: Readonly<Record<Firewall, readonly string[]>> = {
   nftables: [`echo '${TABLE}' | nft -f -`],
 };
 
-const FLUSH = forBothFamilies(["-P INPUT ACCEPT", "-F INPUT"]);
+/** Flushing INPUT would also remove ufw's jumps, which `ufw enable` does not add twice. */
+const undone = (commands: readonly string[]): readonly string[] =>
+  commands.map((one) => one.replace(" -A ", " -D ").replace("-P INPUT DROP", "-P INPUT ACCEPT"));
 const REOPEN: Readonly<Record<Firewall, readonly string[]>> = {
   ufw: ["ufw --force disable"],
-  policy: FLUSH,
-  reject: FLUSH,
+  policy: undone(CLOSE.policy),
+  reject: undone(CLOSE.reject),
   nftables: ["nft delete table inet filter"],
 };
 
