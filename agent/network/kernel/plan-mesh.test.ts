@@ -218,7 +218,7 @@ test("every plan defines what it references, and replanning changes nothing", ()
         );
         const after = plan(of, before);
         const named = diffTable(emptyTable(after.table.name), after.table).matchAll(
-          /@(\w+)|goto (\w+)/g,
+          /@(?!th,)(\w+)|goto (\w+)/g,
         );
         for (const [, set = "", chain = ""] of named) {
           expect(after.table.sets.has(raw(set)) || after.table.chains.has(raw(chain))).toBe(true);
