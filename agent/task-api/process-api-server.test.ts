@@ -88,3 +88,20 @@ test("a shell with a terminal gets what is typed", async () => {
   client.resume().write("exit 7\n");
   await expect.poll(() => exitCodeOf(exec)).toBe(7);
 });
+
+test.each([
+  ["a length", { "content-length": "2" }],
+  ["chunks", { "transfer-encoding": "chunked" }],
+])("the body of exec start, with %s, does not become input", async (_framing, framing) => {
+  const exec = await createExecOf({ Cmd: ["cat"], AttachStdin: true, AttachStdout: true });
+  const headers = { connection: "Upgrade", upgrade: "tcp", ...framing };
+  const { call } = send("POST", `${exec}/start`, headers);
+  const upgraded = new Promise<Duplex>((resolve) => {
+    call.once("upgrade", (_answer, socket) => resolve(socket));
+  });
+  await new Promise((resolve) => call.write("{", resolve));
+  call.end("}");
+  const client = await upgraded;
+  client.end("typed");
+  expect((await text(client)).slice(8)).toBe("typed");
+});

@@ -19,7 +19,8 @@ import {
   sendJson,
   sendRefusal,
 } from "../engine-proxy/adapters/http.ts";
-import { describeFailure, readUpgradeBody } from "../engine-proxy/adapters/upgrade.ts";
+import { describeFailure } from "../engine-proxy/adapters/upgrade.ts";
+import { readUpgradeBody } from "../engine-proxy/adapters/upgrade-body.ts";
 import { containerCallOf } from "../engine-proxy/container-calls.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import type { ProcessRuntime } from "../runtime/process/process-driver.ts";

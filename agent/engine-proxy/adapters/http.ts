@@ -14,8 +14,8 @@ export const HTTP_LIMITS: ServerOptions = {
   maxHeaderSize: 1024 * 1024,
 };
 
-const MAX_DOCUMENT_BYTES = 4 * 1024 * 1024;
-const BODY_TIMEOUT_MS = 30_000;
+export const MAX_DOCUMENT_BYTES = 4 * 1024 * 1024;
+export const BODY_TIMEOUT_MS = 30_000;
 const LINGER_MS = 2_000;
 
 export function hasBody({ headers }: IncomingMessage): boolean {

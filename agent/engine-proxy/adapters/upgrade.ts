@@ -1,18 +1,13 @@
 /**
  * Forwards connections that stop being HTTP: attach, exec, BuildKit's session. Either end may stop
  * sending before the other.
- *
- * Node does not read the body of an upgrade request. The JSON of `exec start` must go out as the
- * body, or it would become input.
  */
 import { type IncomingMessage, type OutgoingHttpHeaders, request, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { endToEnd } from "./forward.ts";
+import { readUpgradeBody } from "./upgrade-body.ts";
 import type { Upstream } from "./upstream.ts";
-
-const MAX_BODY_BYTES = 4 * 1024 * 1024;
-const BODY_TIMEOUT_MS = 30_000;
 
 /** Resolves when the connection is a pipe, or was refused. */
 export async function forwardUpgrade(
@@ -89,49 +84,6 @@ function headOf(answer: IncomingMessage, extra: readonly string[] = []): string 
     lines.push(`${name}: ${raw[i + 1]}`);
   }
   return `${lines.join("\r\n")}\r\n\r\n`;
-}
-
-/** Separates the body from the stream behind it. */
-export function readUpgradeBody(
-  incoming: IncomingMessage,
-  socket: Duplex,
-  head: Buffer,
-): Promise<{ readonly body: Buffer; readonly rest: Buffer }> {
-  const length = Number(incoming.headers["content-length"] ?? 0);
-  if (!Number.isSafeInteger(length) || length < 0 || length > MAX_BODY_BYTES) {
-    throw new ClusterError("INVALID_ARGUMENT", `body: expected at most ${MAX_BODY_BYTES} bytes`);
-  }
-  if (incoming.headers["transfer-encoding"] !== undefined) {
-    throw new ClusterError(
-      "INVALID_ARGUMENT",
-      "Transfer-Encoding: expected Content-Length on a request that asks for an upgrade",
-    );
-  }
-  return new Promise((resolve, reject) => {
-    let got = head;
-    const done = (): void => {
-      clearTimeout(limit);
-      socket.off("data", onData);
-      socket.off("close", onClose);
-      socket.pause();
-      resolve({ body: got.subarray(0, length), rest: got.subarray(length) });
-    };
-    const onClose = (): void => {
-      clearTimeout(limit);
-      reject(new ClusterError("CANCELLED", "the client disconnected"));
-    };
-    const onData = (part: Buffer): void => {
-      got = Buffer.concat([got, part]);
-      if (got.length >= length) done();
-    };
-    const limit = setTimeout(() => socket.destroy(), BODY_TIMEOUT_MS);
-    if (got.length >= length) {
-      done();
-      return;
-    }
-    socket.on("data", onData);
-    socket.once("close", onClose);
-  });
 }
 
 export function describeFailure(error: unknown): { status: number; message: string } {

@@ -1,6 +1,7 @@
 /** Answers of the fake engine and manager. */
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { Duplex } from "node:stream";
+import { readUpgradeBody } from "../adapters/upgrade-body.ts";
 
 export const engine: RequestListener = (request, response) => {
   const path = request.url ?? "";
@@ -40,8 +41,13 @@ export const echo = (request: IncomingMessage, socket: Duplex, head: Buffer): vo
   socket.write(
     `HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nX-Path: ${request.url}\r\n\r\n`,
   );
-  socket.write(head);
-  socket.pipe(socket);
+  readUpgradeBody(request, socket, head).then(
+    ({ body, rest }) => {
+      socket.write(Buffer.concat([body, rest]));
+      socket.pipe(socket);
+    },
+    () => socket.destroy(),
+  );
 };
 
 export const manager: RequestListener = (request, response) => {
