@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { assignSlots, Balancer, STICKY_SLOTS, stickySlots } from "./balancer.ts";
+import { assignSlots, Balancer, STICKY_SLOTS, slotMap, stickySlots } from "./balancer.ts";
 import { type CommandText, cmd } from "./command-text.ts";
+import { diffTable, emptyTable, type NftTable, named } from "./nft-table.ts";
 
 const names = fc.uniqueArray(
   fc.integer({ min: 1, max: 30 }).map((n) => `10.0.0.${n}`),
@@ -45,11 +46,25 @@ test("spreads sticky clients fairly, and moves only those of a removed backend",
 
 test("a packet in the old rules finds a backend in a map that has shrunk", () => {
   const add = (to: Balancer, ...targets: readonly CommandText[]) =>
-    to.add(cmd`web`, "v4", cmd`ip daddr`, targets, undefined);
+    to.add(cmd`web`, cmd`ip daddr`, targets, undefined);
   const before = new Balancer(new Map(), "");
   const { picks } = add(before, cmd`10.0.0.1`, cmd`10.0.0.2`, cmd`10.0.0.3`);
   const after = new Balancer(before.slots, "");
   add(after, cmd`10.0.0.3`);
   expect(picks.map((pick) => /mod (\d+)/.exec(pick)?.[1])).toEqual(["3", "1"]);
-  expect(after.sets.get(cmd`web`)?.elements).toEqual(new Map([["0 . ipv4", "10.0.0.3"]]));
+  expect(after.sets.get(cmd`web`)?.elements).toEqual(new Map([["0", "10.0.0.3"]]));
+});
+
+test("a script adds and deletes a slot in both byte orders", () => {
+  const withSlots = (length: number): NftTable => {
+    const values = Array.from({ length }, () => cmd`7`);
+    return { ...emptyTable(cmd`inet t`), sets: named({ m: slotMap(cmd`ct zone`, values) }) };
+  };
+  expect(diffTable(withSlots(0), withSlots(1))).toBe("add element inet t m { 0 : 7 }\n");
+  expect(diffTable(withSlots(0x102), withSlots(0x103))).toBe(
+    `add element inet t m { ${0x102} : 7, ${0x02010000} : 7 }\n`,
+  );
+  expect(diffTable(withSlots(2), withSlots(1))).toBe(
+    `delete element inet t m { 1, ${0x01000000} }\n`,
+  );
 });

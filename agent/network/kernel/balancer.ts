@@ -3,7 +3,6 @@
  * that picks a slot.
  */
 import { type CommandText, cmd } from "./command-text.ts";
-import { type Family, WORDS } from "./families.ts";
 import { type NftSet, nftMap } from "./nft-table.ts";
 
 /**
@@ -79,13 +78,8 @@ export interface Balanced {
 /** By the map's name. */
 export type BalancerSlots = ReadonlyMap<CommandText, readonly CommandText[]>;
 
-/**
- * A slot's key is its number and the constant address family. nftables 1.1.7 stores a lone number
- * wrongly if it comes in one batch with its map, and 1.0.6 refuses every other type
- * (test/conformance/nftables).
- */
-const KEY = cmd`numgen inc mod 65536 . meta nfproto`;
-const FIRST_SLOT = cmd`numgen inc mod 1 . meta nfproto`;
+const KEY = cmd`numgen inc mod 65536`;
+const FIRST_SLOT = cmd`numgen inc mod 1`;
 
 /** Collects a table's maps of backends. */
 export class Balancer {
@@ -105,7 +99,6 @@ export class Balancer {
    */
   add(
     name: CommandText,
-    family: Family,
     type: CommandText,
     targets: readonly CommandText[],
     stick: CommandText | undefined,
@@ -115,20 +108,28 @@ export class Balancer {
       stick === undefined
         ? assignSlots(before, targets, this.#salt)
         : stickySlots(targets.toSorted(), before);
-    const slot =
+    const by =
       stick === undefined
         ? cmd`numgen inc mod ${slots.length}`
         : cmd`jhash ${stick} mod ${STICKY_SLOTS} seed 0x5bee`;
-    const by = cmd`${slot} . meta nfproto`;
-    this.sets.set(name, slotMap(type, family, slots));
+    this.sets.set(name, slotMap(type, slots));
     this.slots.set(name, slots);
     const keys = stick === undefined && slots.length > 1 ? [by, FIRST_SLOT] : [by];
     return { by, picks: keys.map((key) => cmd`${key} map @${name}`) };
   }
 }
 
-export function slotMap(type: CommandText, family: Family, values: readonly CommandText[]): NftSet {
-  const { protocol } = WORDS[family];
-  const elements = values.map((value, slot) => [cmd`${slot} . ${protocol}`, value] as const);
-  return nftMap(cmd`typeof ${KEY} : ${type}`, elements);
+export function slotMap(type: CommandText, values: readonly CommandText[]): NftSet {
+  const elements = values.map((value, slot) => [cmd`${slot}`, value] as const);
+  return { ...nftMap(cmd`typeof ${KEY} : ${type}`, elements), spellings: inBothByteOrders };
+}
+
+/**
+ * nftables 1.1.7 stores a slot's number with its four bytes reversed. No other form of key will do:
+ * 1.0.6 refuses every other type, and 1.0.2 refuses the number as a part of a longer key
+ * (test/conformance/nftables). The reversed numbers, but for 0, lie above all slots.
+ */
+function inBothByteOrders(key: CommandText): readonly CommandText[] {
+  const slot = Number(key);
+  return slot === 0 ? [key] : [key, cmd`${(slot & 0xff) * 2 ** 24 + (slot >> 8) * 2 ** 16}`];
 }

@@ -9,6 +9,8 @@ export interface NftSet {
   readonly type: CommandText;
   readonly kind: "set" | "map";
   readonly elements: ReadonlyMap<CommandText, CommandText>;
+  /** The keys that a script has for each element. Absent: only the element's own. */
+  readonly spellings?: (key: CommandText) => readonly CommandText[];
 }
 
 export interface NftChain {
@@ -134,16 +136,18 @@ function diffElements(
   table: CommandText,
   key: CommandText,
   before: NftSet | undefined,
-  { elements, kind }: NftSet,
+  { elements, kind, spellings = (key) => [key] }: NftSet,
 ): readonly CommandText[] {
   const old = before?.elements ?? new Map<CommandText, CommandText>();
   if (old === elements) return [];
-  const gone = differing(old, elements).map(([one]) => one);
+  const gone = differing(old, elements).flatMap(([one]) => spellings(one));
   const added = differing(elements, old);
   const lines: CommandText[] = [];
   if (gone.length > 0) lines.push(cmd`delete element ${table} ${key} { ${joined(gone, ", ")} }`);
   if (added.length > 0) {
-    const texts = added.map(([one, value]) => (kind === "map" ? cmd`${one} : ${value}` : one));
+    const texts = added.flatMap(([own, value]) =>
+      spellings(own).map((one) => (kind === "map" ? cmd`${one} : ${value}` : one)),
+    );
     lines.push(cmd`add element ${table} ${key} { ${joined(texts, ", ")} }`);
   }
   return lines;

@@ -5,9 +5,10 @@
  *
  * Forged source addresses still get through, except into encrypted networks (../tunnel).
  */
+import { cached } from "../../../shared/cached.ts";
 import type { IpAddress } from "../../../shared/ip.ts";
 import type { MacAddress } from "../../../shared/network/mac.ts";
-import { type CommandText, cmd, joined } from "./command-text.ts";
+import { type CommandText, cmd, identifier, joined } from "./command-text.ts";
 import { eachFamily, type Family, familyOf, WORDS } from "./families.ts";
 import { GUARD_TABLE } from "./names.ts";
 import {
@@ -17,40 +18,59 @@ import {
   type NftSet,
   type NftTable,
   named,
+  nftMap,
   nftSet,
 } from "./nft-table.ts";
 import { type OverlayPlan, SOURCE_PORTS } from "./plan-overlay.ts";
 
-/** VXLAN network identifier and the frame's sender, by bit offset. */
+/** The VXLAN network identifier, by bit offset. */
 const NUMBER = cmd`@th,96,24`;
-const SENDER = cmd`@th,176,48`;
+/**
+ * That identifier and the frame's sender, without the bytes between them. nftables 1.0.2 can't join
+ * raw fields into a key, so the key is one field, and a chain for each node checks the address.
+ */
+const FRAME = cmd`@th,96,128`;
+const FRAME_MASK = cmd`0xffffff00000000000000ffffffffffff`;
+
+const frameKey = (vni: number, sender: MacAddress): CommandText =>
+  identifier(`0x${vni.toString(16).padStart(6, "0")}00000000000000${sender.replaceAll(":", "")}`);
 
 /** @param nodes other nodes' addresses */
 export function planGuard(overlays: readonly OverlayPlan[], nodes: readonly IpAddress[]): NftTable {
   if (overlays.length === 0) return emptyTable(GUARD_TABLE);
-  const frames = overlays.flatMap(({ vni, entries }) =>
-    [...entries.origins].flatMap(([mac, origins]) =>
-      origins.map((from) => ({ from, frame: cmd`${from} . ${vni} . ${numberOf(mac)}` })),
-    ),
+  const origins = new Map<string, Origin>();
+  const senders = overlays.flatMap(({ vni, entries }) =>
+    [...entries.origins].flatMap(([mac, addresses]) => {
+      if (addresses.length === 0) return [];
+      const { jump } = cached(origins, addresses.join(), () => originOf(addresses));
+      return [[frameKey(vni, mac), jump] as const];
+    }),
   );
-  const framesOf = (family: Family): NftSet =>
-    nftSet(
-      cmd`typeof ${WORDS[family].nft} saddr . ${NUMBER} . ${SENDER}`,
-      frames.flatMap(({ from, frame }) => (familyOf(from) === family ? frame : [])),
-    );
   const nodesOf = (family: Family): NftSet =>
     nftSet(
       cmd`type ${WORDS[family].type}`,
       nodes.filter((address) => familyOf(address) === family),
     );
   const sets = named({
-    ...{ frames_v4: framesOf("v4"), frames_v6: framesOf("v6") },
-    ...{ nodes_v4: nodesOf("v4"), nodes_v6: nodesOf("v6") },
+    senders: nftMap(cmd`typeof ${FRAME} : verdict`, senders),
+    nodes_v4: nodesOf("v4"),
+    nodes_v6: nodesOf("v6"),
   });
-  return { name: GUARD_TABLE, sets, chains: chainsOf(overlays) };
+  const checks = [...origins.values()].map(({ name, rules }) => [name, { rules }] as const);
+  return { name: GUARD_TABLE, sets, chains: new Map([...checks, ...chainsOf(overlays)]) };
 }
 
-const numberOf = (mac: MacAddress): number => Number.parseInt(mac.replaceAll(":", ""), 16);
+/** A chain that accepts packets from one node's addresses. */
+interface Origin extends NftChain {
+  readonly name: CommandText;
+  readonly jump: CommandText;
+}
+
+function originOf(addresses: readonly IpAddress[]): Origin {
+  const name = identifier(`from_${addresses.join("-").replaceAll(":", "_")}`);
+  const rules = addresses.map((from) => cmd`${WORDS[familyOf(from)].nft} saddr ${from} accept`);
+  return { name, jump: cmd`jump ${name}`, rules };
+}
 
 /** A host's own network may use such devices too. */
 const FORGED = cmd`meta iifkind { "bridge", "veth" } fib saddr . iif oif missing`;
@@ -63,9 +83,7 @@ function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, Nf
     frames: {
       rules: [
         cmd`${FORGED} drop`,
-        ...eachFamily(
-          ({ nft, suffix }) => cmd`${nft} saddr . ${NUMBER} . ${SENDER} @frames_${suffix} accept`,
-        ),
+        cmd`${FRAME} & ${FRAME_MASK} vmap @senders`,
         // Other programs may have VXLAN networks.
         cmd`${ours} drop`,
       ],

@@ -173,7 +173,7 @@ test.each<[string, Protocol, Record<string, string>, string, string]>([
     "ct mark set 1526726656",
   ],
   ["by the client's port", "udp", {}, "jhash ip saddr . udp sport mod", "ct mark set 1526726656"],
-  ["SCTP", "sctp", {}, "numgen inc mod 1 . meta nfproto map @b_v4_sctp_8080", "meta l4proto sctp"],
+  ["SCTP", "sctp", {}, "numgen inc mod 1 map @b_v4_sctp_8080", "meta l4proto sctp"],
   ["masqueraded", "tcp", { "skep.ingress.client-ip": "off" }, "numgen", "ct mark set 1526792192"],
 ])("picks a backend: %s", (_, protocol, labels, pick, mark) => {
   const planned = plan(topology([port(protocol)], [member(5)], labels));

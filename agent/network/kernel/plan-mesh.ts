@@ -178,7 +178,7 @@ function planGroup(
     const map = cmd`b_${suffix}_${name}`;
     const type = isShared ? cmd`${nft} daddr` : cmd`${nft} daddr . ${port.protocol} dport`;
     const stick = stickTo(port, isSticky(service), family);
-    const { by, picks } = balancer.add(map, family, type, targets, stick);
+    const { by, picks } = balancer.add(map, type, targets, stick);
     const match = cmd`meta nfproto ${protocol} meta l4proto ${port.protocol}`;
     for (const pick of picks) {
       const to = isShared ? cmd`${pick} : ${port.protocol} dport map @t_${name}` : pick;
@@ -189,7 +189,7 @@ function planGroup(
     // zone per backend ends this.
     const backends = balancer.slots.get(map) ?? [];
     const numbers = backends.map((target) => cmd`${zoneOf(target)}`);
-    balancer.sets.set(cmd`z_${map}`, slotMap(cmd`ct zone`, family, numbers));
+    balancer.sets.set(cmd`z_${map}`, slotMap(cmd`ct zone`, numbers));
     zones.push(cmd`meta nfproto ${protocol} ct original zone set ${by} map @z_${map}`);
   }
   return { name, rules, zones };

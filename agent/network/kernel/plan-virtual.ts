@@ -104,12 +104,12 @@ function planVirtualIp(
     const there = hosted.filter((one) => one.id === id).map(({ target }) => target);
     const targets = [...own.map((address) => cmd`${address} . ${targetPort}`), ...there];
     const type = cmd`${nft} daddr . ${protocol} dport`;
-    const { picks } = balancer.add(cmd`h_${key}_${id}`, family, type, targets, stick);
+    const { picks } = balancer.add(cmd`h_${key}_${id}`, type, targets, stick);
     return picks.map((pick) => cmd`${protocol} dport ${targetPort} dnat ${nft} to ${pick}`);
   });
   if (own.length > 0) {
     const targets = own.map((address) => cmd`${address}`);
-    const { picks } = balancer.add(cmd`b_${key}`, family, cmd`${nft} daddr`, targets, stick);
+    const { picks } = balancer.add(cmd`b_${key}`, cmd`${nft} daddr`, targets, stick);
     rules.push(...picks.map((pick) => cmd`dnat ${nft} to ${pick}`));
   }
   const zone = zoneOf([...own, ...hosted.map(({ target }) => target)].toSorted().join());

@@ -25,7 +25,15 @@ import { Container, folderOf, Machine } from "./machine.ts";
 import { type Answer, ask, hold, serve } from "./traffic.ts";
 
 /** nftables 1.0.6, 1.1.3 and (when written) 1.1.7. */
-const RELEASES = [BOOKWORM, TRIXIE, FORKY];
+const OF_DEBIAN = [BOOKWORM, TRIXIE, FORKY].map((release) => ({
+  name: release.suite,
+  command: async () => `chroot ${await debianRoot(release)} nft`,
+}));
+/** The path of one more nft to try, such as 1.0.2, which no Debian release has. */
+const OTHER = process.env["SKEP_TEST_NFT"];
+const VERSIONS = OTHER
+  ? [...OF_DEBIAN, { name: "SKEP_TEST_NFT", command: async () => OTHER }]
+  : OF_DEBIAN;
 const ASKED = 9;
 /** Enough for the kernel to choose each of its source ports for VXLAN. */
 const FLOWS = 1_000;
@@ -42,7 +50,7 @@ const ECHO_PORT = 7;
 const ALL = ["task-11", "task-12", "task-13"];
 
 const isSkipped = unavailable("ip", "nft", "mmdebstrap");
-describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
+describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => {
   const sandbox = new Sandbox();
   let client: Station;
   let containers: readonly Container[];
@@ -70,7 +78,7 @@ describe.skipIf(isSkipped).each(RELEASES)("nftables of $suite", (release) => {
 
   beforeAll(async () => {
     const lan = new Lan(sandbox);
-    const path = folderOf(sandbox, `chroot ${await debianRoot(release)} nft`);
+    const path = folderOf(sandbox, await command());
     const machine = (number: number): Machine => {
       const station = new Station(sandbox, `host-${number}`, number);
       lan.attach(station);
