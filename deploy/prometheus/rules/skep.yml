@@ -7,8 +7,9 @@ groups:
           max by (service) (skep_service_replicas_desired)
           - max by (service) (skep_service_replicas_running)
 
+      # Followers report the leader too, so this holds where Prometheus reaches only one manager.
       - alert: SkepNoLeader
-        expr: max(swarm_manager_leader) < 1 or absent(swarm_manager_leader)
+        expr: max(skep_raft_has_leader) < 1 or absent(skep_raft_has_leader)
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -128,7 +129,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "Redis cannot be reached from {{ $labels.instance }}."
+          summary: "{{ $labels.instance }} cannot write to Redis."
           description: Usage, health and event history have a gap. Scheduling continues.
 
   - name: skep-tasks

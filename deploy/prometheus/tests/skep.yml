@@ -4,15 +4,35 @@ evaluation_interval: 15s
 tests:
   - interval: 15s
     input_series:
-      - series: swarm_manager_leader{instance="a"}
+      - series: skep_raft_has_leader{instance="a"}
         values: 1x8 0x8
-      - series: swarm_manager_leader{instance="b"}
+      - series: skep_raft_has_leader{instance="b"}
         values: 0x4 0x12
     alert_rule_test:
       - eval_time: 2m
         alertname: SkepNoLeader
         exp_alerts: []
       - eval_time: 3m
+        alertname: SkepNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: The cluster has no leader.
+              description: >-
+                No manager leads. Tasks keep running, but nothing is scheduled and no change is
+                accepted until more than half of the managers are reachable.
+  # Prometheus reaches one follower, which then goes away.
+  - interval: 15s
+    input_series:
+      - series: swarm_manager_leader{instance="a"}
+        values: 0x20 stale
+      - series: skep_raft_has_leader{instance="a"}
+        values: 1x20 stale
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SkepNoLeader
+        exp_alerts: []
+      - eval_time: 6m
         alertname: SkepNoLeader
         exp_alerts:
           - exp_labels: { severity: critical }
