@@ -7,6 +7,9 @@ const START_MS = 10_000;
 
 export interface RedisServer {
   readonly port: number;
+  /** The server keeps its connections, and answers nothing until `thaw`. */
+  freeze(): void;
+  thaw(): void;
   kill(): Promise<void>;
 }
 
@@ -22,6 +25,8 @@ export async function startRedis(port: number, args: readonly string[] = []): Pr
   await ready(process);
   return {
     port,
+    freeze: () => void process.kill("SIGSTOP"),
+    thaw: () => void process.kill("SIGCONT"),
     kill: async () => {
       if (process.exitCode !== null || process.signalCode !== null) return;
       process.kill("SIGKILL");

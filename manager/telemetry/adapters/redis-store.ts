@@ -5,11 +5,10 @@
  * so two managers that both believe to lead write each event once. Live events come from each
  * manager's own store.
  */
-import { type ChainableCommander, Redis } from "ioredis";
 import type { Instant } from "../../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import { ClusterError } from "../../../shared/errors.ts";
 import { LiveEvents } from "../live-events.ts";
+import type { RedisWrite } from "../redis-write.ts";
 import type { SwarmEvent } from "../swarm-event.ts";
 import {
   DEFAULT_RETENTION,
@@ -24,72 +23,46 @@ import {
   type UsageHistory,
   type UsageQuery,
 } from "../telemetry-store.ts";
-import { WriteBuffer } from "../write-buffer.ts";
+import { RedisLink, type RedisLinkOptions } from "./redis-link.ts";
 
-export interface RedisStoreOptions {
-  readonly url: string;
-  /** For rediss://, instead of the system's. */
-  readonly caPem?: string;
+export interface RedisStoreOptions extends RedisLinkOptions {
   readonly clusterId: string;
   /** Only the leader writes. */
   readonly writes: () => boolean;
   readonly now: () => Instant;
-  readonly logger: Logger;
   readonly retention?: Retention;
 }
 
-/** About a minute of a large cluster. */
-const BUFFER = 10_000;
-const BATCH = 500;
-const COMMAND_TIMEOUT_MS = 5_000;
-const RECONNECT_MOST_MS = 2_000;
 const PAGE = 200;
-/** Redis orders entries by arrival, which is later than the sample. */
+/** An entry's id is the manager's time at its arrival, and the node's clock may be ahead. */
 const SKEW_MS = 60_000;
 
 type StreamEntry = [id: string, fields: string[]];
 
 export class RedisTelemetryStore implements TelemetryStore {
-  readonly #redis: Redis;
+  readonly #link: RedisLink;
   readonly #options: RedisStoreOptions;
   readonly #retention: Retention;
   readonly #prefix: string;
   readonly #live = new LiveEvents();
-  readonly #buffer: WriteBuffer<readonly string[]>;
-  #connected = false;
-  #warned = false;
-  #flushing = false;
+  #lastMs = 0;
+  #samples = 0;
 
   constructor(options: RedisStoreOptions) {
     this.#options = options;
     this.#retention = options.retention ?? DEFAULT_RETENTION;
-    // The braces keep the keys on one node of a Redis cluster.
+    // The braces let a proxy keep the keys on one of its servers.
     this.#prefix = `skep:{${options.clusterId}}`;
-    this.#buffer = new WriteBuffer(BUFFER);
-    this.#redis = new Redis(options.url, {
-      enableOfflineQueue: false,
-      maxRetriesPerRequest: 0,
-      commandTimeout: COMMAND_TIMEOUT_MS,
-      connectTimeout: COMMAND_TIMEOUT_MS,
-      connectionName: "skep-manager",
-      retryStrategy: (attempt) => Math.min(50 * 2 ** Math.min(attempt, 10), RECONNECT_MOST_MS),
-      ...(options.caPem !== undefined && { tls: { ca: options.caPem } }),
-    });
-    this.#redis.on("ready", () => this.#onReady());
-    this.#redis.on("close", () => {
-      this.#connected = false;
-    });
-    this.#redis.on("error", (error: unknown) => this.#warn(error));
+    this.#link = new RedisLink(options, () => this.#probe());
   }
 
   recordUsage(batch: UsageBatch): void {
     if (!this.#options.writes()) return;
     const { nodeSamplesPerNode, maxAgeMs } = this.#retention;
     const key = this.#usageKey(batch.node.nodeId);
-    this.#append(key, nodeSamplesPerNode, "*", batch);
-    this.#write(["PEXPIRE", key, String(maxAgeMs)]);
-    const nodes = `${this.#prefix}:nodes`;
-    this.#write(["ZADD", nodes, String(batch.node.timestampMs), batch.node.nodeId]);
+    this.#appendSample(key, nodeSamplesPerNode, batch);
+    this.#write("PEXPIRE", key, String(maxAgeMs));
+    this.#write("ZADD", this.#nodesKey, String(batch.node.timestampMs), batch.node.nodeId);
   }
 
   recordHealth(records: readonly HealthRecord[]): void {
@@ -97,8 +70,8 @@ export class RedisTelemetryStore implements TelemetryStore {
     const { healthPerTask, maxAgeMs } = this.#retention;
     for (const record of records) {
       const key = `${this.#prefix}:health:${record.taskId}`;
-      this.#append(key, healthPerTask, "*", record);
-      this.#write(["PEXPIRE", key, String(maxAgeMs)]);
+      this.#appendSample(key, healthPerTask, record);
+      this.#write("PEXPIRE", key, String(maxAgeMs));
     }
   }
 
@@ -107,7 +80,7 @@ export class RedisTelemetryStore implements TelemetryStore {
     if (!this.#options.writes()) return;
     for (const [order, event] of events.entries()) {
       const id = `${index}-${order}`;
-      this.#append(`${this.#prefix}:events`, this.#retention.events, id, event);
+      this.#write(...appending(`${this.#prefix}:events`, this.#retention.events, id, event));
     }
   }
 
@@ -126,14 +99,12 @@ export class RedisTelemetryStore implements TelemetryStore {
     const nodes = await this.#nodes(sinceMs, signal);
     const batches: UsageBatch[] = [];
     for (let at = 0; at < nodes.length; at += PAGE) {
-      const pipeline = this.#redis.pipeline();
-      for (const node of nodes.slice(at, at + PAGE)) {
-        pipeline.xrevrange(this.#usageKey(node), "+", "-", "COUNT", 1);
-      }
-      const replies = (await this.#ask(() => pipeline.exec(), signal)) ?? [];
-      for (const [, reply] of replies) {
-        for (const entry of (reply ?? []) as StreamEntry[]) batches.push(parseEntry(entry));
-      }
+      const keys = nodes.slice(at, at + PAGE).map((node) => this.#usageKey(node));
+      const newest = await this.#link.read(
+        (redis) => Promise.all(keys.map((key) => redis.xrevrange(key, "+", "-", "COUNT", 1))),
+        signal,
+      );
+      batches.push(...newest.flat().map((entry) => parseEntry<UsageBatch>(entry)));
     }
     return usageIn(batches, { sinceMs, untilMs: undefined, taskIds: [] });
   }
@@ -150,7 +121,7 @@ export class RedisTelemetryStore implements TelemetryStore {
 
   events(range: EventRange, signal: AbortSignal): AsyncIterable<SwarmEvent> {
     // Before the answer begins, so that the caller gets an error.
-    if (range.sinceMs !== undefined && !this.#connected) {
+    if (range.sinceMs !== undefined && !this.#link.isReadable) {
       throw new ClusterError("UNAVAILABLE", "since: history cannot be read: Redis does not answer");
     }
     const history = async (sinceMs: Instant): Promise<readonly SwarmEvent[]> => {
@@ -161,13 +132,15 @@ export class RedisTelemetryStore implements TelemetryStore {
   }
 
   state(): TelemetryState {
-    const { size: buffered, dropped } = this.#buffer;
-    return { kind: "redis", connected: this.#connected, buffered, dropped };
+    return { kind: "redis", ...this.#link.state() };
   }
 
-  async close(): Promise<void> {
-    if (this.#connected) await this.#flush();
-    this.#redis.disconnect();
+  close(): Promise<void> {
+    return this.#link.close();
+  }
+
+  get #nodesKey(): string {
+    return `${this.#prefix}:nodes`;
   }
 
   get #oldestMs(): Instant {
@@ -178,78 +151,31 @@ export class RedisTelemetryStore implements TelemetryStore {
     return `${this.#prefix}:usage:${nodeId}`;
   }
 
-  #append(key: string, most: number, id: string, value: object): void {
-    this.#write(["XADD", key, "MAXLEN", "~", String(most), id, "j", JSON.stringify(value)]);
+  /** The sample's id makes Redis refuse a repeated write. */
+  #appendSample(key: string, most: number, value: object): void {
+    this.#lastMs = Math.max(this.#lastMs, Math.floor(this.#options.now()));
+    const id = `${this.#lastMs}-${++this.#samples}`;
+    this.#link.write({ kind: "sample", command: appending(key, most, id, value) });
   }
 
-  #write(command: readonly string[]): void {
-    this.#buffer.push(command);
-    if (this.#connected) void this.#flush();
+  #write(...command: readonly string[]): void {
+    this.#link.write({ kind: "repeatable", command });
   }
 
-  async #flush(): Promise<void> {
-    if (this.#flushing) return;
-    this.#flushing = true;
-    // Collects records of the same turn.
-    await Promise.resolve();
-    while (this.#connected && this.#buffer.size > 0) {
-      const batch = this.#buffer.take(BATCH);
-      if (!(await this.#send(batch))) {
-        this.#buffer.putBack(batch);
-        break;
-      }
-    }
-    this.#flushing = false;
-  }
-
-  /** False when the connection failed. */
-  async #send(batch: readonly (readonly string[])[]): Promise<boolean> {
-    const pipeline: ChainableCommander = this.#redis.pipeline();
-    for (const [name, ...args] of batch) pipeline.call(name ?? "", ...args);
-    try {
-      const replies = (await pipeline.exec()) ?? [];
-      const failures = replies.flatMap(([error]) => (error === null ? [] : [error]));
-      if (failures.length === 0) return true;
-      const lost = failures.filter((error) => !isConnectionError(error));
-      if (lost.length < failures.length) return false;
-      // The previous leader already wrote these ids.
-      const refused = lost.filter((error) => !/equal or smaller/.test(error.message));
-      this.#buffer.countDropped(refused.length);
-      if (refused[0] !== undefined) this.#warn(refused[0]);
-      return true;
-    } catch (error) {
-      this.#warn(error);
-      return false;
-    }
-  }
-
-  #onReady(): void {
-    this.#connected = true;
-    if (this.#warned) {
-      const { size: buffered, dropped } = this.#buffer;
-      this.#options.logger.info({ buffered, dropped }, "Redis is back and records history again");
-    }
-    this.#warned = false;
-    void this.#flush();
-  }
-
-  /** Once per outage. */
-  #warn(error: unknown): void {
-    if (this.#warned) return;
-    this.#warned = true;
-    this.#options.logger.warn(
-      { error: messageOf(error) },
-      "Redis cannot be used: history will have a gap, nothing else is affected",
-    );
+  /** The first command changes nothing, but Redis refuses it whenever it would refuse a record. */
+  #probe(): readonly RedisWrite["command"][] {
+    const nothing = ["ZADD", this.#nodesKey, "XX", "0", ""];
+    if (!this.#options.writes()) return [nothing];
+    const goneMs = this.#oldestMs - this.#retention.maxAgeMs;
+    return [nothing, ["ZREMRANGEBYSCORE", this.#nodesKey, "-inf", `(${goneMs}`]];
   }
 
   async #nodes(sinceMs: Instant, signal: AbortSignal): Promise<readonly string[]> {
-    const key = `${this.#prefix}:nodes`;
-    await this.#ask(
-      () => this.#redis.zremrangebyscore(key, "-inf", `(${sinceMs - this.#retention.maxAgeMs}`),
+    const key = this.#nodesKey;
+    const nodes = await this.#link.read(
+      (redis) => redis.zrangebyscore(key, sinceMs, "+inf"),
       signal,
     );
-    const nodes = await this.#ask(() => this.#redis.zrangebyscore(key, sinceMs, "+inf"), signal);
     return nodes.sort();
   }
 
@@ -258,8 +184,8 @@ export class RedisTelemetryStore implements TelemetryStore {
     const values: T[] = [];
     let start = from;
     for (;;) {
-      const page = await this.#ask(
-        () => this.#redis.xrange(key, start, "+", "COUNT", PAGE),
+      const page = await this.#link.read(
+        (redis) => redis.xrange(key, start, "+", "COUNT", PAGE),
         signal,
       );
       values.push(...page.map((entry) => parseEntry<T>(entry)));
@@ -268,17 +194,10 @@ export class RedisTelemetryStore implements TelemetryStore {
       start = `(${last[0]}`;
     }
   }
+}
 
-  async #ask<T>(question: () => Promise<T>, signal: AbortSignal): Promise<T> {
-    signal.throwIfAborted();
-    try {
-      return await question();
-    } catch (error) {
-      throw new ClusterError("UNAVAILABLE", `history cannot be read: ${messageOf(error)}`, {
-        cause: error,
-      });
-    }
-  }
+function appending(key: string, most: number, id: string, value: object): readonly string[] {
+  return ["XADD", key, "MAXLEN", "~", String(most), id, "j", JSON.stringify(value)];
 }
 
 function usageIn(batches: readonly UsageBatch[], query: UsageQuery): UsageHistory {
@@ -294,9 +213,4 @@ function usageIn(batches: readonly UsageBatch[], query: UsageQuery): UsageHistor
 
 function parseEntry<T>([, fields]: StreamEntry): T {
   return JSON.parse(fields[1] ?? "null") as T;
-}
-
-/** The server's errors are ReplyErrors. */
-function isConnectionError(error: Error): boolean {
-  return error.name !== "ReplyError";
 }
