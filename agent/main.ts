@@ -30,6 +30,7 @@ import { ClusterImages } from "./images/cluster-images-loop.ts";
 import { Images } from "./images/images-driver.ts";
 import { serveNodeImages } from "./images/node-images-server.ts";
 import { serveMetrics } from "./metrics-server.ts";
+import { NetworkSupport } from "./network/support/support-driver.ts";
 import { NodeLifecycle } from "./node/node-loop.ts";
 import { findStopReason } from "./node/stop-reason-driver.ts";
 import { type NodePage, serveNodePage } from "./page/node-page-driver.ts";
@@ -98,6 +99,8 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
     logger: logger.child({ part: "images" }),
   });
   const runtime = await pickRuntime(config, logger, images);
+  const networkSupport = new NetworkSupport(logger.child({ part: "network" }));
+  const networksTried = runtime.name === "docker" ? networkSupport.lacking() : undefined;
   // Another machine's engine cannot reach this one's loopback.
   const isNear = runtime.name === "docker" && config.engine.startsWith("unix:");
   if (isNear) images.exchangeWith(new EngineClient(config.engine));
@@ -133,6 +136,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
           config,
           hostname: host.hostname,
           runtime,
+          networkSupport,
           clock: systemClock,
           rng: systemRng(),
           logger,
@@ -173,7 +177,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
     images: () => clusterImages,
     page: () => page?.(),
     version: SKEP_VERSION,
-    warnings,
+    warnings: () => [...warnings, ...networkSupport.warnings],
     now: () => Date.now(),
     logger: logger.child({ part: "api" }),
   });
@@ -205,7 +209,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
       end.signal,
     );
   }
-  await life.start();
+  await Promise.all([life.start(), networksTried]);
   await listenAll(config, () => proxy.createServer());
   const where = { hosts: config.hosts, runtime: runtime.name, metrics: config.metricsAddr };
   logger.info(where, "skepd listens");

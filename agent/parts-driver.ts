@@ -25,6 +25,7 @@ import { NetworkModel } from "./network/model.ts";
 import type { NodeNetwork } from "./network/network.ts";
 import { FileNetworkDb } from "./network/network-db-driver.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
+import type { NetworkSupport } from "./network/support/support-driver.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
 import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
@@ -45,6 +46,7 @@ export interface PartsOptions {
   readonly config: SkepdConfig;
   readonly hostname: string;
   readonly runtime: Runtime;
+  readonly networkSupport: NetworkSupport;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -146,7 +148,7 @@ interface NodeNetworks {
 
 /** Restores the networks first, since managers may be down. */
 async function startNetworks(
-  { config, runtime, clock, logger }: PartsOptions,
+  { config, runtime, networkSupport: support, clock, logger }: PartsOptions,
   { nodeId, nodeAddr, managers: all }: JoinedNode,
   folder: string,
 ): Promise<NodeNetworks> {
@@ -154,7 +156,7 @@ async function startNetworks(
   const log = logger.child({ part: "network" });
   const managers = (): readonly string[] => all().map(({ addr }) => bareHost(addr));
   const choice = { nodeId, nodeAddr, managers, config, runtime, model, clock, logger: log };
-  const network = await chooseNetwork(choice);
+  const network = await chooseNetwork({ ...choice, support });
   const db = new FileNetworkDb(folder, log);
   const loop = new NetworkLoop({ model, network, db, logger: log });
   await loop.start();
@@ -185,7 +187,8 @@ function showNetworks(
           managers,
           diagnose: () => {
             const found = networks.network.diagnose?.() ?? {};
-            return { ...found, leftOut: [...networks.loop.leftOut, ...(found.leftOut ?? [])] };
+            const leftOut = [...networks.loop.leftOut, ...(found.leftOut ?? [])];
+            return { ...found, leftOut: [...leftOut, ...options.networkSupport.leftOut] };
           },
         }),
       ),

@@ -15,13 +15,22 @@ const network = (id: string, Options: Record<string, string>, Ingress = false): 
   pendingDelete: false,
 });
 
-function withKey(one: Node, key: Uint8Array | undefined): Node {
-  const { description } = one;
-  if (description === undefined || key === undefined) return one;
-  return { ...one, description: { ...description, runtime: "docker", wireguardPublicKey: key } };
+function withKey(one: Node, key: Uint8Array | undefined, networkHost = "host"): Node {
+  if (one.description === undefined) return one;
+  const description = {
+    ...one.description,
+    ...(networkHost !== "" && { networkHost }),
+    ...(key !== undefined && { wireguardPublicKey: key }),
+  };
+  return { ...one, description };
 }
 
-function rejection(target: string, publishes: boolean, key?: Uint8Array): Rejection | undefined {
+function rejection(
+  target: string,
+  publishes: boolean,
+  key?: Uint8Array,
+  networkHost?: string,
+): Rejection | undefined {
   const view = new SchedulerView();
   view.putNetwork(network("secret", { encrypted: "" }));
   view.putNetwork(network("plain", { encrypted: "false" }));
@@ -29,7 +38,7 @@ function rejection(target: string, publishes: boolean, key?: Uint8Array): Reject
   const Ports = publishes ? [{ TargetPort: 80, PublishedPort: 80 }] : [];
   const TaskTemplate = { Networks: target === "" ? [] : [{ Target: target }] };
   view.putService(service("web", { TaskTemplate, EndpointSpec: { Ports } }));
-  view.putNode(withKey(node("a", { runtime: "docker" }), key));
+  view.putNode(withKey(node("a", { runtime: "docker" }), key, networkHost));
   const requirements = view.requirementsOf(task("t", "web", {}));
   const state = view.node(node("a").id);
   if (requirements === undefined || state === undefined) throw new Error("unknown");
@@ -46,6 +55,14 @@ test.each<[string, string, boolean, Uint8Array | undefined, Rejection | undefine
   ["no network", "", false, undefined, undefined],
 ])("encrypted networks need a WireGuard key: %s", (_name, target, publishes, key, expected) => {
   expect(rejection(target, publishes, key)).toBe(expected);
+});
+
+test.each<[string, string, boolean, Rejection | undefined]>([
+  ["an overlay", "plain", false, "networks"],
+  ["a port in the routing mesh", "", true, "networks"],
+  ["neither", "", false, undefined],
+])("a node without cluster networks, for a task with %s", (_name, target, publishes, expected) => {
+  expect(rejection(target, publishes, undefined, "")).toBe(expected);
 });
 
 test("explains a missing WireGuard key", () => {

@@ -1,7 +1,7 @@
 /**
  * The filters that decide whether a task may run on a node. Each is one entry of FILTERS: what a
  * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
- * `runtime`, `encryption` and `level` are Skep's own.
+ * `runtime`, `networks`, `encryption` and `level` are Skep's own.
  */
 import {
   type Constraint,
@@ -140,6 +140,14 @@ const FILTERS: readonly AnyFilter[] = [
     phrase: (nodes) => `runtime cannot run this image on ${nodes}`,
     detail: (wanted) =>
       wanted === "process" ? "it runs only containers" : "it has no container engine",
+  }),
+  filter<true>({
+    name: "networks",
+    demand: (_spec, { networkDrivers }) => (networkDrivers.includes("overlay") ? true : undefined),
+    refuses: (_wanted, { node: { description } }) =>
+      description?.runtime === "docker" && description.networkHost === undefined,
+    phrase: (nodes) => `cluster networks are unavailable on ${nodes}`,
+    detail: () => "it has no cluster networks: `docker info` on that node says why",
   }),
   filter<true>({
     name: "encryption",

@@ -316,7 +316,10 @@ export class SchedulerView {
     const networks = attachments.map(({ Target = "" }) => this.#networkSpec(Target));
     const usesIngress = service !== undefined && publishesIngress(service);
     return parseRequirements(spec, hostPortsOf(ports), {
-      networkDrivers: networks.map(({ Driver = "" }) => Driver),
+      networkDrivers: [
+        ...networks.map(({ Driver = "" }) => Driver),
+        ...(usesIngress ? ["overlay"] : []),
+      ],
       encrypted:
         networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
     });

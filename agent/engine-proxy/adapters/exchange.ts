@@ -34,7 +34,7 @@ export interface EngineProxyOptions {
   /** Undefined outside a swarm. */
   readonly images?: () => ClusterImages | undefined;
   readonly version: string;
-  readonly warnings?: readonly string[];
+  readonly warnings?: () => readonly string[];
   readonly now: () => number;
   readonly logger: Logger;
 }

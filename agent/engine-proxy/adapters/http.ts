@@ -14,7 +14,7 @@ export const HTTP_LIMITS: ServerOptions = {
   maxHeaderSize: 1024 * 1024,
 };
 
-export const MAX_DOCUMENT_BYTES = 4 * 1024 * 1024;
+export const MAX_DOCUMENT_BYTES: number = 4 * 1024 * 1024;
 export const BODY_TIMEOUT_MS = 30_000;
 const LINGER_MS = 2_000;
 

@@ -174,7 +174,7 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : [];
   const warnings = [
     ...known,
-    ...(parts.warnings ?? []),
+    ...(parts.warnings?.() ?? []),
     ...(Array.isArray(ofSwarm) ? ofSwarm : []),
   ];
   sendJson(exchange.response, {

@@ -1,0 +1,103 @@
+/**
+ * Plans the nftables tables of a small imagined cluster, with the code that plans the real ones.
+ * Checking them shows whether this host's nft and kernel take Skep's rules.
+ */
+import type { Port } from "../../../shared/domain/objects.ts";
+import { type CommandText, cmd, identifier, joined } from "../kernel/command-text.ts";
+import { withIngressIpv6 } from "../kernel/ingress-ipv6.ts";
+import { type NftSet, type NftTable, renderTable } from "../kernel/nft-table.ts";
+import { planEntryZones } from "../kernel/plan-entry-zones.ts";
+import { planGuard } from "../kernel/plan-guard.ts";
+import { NO_MESH, planMesh } from "../kernel/plan-mesh.ts";
+import { planOverlay } from "../kernel/plan-overlay.ts";
+import { resolverChains, resolverOf } from "../kernel/plan-resolver.ts";
+import { NO_VIRTUAL, planVirtual, STICKY_LABEL } from "../kernel/plan-virtual.ts";
+import { type Topology, topologyOf } from "../kernel/topology.ts";
+import { NetworkModel } from "../model.ts";
+import { parseUpdate } from "../parse-rows.ts";
+
+/** `basic` leaves out what needs the kernel's hashes: published UDP ports and sticky services. */
+export type TrialScope = "basic" | "full";
+
+const NETWORKS = [
+  { id: "ingress", vni: 4096, base: "10.0.0", ingress: true },
+  { id: "front", vni: 4097, base: "10.0.1", ingress: false },
+] as const;
+const HERE = "here";
+
+/** Its tables have names of their own, so that they never replace those of the host. */
+export function planTrial(scope: TrialScope): CommandText {
+  const scripts = trialTables(trialTopology(scope)).map((table, at) => {
+    const [family = ""] = table.name.split(" ");
+    const name = cmd`${identifier(family)} skep_trial_${at}`;
+    const sets = new Map([...table.sets].map(([key, set]) => [key, shortened(set)]));
+    return renderTable({ ...table, name, sets });
+  });
+  return joined(scripts, "\n");
+}
+
+/** Further elements would show nothing new, and cost skepd's start a tenth of a second. */
+function shortened(set: NftSet): NftSet {
+  return { ...set, elements: new Map([...set.elements].slice(0, 3)) };
+}
+
+function trialTables(topology: Topology): readonly NftTable[] {
+  const underlay = { networkHost: HERE, address: "", mtu: 1500, ipv6: true } as const;
+  const overlays = topology.networks.flatMap((one) => planOverlay(one, topology, underlay) ?? []);
+  const nodes = topology.peers.map(({ addr }) => addr);
+  const mesh = planMesh(
+    { topology, overlays, taken: new Set(), networkHost: HERE, salt: HERE },
+    NO_MESH,
+  );
+  const networkIds = new Set(["front"]);
+  const { table: virtual } = planVirtual({ topology, networkIds, salt: HERE }, NO_VIRTUAL);
+  const asking = resolverChains(resolverOf(overlays, networkIds));
+  return [
+    planGuard(overlays, nodes),
+    planEntryZones(overlays, topology, HERE),
+    mesh.table,
+    mesh.returns,
+    { ...virtual, chains: new Map([...virtual.chains, ...asking]) },
+  ];
+}
+
+function trialTopology(scope: TrialScope): Topology {
+  const isFull = scope === "full";
+  const protocols = isFull ? (["tcp", "udp"] as const) : (["tcp"] as const);
+  const services = [
+    { id: "single", ports: [80], labels: { [STICKY_LABEL]: isFull ? "on" : "off" } },
+    { id: "several", ports: [81, 82], labels: {} },
+  ].map(({ id, ports, labels }, at) => ({
+    id,
+    name: id,
+    labels,
+    networkIds: NETWORKS.map((network) => network.id),
+    virtualIps: [{ networkId: "front", addr: `10.0.1.${100 + at}` }],
+    ports: ports.flatMap((port) => protocols.map((protocol) => published(protocol, port))),
+  }));
+  const members = services.flatMap(({ id: serviceId }, at) =>
+    NETWORKS.map(({ id: networkId, base }) => ({
+      id: `${serviceId}/${networkId}`,
+      taskId: serviceId,
+      networkId,
+      serviceId,
+      nodeId: "peer",
+      networkHost: "there",
+      addresses: [`${base}.${10 + at}`],
+      ready: true,
+    })),
+  );
+  const networks = NETWORKS.map(({ id, vni, base, ingress }) => {
+    const subnets = [{ subnet: `${base}.0/24`, gateway: `${base}.1` }];
+    return { id, name: id, vni, ingress, subnets };
+  });
+  const gateways = NETWORKS.map(({ id, base }) => ({ networkId: id, addresses: [`${base}.2`] }));
+  const peers = [{ nodeId: "peer", networkHost: "there", addr: "192.0.2.2", gateways }];
+  const model = new NetworkModel();
+  model.apply(parseUpdate({ networks, peers, members, services }, () => undefined).update);
+  return withIngressIpv6(topologyOf(model));
+}
+
+function published(protocol: Port["protocol"], port: number): Omit<Port, "name"> {
+  return { protocol, publishedPort: port, targetPort: port, publishMode: "ingress" };
+}
