@@ -25,7 +25,6 @@ export class FileFinder {
 
 async function findFile(path: string): Promise<FoundFile | undefined> {
   try {
-    // The engine too removes dots and a last slash before it follows links.
     const realPath = await realpath(resolve(path));
     const { dev, ino } = await stat(realPath, { bigint: true });
     return { realPath, identity: `${dev}:${ino}` };

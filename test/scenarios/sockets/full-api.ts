@@ -13,12 +13,14 @@ export function fullApi(site: Site): void {
     const engine = manager.engineAddress.replace("unix://", "");
     const link = join(manager.folder, "link");
     await manager.runOk("ln", "-sf", SOCKET, link);
-    const sources = [SOCKET, "/run/docker.sock", "//var//run/docker.sock/", engine, link];
-    sources.push(manager.plan.socket);
+    const sources = [SOCKET, "/run/docker.sock", "//var//run/docker.sock", engine, link];
+    // Swarm takes a path that ends with a slash for a folder.
+    if (!ON_SWARM) sources.push(`${SOCKET}/`, manager.plan.socket);
     const mounts = sources.flatMap((source, at) => bind(source, `/api/${at},readonly`));
     const owner = await manager.runOk("stat", "-c", "%u:%g %a", engine);
     const user = ["--user", `1000:${/:(\d+)/.exec(owner)?.[1]}`, "--read-only"];
     await site.create("paths", ...on(manager), ...user, ...mounts, CLIENT_IMAGE);
+    await site.running("paths", 1);
     const client = await clientIn(site, manager, "paths");
     const each = `for path in /api/*; do export DOCKER_HOST=unix://$path; ${NODES}; done`;
     expect((await client(each)).split("\n")).toEqual(sources.map(() => "3"));
