@@ -44,7 +44,12 @@ describe.skipIf(!LONG || unavailable(...HOSTS_NEED))("task sockets", { timeout: 
       >("/tasks", { query: { filters } });
       const running = tasks.find(({ Status }) => Status.State === "running");
       if (running === undefined) throw new Error(JSON.stringify(tasks.map((one) => one.Status)));
-      return `/proc/${running.Status.ContainerStatus?.PID}/root${SOCKET}`;
+      let pid = String(running.Status.ContainerStatus?.PID);
+      // A process task's id is that of `unshare`, whose child starts the command.
+      for (let depth = service.endsWith("-3") ? 2 : 0; depth > 0; depth--) {
+        pid = await hosts.node(3).runOk("pgrep", "-P", pid);
+      }
+      return `/proc/${pid}/root${SOCKET}`;
     });
   }
 
