@@ -92,6 +92,8 @@ function chainsOf({ bridge }: OverlayPlan): ReadonlyMap<CommandText, NftChain> {
       ],
     },
     // An older handshake must not finish: the client's next SYN starts a second one in the zone.
-    handshake: { rules: [cmd`ct mark @marks drop`, cmd`ether daddr @peers drop`] },
+    // Only the mark tells that it is older. A task that reaches a port of its own node keeps its
+    // hardware address, so its connection has the default zone and its replies go to a peer.
+    handshake: { rules: [cmd`ct mark @marks drop`] },
   });
 }
