@@ -41,7 +41,8 @@ function pass(client: Socket, backends: readonly Backend[]): void {
 
 function join(client: Socket, server: Socket): void {
   server.on("error", () => client.resetAndDestroy());
-  client.on("close", () => server.destroy());
+  // After an orderly end, what the client sent last may still wait to be written.
+  client.on("close", (hadError) => (hadError ? server.resetAndDestroy() : server.destroySoon()));
   server.on("close", () => client.destroySoon());
   client.pipe(server);
   server.pipe(client);

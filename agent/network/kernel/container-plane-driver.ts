@@ -9,9 +9,10 @@ import { namespaceInode } from "../network-namespace-driver.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { cmd } from "./command-text.ts";
 import { enterProcess, NetCommands } from "./commands-driver.ts";
+import { keepConnections } from "./connections-driver.ts";
 import type { EngineNetworks } from "./engine-networks-driver.ts";
 import type { LinkView, RouteView } from "./links.ts";
-import { TABLE } from "./names.ts";
+import { CONNECTIONS_TABLE, TABLE } from "./names.ts";
 import { diffTable, type NftTable, removeTable, renderTable } from "./nft-table.ts";
 import { type ContainerRoute, planRoutes, routeWords } from "./plan-container-routes.ts";
 import { ANNOUNCE, planHardware } from "./plan-hardware.ts";
@@ -199,7 +200,8 @@ export class ContainerPlane {
 
   async #clear({ commands, table, namespace }: Container, signal: AbortSignal): Promise<void> {
     // Null: never written to, and maybe the host's namespace.
-    if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, removeTable(TABLE));
+    const script = cmd`${removeTable(TABLE)}${removeTable(CONNECTIONS_TABLE)}`;
+    if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, script);
     this.#containers.delete(namespace);
   }
 
@@ -238,6 +240,9 @@ export class ContainerPlane {
     const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
     const before = container.table;
+    // Before the first connection. The host's table fails alike, and the doctor reports that.
+    const refusal = before === null ? await keepConnections(commands, signal) : undefined;
+    if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
     const script = before === null ? renderTable(table) : diffTable(before, table);
     container.table = null;
     const asks = asking.size > 0 && before?.chains.has(ASK) !== true;

@@ -128,6 +128,7 @@ export class HostPlane {
     const returning = await this.#commands.rulesOf(RETURNS_TABLE, "returning", signal);
     const isRight = asked.includes("vmap") && (ingress === "" || returning.includes("@ways"));
     if (!isRight) this.#mesh.forget();
+    if (overlays.length > 0) await this.#mesh.connections.verify(signal);
     await this.#guard.verify(overlays, signal);
     await this.#filter.verify(signal);
     this.#settings = "";
@@ -164,6 +165,16 @@ export class HostPlane {
   /** Such as `80/tcp`. */
   get taken(): readonly string[] {
     return this.#mesh.taken;
+  }
+
+  /** Returns true if `apply` has a port to open or to close. */
+  lookForPorts(topology: Topology, signal: AbortSignal): Promise<boolean> {
+    return this.#mesh.lookForPorts(topology, signal);
+  }
+
+  /** What this kernel can't do. */
+  get leftOut(): readonly LeftOut[] {
+    return this.#mesh.connections.leftOut;
   }
 
   /** Says whether a removed item is still wanted: our own removals are reported too. */

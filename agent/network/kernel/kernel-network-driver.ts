@@ -36,6 +36,7 @@ import { OwnChanges } from "./own-changes-driver.ts";
 import { Ownership } from "./owner-driver.ts";
 import { macOf, type OverlayPlan, planOverlay } from "./plan-overlay.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
+import { watchTakenPorts } from "./taken-ports-loop.ts";
 import { parseTaskAddresses, type TaskAddresses } from "./task-addresses.ts";
 import { isIpv6, type Topology, topologyOf } from "./topology.ts";
 import { Troubles } from "./troubles.ts";
@@ -83,6 +84,7 @@ export class KernelNetwork implements NodeNetwork {
   readonly #withdrawals: Withdrawals;
   readonly #end = new AbortController();
   readonly #reconciler: ReconcileLoop;
+  readonly #takenPorts: Pick<Reconciler, "wake">;
   #facts: HostFacts | undefined;
   /** By network, not segment. */
   #refused: ReadonlyMap<string, LeftOut> = new Map();
@@ -127,6 +129,11 @@ export class KernelNetwork implements NodeNetwork {
       onEnd: (error) => this.#troubles.ended(error),
       clock,
       signal: this.#end.signal,
+    });
+    const { signal } = this.#end;
+    this.#takenPorts = watchTakenPorts({
+      ...{ host: this.#host, passes: this.#reconciler, clock, logger, signal },
+      topology: () => this.#inForce.topology,
     });
   }
 
@@ -349,7 +356,11 @@ export class KernelNetwork implements NodeNetwork {
     this.#inForce = { overlays, topology, placesOf };
     this.#failedTasks = await this.#containers.apply(this.#inForce, signal);
     const transient = [...failures.overlays, ...failures.services, ...this.#failedTasks.values()];
-    this.#troubles.set(leftOut, [...this.#refused.values(), ...transient]);
+    this.#takenPorts.wake();
+    this.#troubles.set(
+      [...leftOut, ...this.#host.leftOut],
+      [...this.#refused.values(), ...transient],
+    );
     if (!isAway) await this.#removeNetworks(plans, topology, verify !== "no", signal);
     // Nothing reports that the engine is back or that a failure is over.
     const isRight = !isAway && transient.length === 0;

@@ -1,18 +1,23 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
 import type { Logger } from "../../../shared/logger.ts";
+import { listeningPorts } from "../../sockets/listening-ports.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import type { CommandText } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
+import { HostConnections } from "./connections-driver.ts";
 import { findRefused } from "./find-refused.ts";
 import { LiveNftTables, wholeScript } from "./live-tables.ts";
-import { type MeshPlan, meshPorts, NO_MESH, planMesh } from "./plan-mesh.ts";
+import { meshPorts } from "./mesh-ports.ts";
+import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
-import { listeningPorts } from "./taken-ports.ts";
 import type { Topology, TopologyService } from "./topology.ts";
 
+/** Leaves out connections, of which a busy host has many. */
+const NO_PEER = ":0000 0[7A] ";
 const SOCKETS = ["tcp", "tcp6", "udp", "udp6"].map((name) => `/proc/net/${name}`);
 
 export class Mesh {
+  readonly connections: HostConnections;
   readonly #commands: NetCommands;
   readonly #networkHost: string;
   readonly #logger: Logger;
@@ -23,6 +28,7 @@ export class Mesh {
 
   constructor(commands: NetCommands, networkHost: string, logger: Logger) {
     this.#commands = commands;
+    this.connections = new HostConnections(commands);
     this.#tables = new LiveNftTables(commands);
     this.#networkHost = networkHost;
     this.#logger = logger;
@@ -34,6 +40,7 @@ export class Mesh {
     topology: Topology,
     signal: AbortSignal,
   ): Promise<readonly LeftOut[]> {
+    if (overlays.length > 0) await this.connections.apply(signal);
     const known = this.#plan.ports;
     if ([...meshPorts(topology)].some((port) => !known.has(port)))
       await this.lookForPorts(topology, signal);
@@ -70,6 +77,7 @@ export class Mesh {
   /** The next `apply` rewrites the tables and retries refused services. */
   forget(): void {
     this.#tables.forget();
+    this.connections.forget();
     this.#refused = new Set();
   }
 
@@ -78,12 +86,10 @@ export class Mesh {
     return [...this.#taken].map((key) => key.split(" . ").toReversed().join("/")).toSorted();
   }
 
-  /** Other programs keep their ports. */
-  async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
+  /** Other programs keep their ports. Returns true if `apply` has a port to open or to close. */
+  async lookForPorts(topology: Topology, signal: AbortSignal): Promise<boolean> {
     const wanted = meshPorts(topology);
-    if (wanted.size === 0) return;
-    const { stdout } = await this.#commands.run("grep", ["", ...SOCKETS], signal);
-    const listening = listeningPorts(stdout);
+    const listening = wanted.size === 0 ? new Set() : await this.#listening(signal);
     const taken = new Set([...wanted].filter((port) => listening.has(port)));
     for (const port of taken) {
       if (this.#taken.has(port)) continue;
@@ -92,11 +98,20 @@ export class Mesh {
         "a published port is in use on this host: other nodes answer on it, this one does not",
       );
     }
+    const isSame =
+      taken.size === this.#taken.size && [...taken].every((one) => this.#taken.has(one));
     this.#taken = taken;
+    return !isSame;
+  }
+
+  async #listening(signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const { stdout } = await this.#commands.run("grep", [NO_PEER, ...SOCKETS], signal);
+    return listeningPorts(stdout);
   }
 
   async removeAll(signal: AbortSignal): Promise<void> {
     this.#tables.forget();
     await this.#write(NO_MESH, signal);
+    await this.connections.removeAll(signal);
   }
 }

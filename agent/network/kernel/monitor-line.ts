@@ -42,7 +42,7 @@ export function toldBy(line: string): MonitorEvent {
   return /sk[bx]/.test(line) ? "look" : "nothing";
 }
 
-const OUR_TABLE = / (?:inet|bridge) skep(?:_vxlan|_zones)?\b/;
+const OUR_TABLE = / (?:inet|bridge) skep(?:_tcp|_vxlan|_zones)?\b/;
 /** Foreign rules that our way through the engine's filters depends on. */
 const UNDER_US =
   /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER|SKEP-))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b/;

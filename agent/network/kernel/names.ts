@@ -22,6 +22,8 @@ export const isOverlayDevice = (device: string): boolean =>
 export const TABLE: CommandText = cmd`inet skep`;
 /** On the host, for replies into the ingress bridge. */
 export const RETURNS_TABLE: CommandText = cmd`bridge skep`;
+/** On the host and in containers, for what must outlast the other tables. */
+export const CONNECTIONS_TABLE: CommandText = cmd`inet skep_tcp`;
 /** On the host, for connections from other nodes' meshes. */
 export const ZONES_TABLE: CommandText = cmd`inet skep_zones`;
 /** For incoming VXLAN packets, also in the tunnels' namespace. */

@@ -3,8 +3,9 @@ import { expect, test } from "vitest";
 import { PROTOCOLS, type Protocol } from "../../../shared/network/values.ts";
 import { ip, ips, mac, raw, subnet } from "../../../test/lib/network-values.ts";
 import { zoneOf } from "./balancer.ts";
+import { meshPorts } from "./mesh-ports.ts";
 import { diffTable, emptyTable } from "./nft-table.ts";
-import { type MeshPlan, meshPorts, NO_MESH, planMesh } from "./plan-mesh.ts";
+import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "./topology.ts";
 

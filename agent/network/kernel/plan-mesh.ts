@@ -4,12 +4,19 @@
  * The entry node rewrites only the destination, so that the task sees the client's address. Replies
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
-import { cached } from "../../../shared/cached.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../shared/ip.ts";
 import { groupBy } from "../group-by.ts";
 import { Balancer, type BalancerSlots, slotMap, zoneOf } from "./balancer.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "./families.ts";
+import {
+  asGroups,
+  layoutOf,
+  type MeshPort,
+  meshPorts,
+  type PortGroup,
+  publishedBy,
+} from "./mesh-ports.ts";
 import { MARK_FORWARDED, MARK_MASK, MARK_MASQUERADED, MARK_RETURN, TABLE } from "./names.ts";
 import {
   baseChain,
@@ -21,9 +28,10 @@ import {
   nftMap,
   nftSet,
 } from "./nft-table.ts";
+import { markStale, STALE_PRIORITY } from "./plan-connections.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
-import { isSticky } from "./plan-virtual.ts";
+import { isSticky, readySets } from "./plan-virtual.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "./topology.ts";
 
 export const CLIENT_IP_LABEL = "skep.ingress.client-ip";
@@ -54,44 +62,14 @@ export const NO_MESH: MeshPlan = {
   slots: new Map(),
 };
 
-interface MeshPort extends PublishedPort {
-  /** Such as `tcp . 80`. */
-  readonly key: CommandText;
-}
-
-/** Ports of one service and protocol. */
-type PortGroup = readonly [MeshPort, ...MeshPort[]];
-
-export function meshPorts({ services }: Topology): ReadonlySet<CommandText> {
-  const keys = new Set<CommandText>();
-  for (const group of services.flatMap(publishedBy)) for (const { key } of group) keys.add(key);
-  return keys;
-}
-
-/** Each start of a task plans the mesh again, and most services are the same objects as before. */
-const publishedBy = cachedByObject(({ ports }: TopologyService): readonly PortGroup[] => {
-  const published = ports
-    .filter((port) => port.publishMode === "ingress" && port.publishedPort > 0)
-    .map((port) => ({ ...port, key: cmd`${port.protocol} . ${port.publishedPort}` }));
-  return [...groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
-});
-
-function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGroup[] {
-  return first === undefined ? [] : [[first, ...rest]];
-}
-
-function cachedByObject<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
-  const cache = new WeakMap<Key, Value>();
-  return (key) => cached(cache, key, () => make(key));
-}
-
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const { topology, overlays, networkHost } = desired;
   const ports = meshPorts(topology);
   if (overlays.length === 0) return { ...NO_MESH, ports };
   const ingress = overlays.find((overlay) => overlay.ingress);
   const balancer = new Balancer(before.slots, desired.salt);
-  const open = ingress === undefined ? [] : openPorts(desired, ingress, balancer);
+  const ready = topology.members.filter((one) => one.ready && one.networkId === ingress?.id);
+  const open = openPorts(desired, ready, balancer);
   const returns = planReturnRoutes(ingress, topology, networkHost);
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
@@ -100,8 +78,8 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   return {
     table: {
       name: TABLE,
-      sets: new Map([...balancer.sets, ...hostSets(open, overlays, returns)]),
-      chains: new Map([...chains, ...hostChains(overlays, ingress)]),
+      sets: new Map([...balancer.sets, ...hostSets(open, overlays, returns), ...readySets(ready)]),
+      chains: new Map([...chains, ...rangeChains(open), ...hostChains(overlays, ingress)]),
     },
     returns: returns.table,
     ports,
@@ -123,10 +101,9 @@ interface OpenPorts {
 
 function openPorts(
   { topology, taken }: DesiredMesh,
-  { id }: OverlayPlan,
+  ready: readonly TopologyMember[],
   balancer: Balancer,
 ): readonly OpenPorts[] {
-  const ready = topology.members.filter((one) => one.ready && one.networkId === id);
   const backends = groupBy(ready, ({ serviceId }) => serviceId);
   return topology.services.flatMap((service) => {
     const at = addressOf(service);
@@ -166,7 +143,9 @@ function planGroup(
   const [port] = ports;
   const isShared = ports.length > 1;
   const name = cmd`${port.protocol}_${port.publishedPort}${isShared ? cmd`_etc` : cmd``}`;
-  if (isShared) balancer.sets.set(cmd`t_${name}`, targetPorts(ports));
+  const { unshifted, targets: elements } = layoutOf(ports);
+  const portMap = cmd`type inet_service : inet_service`;
+  if (isShared) balancer.sets.set(cmd`t_${name}`, { kind: "map", type: portMap, elements });
   const masked = ["off", "false", "0", "no"].includes(service.labels[CLIENT_IP_LABEL] ?? "");
   const mark = masked ? MARK_MASQUERADED : MARK_FORWARDED;
   const rules: CommandText[] = [];
@@ -182,7 +161,11 @@ function planGroup(
     const match = cmd`meta nfproto ${protocol} meta l4proto ${port.protocol}`;
     for (const pick of picks) {
       const to = isShared ? cmd`${pick} : ${port.protocol} dport map @t_${name}` : pick;
-      rules.push(cmd`${match} ct mark set ${mark} dnat ${nft} to ${to}`);
+      const dnat = cmd`ct mark set ${mark} dnat ${nft} to`;
+      for (const range of unshifted) {
+        rules.push(cmd`${match} ${port.protocol} dport ${range} ${dnat} ${pick}`);
+      }
+      rules.push(cmd`${match} ${dnat} ${to}`);
     }
     if (port.protocol !== "udp") continue;
     // Conntrack keeps sending datagrams to their first destination, even after that has gone. A
@@ -195,15 +178,7 @@ function planGroup(
   return { name, rules, zones };
 }
 
-const targetPorts = cachedByObject(
-  (ports: PortGroup): NftSet =>
-    nftMap(
-      cmd`type inet_service : inet_service`,
-      ports.map(({ publishedPort, targetPort }) => [cmd`${publishedPort}`, cmd`${targetPort}`]),
-    ),
-);
-
-/** Each port's key, with the jump to its group's chain. */
+/** Each listed port's key, with the jump to its group's chain. */
 function* jumps(
   groups: readonly OpenPorts[],
   chain: CommandText,
@@ -211,8 +186,25 @@ function* jumps(
 ): Iterable<readonly [CommandText, CommandText]> {
   for (const group of groups) {
     const jump = cmd`goto ${chain}_${group.name}`;
-    for (const port of group.ports) yield [keyOf(port), jump];
+    for (const port of layoutOf(group.ports).listed) yield [keyOf(port), jump];
   }
+}
+
+/** Long ranges take a rule each instead of an element for each port. */
+function rangeChains(groups: readonly OpenPorts[]): ReadonlyMap<CommandText, NftChain> {
+  const rules = (some: readonly OpenPorts[], chain: CommandText): readonly CommandText[] =>
+    some.flatMap(({ ports, at, name }) => {
+      const here =
+        at === "" ? cmd`fib daddr type local` : cmd`${WORDS[familyOf(at)].nft} daddr ${at}`;
+      return layoutOf(ports).ranges.map(
+        (range) => cmd`${ports[0].protocol} dport ${range} ${here} goto ${chain}_${name}`,
+      );
+    });
+  const zoned = groups.filter(({ zones }) => zones.length > 0);
+  return named({
+    ranges: { rules: rules(groups, cmd`p`) },
+    zones_of_ranges: { rules: rules(zoned, cmd`z`) },
+  });
 }
 
 function hostSets(
@@ -227,7 +219,9 @@ function hostSets(
       groups.flatMap(({ ports, at, name }) =>
         at === "" || familyOf(at) !== family
           ? []
-          : ports.map(({ key }) => [cmd`${at} . ${key}`, cmd`goto p_${name}`] as const),
+          : layoutOf(ports).listed.map(
+              ({ key }) => [cmd`${at} . ${key}`, cmd`goto p_${name}`] as const,
+            ),
       ),
     );
   const gatewaysOf = (family: Family): NftSet =>
@@ -264,9 +258,12 @@ function hostChains(
     // Replies can't return to ::1 from a bridge. Clients then try 127.0.0.1.
     cmd`ip6 daddr ::1 return`,
     cmd`fib daddr type local meta l4proto . th dport vmap @ports`,
+    cmd`goto ranges`,
   ];
+  const stale = markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`);
   // All packets pass here, so the cheapest match comes first.
   const zone = cmd`meta l4proto udp fib daddr type local udp dport vmap @zones`;
+  const inRanges = cmd`meta l4proto udp goto zones_of_ranges`;
   // Containers must not reach the host's loopback addresses.
   const lockOut = ingress ? [cmd`iifname "${ingress.bridge}" ip daddr 127.0.0.0/8 drop`] : [];
   // Only our networks may query this name server.
@@ -278,12 +275,13 @@ function hostChains(
     // Before the engine's, at -100.
     asked: baseChain(cmd`nat hook prerouting priority -110`, lookups),
     asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
-    early: baseChain(cmd`filter hook prerouting priority -300`, [zone, ...lockOut]),
-    early_here: baseChain(cmd`filter hook output priority -300`, [zone]),
+    early: baseChain(cmd`filter hook prerouting priority -300`, [zone, ...lockOut, inRanges]),
+    early_here: baseChain(cmd`filter hook output priority -300`, [zone, inRanges]),
     returning: baseChain(
-      cmd`filter hook prerouting priority -150`,
-      ingress ? returning(ingress) : [],
+      cmd`filter hook prerouting priority ${STALE_PRIORITY}`,
+      ingress ? [...stale, ...returning(ingress)] : [],
     ),
+    stale_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, stale),
     outsiders: { rules: [cmd`ct status dnat accept`, cmd`drop`] },
     here: baseChain(cmd`filter hook input priority 0`, strangers),
     forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
@@ -297,6 +295,10 @@ function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
   return [
     // Keeps out LAN machines that route to containers through this host.
     cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
+    // Nothing rewrites an invalid reply, so it would draw a reset from the client.
+    ...overlays
+      .filter(({ ingress }) => ingress)
+      .map(({ bridge }) => cmd`ct state invalid iifname "${bridge}" oifname != "${bridge}" drop`),
     ...overlays.flatMap(({ bridge, internal, ways }) => {
       const own = bridgesOf([bridge, ...ways.map((way) => way.bridge)]);
       if (internal) {

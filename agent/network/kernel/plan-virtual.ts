@@ -18,6 +18,7 @@ import {
   nftMap,
   nftSet,
 } from "./nft-table.ts";
+import { markStale, STALE_PRIORITY } from "./plan-connections.ts";
 import { byId, type Topology, type TopologyMember, type TopologyService } from "./topology.ts";
 
 export const STICKY_LABEL = "skep.lb.sticky";
@@ -58,11 +59,22 @@ export function planVirtual(
   return {
     table: {
       name: TABLE,
-      sets: new Map([...balancer.sets, ...sets]),
+      sets: new Map([...balancer.sets, ...sets, ...readySets(ready)]),
       chains: new Map([...chains, ...CHAINS]),
     },
     slots: balancer.slots,
   };
+}
+
+/** The sets that `markStale` needs. */
+export function readySets(ready: readonly TopologyMember[]): ReadonlyMap<CommandText, NftSet> {
+  const all = ready.flatMap(({ hostAddr, addresses }) => (hostAddr === "" ? addresses : hostAddr));
+  const of = (family: Family): NftSet =>
+    nftSet(
+      cmd`type ${WORDS[family].type}`,
+      all.filter((address) => familyOf(address) === family),
+    );
+  return named({ ready_v4: of("v4"), ready_v6: of("v6") });
 }
 
 interface VirtualIp {
@@ -155,12 +167,19 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
         cmd`meta l4proto tcp ${nft} daddr @all_${suffix} ct original zone set ${TCP_ZONE}`,
     ),
   ]),
+  stale: baseChain(
+    cmd`filter hook output priority ${STALE_PRIORITY}`,
+    markStale((family) => cmd`${WORDS[family].nft} daddr @all_${WORDS[family].suffix}`),
+  ),
   // Before the engine's, at -100.
   balance: baseChain(
     cmd`nat hook output priority -110`,
     eachFamily(({ nft, suffix }) => cmd`${nft} daddr vmap @virtual_${suffix}`),
   ),
-  refuse: { rules: [cmd`meta l4proto tcp reject with tcp reset`, cmd`reject`] },
+  // Nothing rewrites an invalid packet. A reset would end its connection.
+  refuse: {
+    rules: [cmd`ct state invalid drop`, cmd`meta l4proto tcp reject with tcp reset`, cmd`reject`],
+  },
   nobody: baseChain(
     cmd`filter hook output priority 0`,
     eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto refuse`),

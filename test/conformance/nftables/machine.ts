@@ -3,6 +3,7 @@ import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { filePath } from "../../../agent/network/kernel/command-text.ts";
 import { NetCommands } from "../../../agent/network/kernel/commands-driver.ts";
+import { keepConnections } from "../../../agent/network/kernel/connections-driver.ts";
 import { HostPlane } from "../../../agent/network/kernel/host-plane-driver.ts";
 import { withIngressIpv6 } from "../../../agent/network/kernel/ingress-ipv6.ts";
 import { ZONES_TABLE } from "../../../agent/network/kernel/names.ts";
@@ -76,9 +77,8 @@ export class Machine {
     this.#plans = topology.networks.flatMap((one) => planOverlay(one, topology, underlay) ?? []);
     this.#topology = topology;
     const failures = await this.#plane.apply(this.#plans, topology, AbortSignal.timeout(BOUND_MS));
-    if (failures.overlays.length + failures.services.length > 0) {
-      throw new Error(JSON.stringify(failures));
-    }
+    const all = [...failures.overlays, ...failures.services, ...this.#plane.leftOut];
+    if (all.length > 0) throw new Error(JSON.stringify(all));
   }
 
   /** As after a restart of skepd, the next `apply` replaces the tables. */
@@ -122,6 +122,8 @@ export class Machine {
     if (topology === undefined) throw new Error("nothing is in force");
     const desired = { topology, networkIds: new Set([networkId]), salt: container.name };
     const signal = AbortSignal.timeout(BOUND_MS);
+    const refusal = await keepConnections(this.#enter(container), signal);
+    if (refusal !== undefined) throw new Error(refusal);
     await this.#enter(container).nft(renderTable(planVirtual(desired, NO_VIRTUAL).table), signal);
   }
 }

@@ -3,7 +3,7 @@
  * accepts rules that do not work.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { macOf } from "../../../agent/network/kernel/plan-overlay.ts";
 import { debianRoot } from "../../lib/hosts/debian.ts";
 import { BOOKWORM, FORKY, TRIXIE } from "../../lib/hosts/engines.ts";
@@ -22,7 +22,7 @@ import {
   WEB,
 } from "./cluster.ts";
 import { Container, folderOf, Machine } from "./machine.ts";
-import { type Answer, ask, hold, serve } from "./traffic.ts";
+import { type Answer, ask, hold, serve, whileRule } from "./traffic.ts";
 
 /** nftables 1.0.6, 1.1.3 and (when written) 1.1.7. */
 const OF_DEBIAN = [BOOKWORM, TRIXIE, FORKY].map((release) => ({
@@ -179,6 +179,75 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     expect(await reached()).toEqual(["task-12"]);
     await tell(TASKS);
     expect(await ask(client, "tcp", first.station.address, 9000, 1)).toEqual([]);
+  });
+
+  test("long ranges of ports lead to their own target ports", async () => {
+    for (const container of containers) await serve(container, 1299, sandbox.folder);
+    const range = (published: number) =>
+      Array.from({ length: 300 }, (_, at) => [published + at, 1000 + at] as const);
+    await tell(TASKS, { ports: new Map([...range(1000), ...range(3000)]) });
+    for (const family of ["address", "address6"] as const) {
+      for (const protocol of ["tcp", "udp"] as const) {
+        const at = (port: number) => ask(client, protocol, first.station[family], port, 1);
+        const answers = await Promise.all([1299, 3299, 3300, WEB.port].map(at));
+        expect(answers.map(([one]) => one?.port)).toEqual(["1299", "1299", undefined, "80"]);
+      }
+    }
+    await tell(TASKS);
+  });
+
+  describe.each([
+    ["a virtual address", 21_000, () => asker, () => WEB.virtual],
+    ["a published port", 21_010, () => client, () => first.station.address],
+    ["a published port by IPv6", 21_020, () => client, () => first.station.address6],
+    ["the host's own published port", 21_030, () => first.station, () => first.station.address],
+  ])("a connection through %s", (_, sourcePort, from, address) => {
+    const tellTask = (last: number) =>
+      tell(new Map([[last, "n2"]]), { ports: new Map([[ECHO_PORT, ECHO_PORT]]) });
+    const taskAt = (last: number): Container =>
+      containers.find((one) => one.last === last) ?? expect.unreachable();
+    beforeEach(() => tellTask(12));
+    afterAll(() => tell(TASKS));
+
+    test("has five days, also after a restart of skepd", async () => {
+      const works = hold(from(), address(), ECHO_PORT, sourcePort);
+      expect(await works()).toBe(true);
+      first.forgetTables();
+      await tellTask(12);
+      expect(await works()).toBe(true);
+      const tracker = from() === asker ? asker : first.station;
+      const entry = new RegExp(`(\\d+) ESTABLISHED .* sport=${sourcePort} `);
+      const seconds = async (): Promise<number> =>
+        Number(entry.exec(await tracker.runOk("cat", "/proc/net/nf_conntrack"))?.[1]);
+      await expect.poll(seconds).toBeGreaterThan(5 * 86_400);
+    });
+
+    test("survives packets outside its window, from either side", async () => {
+      const works = hold(from(), address(), ECHO_PORT, sourcePort + 1);
+      expect(await works()).toBe(true);
+      // One of two numbers lies ahead of the window.
+      for (const sender of [from(), taskAt(12)]) {
+        for (const sequence of [2 ** 30, 3 * 2 ** 30]) {
+          const rule = `tcp flags psh numgen inc mod 1000 0 tcp sequence set ${sequence}`;
+          await whileRule(sender, "output priority -400", rule, async () =>
+            expect(await works()).toBe(true),
+          );
+        }
+      }
+      expect(await works()).toBe(true);
+    });
+
+    test("may have the client port of one whose task has vanished", async () => {
+      const ended = hold(from(), address(), ECHO_PORT, sourcePort + 2);
+      expect(await ended()).toBe(true);
+      await whileRule(taskAt(12), "input priority 0", "drop", async () => {
+        const close = () => from().runOk("ss", "--kill", `sport = :${sourcePort + 2}`);
+        await whileRule(from(), "output priority -400", "tcp flags rst drop", close);
+        await tellTask(13);
+        const works = hold(from(), address(), ECHO_PORT, sourcePort + 2);
+        expect([await works(), await works()]).toEqual([true, true]);
+      });
+    });
   });
 
   describe.each(["address", "address6"] as const)("connections to one task, by %s", (family) => {

@@ -107,3 +107,19 @@ export async function ask(
     .filter(Boolean)
     .map((line) => JSON.parse(line) as Answer);
 }
+
+/** Runs `action` while the station has one more nftables rule. */
+export async function whileRule(
+  station: Station,
+  hook: string,
+  rule: string,
+  action: () => Promise<unknown>,
+): Promise<void> {
+  const chain = `chain fault { type filter hook ${hook}; ${rule}; }`;
+  await station.runOk("nft", `table inet fault { ${chain}; }`);
+  try {
+    await action();
+  } finally {
+    await station.runOk("nft", "delete table inet fault");
+  }
+}

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listeningPorts } from "./taken-ports.ts";
+import { listeningPorts } from "./listening-ports.ts";
 
 const HEAD = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n";
 const row = (local: string, remote: string, state: string): string =>
