@@ -157,6 +157,8 @@ export interface Runtime {
   list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]>;
   /** See shared/domain/volume-identity.ts. Absent if the runtime keeps no volumes. */
   volumeIdentity?(name: string, signal: AbortSignal): Promise<string>;
+  /** True if a program of this machine listens on one of these published ports. */
+  readonly isAnyPortTaken?: (ports: readonly Port[]) => Promise<boolean>;
   /** Sends a "resync" after the engine's restart. */
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void };
   usage(taskIds: readonly TaskId[], signal: AbortSignal): Promise<readonly UsageSample[]>;

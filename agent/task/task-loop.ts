@@ -19,6 +19,7 @@ import {
   type RunnableTask,
   TaskRejected,
 } from "../runtime/runtime.ts";
+import { awaitHostPorts } from "./host-ports-driver.ts";
 import {
   type EngineStep,
   type Networking,
@@ -94,10 +95,13 @@ export class TaskLoop {
     return this.#observed === "unasked" ? undefined : this.#observed;
   }
 
+  get #ends(): boolean {
+    return this.#gone || this.#desired === "shutdown" || this.#desired === "remove";
+  }
+
   /** The task should have ended, but its container runs, or may. */
   get lingers(): boolean {
-    const ends = this.#gone || this.#desired === "shutdown" || this.#desired === "remove";
-    if (!ends && !isTerminal(this.#status.state)) return false;
+    if (!this.#ends && !isTerminal(this.#status.state)) return false;
     const isUnknown = this.#observed === "unasked" || this.#operation?.kind === "start";
     return isUnknown || this.observed?.state === "running";
   }
@@ -151,8 +155,7 @@ export class TaskLoop {
 
   /** Cancels an operation that is no longer needed. */
   #reconsider(): void {
-    const ends = this.#gone || this.#desired === "shutdown" || this.#desired === "remove";
-    if (ends) {
+    if (this.#ends) {
       // Only a prepare may take long. A start must finish, to know what runs.
       if (this.#operation?.kind === "prepare") {
         this.#operation.abort.abort(new Error("the task is not wanted any more"));
@@ -264,6 +267,12 @@ export class TaskLoop {
         if (this.#host.checksOf(this.id).length > 0) await this.#awaitVolumes(signal);
         await this.#attach(signal);
         break;
+      case "start": {
+        const ports = this.#host.attachable(this.id)?.task.endpointPorts ?? [];
+        if (ports.length === 0) break;
+        if (await awaitHostPorts(this.#host, ports, () => !this.#ends, signal)) break;
+        return this.observed;
+      }
       case "stop":
         if (step.because === "unhealthy") this.#unhealthy = true;
         // Other nodes know only running tasks.

@@ -13,6 +13,7 @@ import { isFinished } from "./history.ts";
 import { changeTask } from "./orchestrator-actions.ts";
 import { isJob } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
+import { holderFor } from "./slot-in-place.ts";
 
 /**
  * The spec that the task's node must fit: the service's, because a new placement alone replaces no
@@ -43,7 +44,8 @@ export function planEnforcement(
     const spec = specOf(task);
     // A global service chooses its nodes itself.
     if (spec === undefined || spec.Mode?.Global !== undefined) continue;
-    const reserved = spec.TaskTemplate?.Resources?.Reservations;
+    const hasOwnRoom = holderFor(task, tasks) === undefined;
+    const reserved = hasOwnRoom ? spec.TaskTemplate?.Resources?.Reservations : undefined;
     const cpus = reserved?.NanoCPUs ?? 0;
     const memory = reserved?.MemoryBytes ?? 0;
     // The node has not reported its resources yet.

@@ -13,6 +13,7 @@ import { clusterWaits, staysAtHome } from "../volumes/policy.ts";
 import { isOutOfTouch } from "./failover.ts";
 import { newTask } from "./new-task.ts";
 import { isUnreachable, modeOf, restartRulesOf } from "./policy.ts";
+import { takesPlaceOf } from "./slot-in-place.ts";
 import type { SlotMove } from "./slot-move.ts";
 import { isUpToDate } from "./up-to-date.ts";
 
@@ -45,6 +46,7 @@ export function openMoves(tx: ReadTx): readonly SlotMove[] {
   tx.each("task", (next) => {
     const old = next.replaces === undefined ? undefined : tx.get("task", next.replaces);
     if (old === undefined || !isWanted(next) || isTerminal(old.status.state)) return;
+    if (takesPlaceOf(next, old)) return;
     if (!isUnreachable(tx.get("node", old.nodeId))) open.push({ old, next });
   });
   return open;

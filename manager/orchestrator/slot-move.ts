@@ -10,6 +10,7 @@ import { desire } from "./orchestrator-actions.ts";
 import { isLost, restartRulesOf, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";
+import { takesPlaceOf } from "./slot-in-place.ts";
 
 /** Time for a large image. */
 const MOVE_TIMEOUT_MS = 600_000;
@@ -23,7 +24,7 @@ export function moveOf(tasks: readonly Task[]): SlotMove | undefined {
   for (const next of tasks) {
     if (next.replaces === undefined || !isWanted(next)) continue;
     const old = tasks.find(({ id }) => id === next.replaces);
-    if (old !== undefined && isWanted(old)) return { old, next };
+    if (old !== undefined && isWanted(old) && !takesPlaceOf(next, old)) return { old, next };
   }
   return undefined;
 }

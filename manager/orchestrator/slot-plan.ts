@@ -5,6 +5,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
 import {
   compareTaskStates,
   isOnNode,
@@ -29,6 +30,7 @@ import { isLostRun } from "./scheduled-job.ts";
 import type { Slot } from "./service-view.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";
+import { holderFor, planInPlace, takesPlaceOf } from "./slot-in-place.ts";
 import { planMove } from "./slot-move.ts";
 
 const MAX_STOP_WAIT_MS = 60_000;
@@ -51,9 +53,11 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
     } else if (isTerminal(task.status.state) || isStranded) {
       planRestart(plan, service, slot, task, isStranded, goal);
     } else if (task.desiredState === "ready") {
-      const startsAt = startOf(plan, task, slot);
-      if (startsAt <= now) plan.act(desire(task, goal));
-      else plan.wake(startsAt, slot.key);
+      const holder = holderFor(task, slot.tasks);
+      const startsAt = holder === undefined ? startOf(plan, task, slot) : endOfDelay(task, now);
+      if (startsAt > now) plan.wake(startsAt, slot.key);
+      else if (holder === undefined) plan.act(desire(task, goal));
+      else planInPlace(plan, task, holder);
     }
   }
 }
@@ -96,6 +100,11 @@ function planRestart(
  * interrupted task's creation, so that a machine that keeps interrupting is slowed too.
  */
 function restartDelayMs(task: Task, { delayMs }: RestartRules, now: Instant): number {
+  if (foundPortTaken(task.status)) {
+    // Its wait for the port counts, so that some task is always waiting for it.
+    const waitedMs = Math.max(0, now - (task.startAfterMs ?? task.meta.createdMs));
+    return Math.max(0, delayMs - Math.min(waitedMs, PORT_WAIT_MS));
+  }
   if (task.status.message !== INTERRUPTED) return delayMs;
   return Math.max(0, delayMs - Math.max(0, now - task.meta.createdMs));
 }
@@ -120,6 +129,8 @@ function startOf(plan: Plan, task: Task, slot: Slot): Instant {
   // It may yet land beside the earlier task. Its placement leads to another plan.
   if (!isOnNode(task)) return NEVER;
   if (!isStopping) return now;
+  // It can't run beside the task whose place it takes, however long that one needs to stop.
+  if (slot.tasks.some((old) => takesPlaceOf(task, old) && mustStop(old, nodes))) return NEVER;
   return Math.max(startAfter, Math.min(task.meta.updatedMs, now)) + MAX_STOP_WAIT_MS;
 }
 

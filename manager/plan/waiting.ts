@@ -3,9 +3,10 @@ import type { Instant } from "../../shared/clock.ts";
 import { compareNames } from "../../shared/compare-names.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer, WaitingTasks } from "../../shared/domain/plan-report.ts";
-import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
+import { takesPlaceOf } from "../orchestrator/slot-in-place.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import type { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -64,6 +65,10 @@ function reasonOf(tx: ReadTx, task: Task, now: Instant): string {
   const startsInMs = (task.startAfterMs ?? now) - now;
   if (task.desiredState === "ready" && startsInMs > 0) {
     return `${at}, starts in ${Math.ceil(startsInMs / 1000)} s, after its restart delay`;
+  }
+  const old = task.replaces === undefined ? undefined : tx.get("task", task.replaces);
+  if (old !== undefined && takesPlaceOf(task, old) && !isTerminal(old.status.state) && err === "") {
+    return `${at}: start-first runs as stop-first, because it fits only in its old task's place`;
   }
   return `${at}: ${err === "" ? message : err}`;
 }

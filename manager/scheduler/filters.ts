@@ -9,6 +9,7 @@ import {
   matchesConstraints,
   parseConstraints,
 } from "../../shared/domain/constraint.ts";
+import { isHostImage } from "../../shared/domain/host-image.ts";
 import { type Platform, platformFits } from "../../shared/domain/platform.ts";
 import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
@@ -131,7 +132,7 @@ const FILTERS: readonly AnyFilter[] = [
     name: "runtime",
     demand: ({ ContainerSpec }) => {
       if (ContainerSpec?.Image === undefined) return undefined;
-      return HOST_IMAGE.test(ContainerSpec.Image) ? "process" : "engine";
+      return isHostImage(ContainerSpec.Image) ? "process" : "engine";
     },
     refuses: (wanted, { node }) => {
       const runtime = node.description?.runtime ?? "docker";
@@ -246,8 +247,6 @@ function sizeOf(bytes: number): string {
 function hostPortTaken(hostPorts: readonly string[], node: SchedulerNode): boolean {
   return hostPorts.some((port) => node.usesHostPort(port));
 }
-
-const HOST_IMAGE = /^(?:docker\.io\/)?(?:library\/)?host(?:[:@].*)?$/;
 
 /** Swarm runs a spec whose constraints do not parse anywhere; the API refuses such a spec. */
 function constraintsOf(expressions: readonly string[]): readonly Constraint[] {

@@ -2,7 +2,8 @@
  * Places waiting tasks. The view includes each decision at once; the loop commits them.
  *
  * INVARIANT: within the view, no placement exceeds a node's free resources, reuses a host port, or
- * breaks a service's limit per node. The commit checks that the view was current.
+ * breaks a service's limit per node, but for a held task beside the one whose place it takes
+ * (in-place.ts). The commit checks that the view was current.
  */
 
 import type { Instant } from "../../shared/clock.ts";
@@ -12,6 +13,7 @@ import { type Claim, claimsOf, needsOf } from "../volumes/claim.ts";
 import { Candidates, type GroupLoad } from "./candidates.ts";
 import { explain, type Rejection, rejectionOf } from "./filters.ts";
 import { choose } from "./generic-resources.ts";
+import { Vacancies } from "./in-place.ts";
 import { Pool } from "./pool.ts";
 import type { PendingGroup, TaskRecord } from "./records.ts";
 import type { RequirementClass, Requirements } from "./requirements.ts";
@@ -21,6 +23,7 @@ import { SpreadIndex, spreadCandidates } from "./spread-tree.ts";
 import { chooseByVolumes, type NodeTest } from "./volume-choice.ts";
 
 const ASSIGNED = "scheduler assigned task to node";
+const IN_PLACE = "scheduler assigned task to the node of the task that stops for it";
 const NOTHING: readonly GenericResource[] = [];
 const CONFIRMED = "scheduler confirmed task can run on preassigned node";
 
@@ -86,6 +89,7 @@ export class Placer {
   readonly #spreads = new Map<string, { topology: number; index: SpreadIndex }>();
   /** Cached for a pass, because each looks at every node. */
   readonly #explanations = new Map<string, string>();
+  #vacancies: Vacancies | undefined;
   #volumesRevision = 0;
 
   constructor(view: SchedulerView) {
@@ -94,6 +98,7 @@ export class Placer {
 
   beginPass(): void {
     this.#explanations.clear();
+    this.#vacancies = undefined;
     this.#view.journal.trim(1024 + 2 * this.#view.nodeCount);
     const { volumes } = this.#view;
     volumes.touched.clear();
@@ -102,6 +107,46 @@ export class Placer {
   }
 
   place(group: PendingGroup, limit: number, now: Instant): GroupResult {
+    const result = this.#placeInFreeRoom(group, limit, now);
+    if (!result.exhausted || !this.#view.startsFirst(group.service.id)) return result;
+    const placements = [...result.placements];
+    for (const { task } of [...group.tasks.values()]) {
+      if (placements.length === limit) return { placements, exhausted: false };
+      const placement = this.#placeInPlace(task, now);
+      if (placement !== undefined) placements.push(placement);
+    }
+    return { ...result, placements, exhausted: group.tasks.size > 0 };
+  }
+
+  #placeInPlace(task: Task, now: Instant): TaskPlacement | undefined {
+    const view = this.#view;
+    const requirements = view.requirementsOf(task);
+    if (requirements === undefined || !view.startsFirst(task.serviceId)) return undefined;
+    if (view.waitsFor(task.serviceId) !== undefined) return undefined;
+    this.#vacancies ??= new Vacancies(view);
+    const vacancy = this.#vacancies.find(task, requirements);
+    if (vacancy === undefined) return undefined;
+    const { node, old } = vacancy;
+    const generic = choose(node.freeGeneric, requirements.class.room.generic);
+    // The desired state may go back here, because no node has seen the task.
+    const after: Task = {
+      ...assigned(task, node, generic, IN_PLACE, now),
+      desiredState: "ready",
+      startAfterMs: task.startAfterMs ?? now,
+      replaces: old.id,
+    };
+    return this.#take(task, after, node, now);
+  }
+
+  #take(task: Task, after: Task, { node }: SchedulerNode, now: Instant): TaskPlacement {
+    const { volumes } = this.#view;
+    const claims = claimsOf(volumes, task, needsOf(volumes, task), node.id);
+    this.#view.putTask(after, now);
+    const placement = { kind: "placement", before: task, node, after } as const;
+    return claims.length === 0 ? placement : { ...placement, claims };
+  }
+
+  #placeInFreeRoom(group: PendingGroup, limit: number, now: Instant): GroupResult {
     const placements: TaskPlacement[] = [];
     if (group.service.waitsFor !== undefined) return { placements, exhausted: true };
     const requirements = this.#view.requirementsOfGroup(group);
@@ -205,17 +250,14 @@ export class Placer {
     const whyNot =
       this.#view.waitsFor(task.serviceId) ?? (rejection && explain(new Map([[rejection, 1]])));
     if (whyNot !== undefined) {
+      const inPlace = this.#placeInPlace(task, now);
+      if (inPlace !== undefined) return inPlace;
       const change = explanation(task, whyNot, now);
       if (change !== undefined) this.#view.putTask(change.after, now);
       return change;
     }
     const generic = choose(node.freeGeneric, requirements.class.room.generic);
-    const after = assigned(task, node, generic, CONFIRMED, now);
-    const { volumes } = this.#view;
-    const claims = claimsOf(volumes, task, needsOf(volumes, task), task.nodeId);
-    this.#view.putTask(after, now);
-    const placement = { kind: "placement", before: task, node: node.node, after } as const;
-    return claims.length === 0 ? placement : { ...placement, claims };
+    return this.#take(task, assigned(task, node, generic, CONFIRMED, now), node, now);
   }
 
   /** In Swarm's words. */

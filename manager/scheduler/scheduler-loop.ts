@@ -47,7 +47,9 @@ function commitOne(tx: WriteTx, decision: Decision): boolean {
   if (decision.kind === "placement" && tx.get("node", decision.node.id) !== decision.node) {
     return false;
   }
-  const { nodeId, status, assignedGeneric } = decision.after;
+  const { nodeId, status, assignedGeneric, replaces } = decision.after;
+  // A task that takes another's place changes in more fields than these.
+  if (current !== decision.before && replaces !== decision.before.replaces) return false;
   const after =
     current === decision.before ? decision.after : { ...current, nodeId, status, assignedGeneric };
   const claims = decision.kind === "placement" ? decision.claims : undefined;

@@ -46,6 +46,15 @@ export class SchedulerNode {
     for (const claim of this.#claims?.values() ?? []) withdraw(this.freeGeneric, claim);
   }
 
+  /** For questions of the kind "what if". */
+  copy(): SchedulerNode {
+    const copy = new SchedulerNode(this.slot, this.node);
+    copy.reserve(this.#reservedNanoCpus, this.#reservedMemoryBytes);
+    for (const [taskId, claim] of this.#claims ?? []) copy.claimGeneric(taskId, claim);
+    copy.#hostPorts = new Map(this.#hostPorts);
+    return copy;
+  }
+
   reserve(nanoCpus: number, memoryBytes: number): void {
     this.#reservedNanoCpus += nanoCpus;
     this.#reservedMemoryBytes += memoryBytes;
@@ -61,10 +70,8 @@ export class SchedulerNode {
   }
 
   releaseGeneric(taskId: TaskId): void {
-    const resources = this.#claims?.get(taskId);
-    if (resources === undefined) return;
-    this.#claims?.delete(taskId);
-    if (this.freeGeneric !== undefined) release(this.freeGeneric, resources);
+    // Counted anew, because the task that takes this one's place may have the same names.
+    if (this.#claims?.delete(taskId) === true) this.describe(this.node);
   }
 
   usesHostPort(port: string): boolean {

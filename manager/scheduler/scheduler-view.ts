@@ -92,6 +92,17 @@ export class SchedulerView {
     return this.#services.get(serviceId)?.tasks.get(slot) ?? 0;
   }
 
+  holdings(): readonly TaskRecord[] {
+    return [...this.#records.values()].filter(({ kind }) => kind === "holding");
+  }
+
+  /** True if the service's updates or rollbacks may. */
+  startsFirst(id: ServiceId): boolean {
+    const service = this.#services.get(id);
+    const { UpdateConfig, RollbackConfig } = service?.specs.get(service.current ?? -1)?.spec ?? {};
+    return UpdateConfig?.Order === "start-first" || RollbackConfig?.Order === "start-first";
+  }
+
   apply(change: Change, now: Instant): void {
     // putTask passes a task on, also one that is only decided.
     if (change.table !== "task" || change.after === undefined) this.volumes.apply(change);

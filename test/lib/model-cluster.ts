@@ -31,6 +31,8 @@ export class ModelCluster {
   readonly #rng = seededRng(7);
   #abort: AbortController = new AbortController();
   fate: Fate = () => undefined;
+  /** False leaves pending tasks to a real scheduler. */
+  schedules = true;
   orchestrator: OrchestratorLoop | undefined;
 
   get store(): StoreForTest["store"] {
@@ -153,7 +155,7 @@ export class ModelCluster {
     });
     const stopping = task.desiredState === "shutdown" || task.desiredState === "remove";
     if (state === "pending") {
-      if (stopping) return undefined;
+      if (stopping || !this.schedules) return undefined;
       const free = nodes.filter((n) => !isLost(n) && n.spec.Availability !== "pause");
       const node = task.nodeId === "" ? free[this.#rng.below(free.length || 1)] : undefined;
       if (task.nodeId === "" && node === undefined) return undefined;

@@ -25,6 +25,9 @@ export interface OperatorPorts {
   readonly nodes: readonly string[];
 }
 
+const hostPort = (number: number) =>
+  ({ TargetPort: 80, PublishedPort: 8_000 + number, PublishMode: "host" }) as const;
+
 export class Operator {
   readonly #ports: OperatorPorts;
   #made = 0;
@@ -124,6 +127,8 @@ export class Operator {
         Resources: { Reservations: { NanoCPUs, MemoryBytes: 1e8 } },
         RestartPolicy: { Condition: "any", Delay: 5e8 },
       },
+      // Each node runs one task of it, so a start-first update has no node to start on.
+      ...(Mode.Global !== undefined && { EndpointSpec: { Ports: [hostPort(this.#made)] } }),
       UpdateConfig: {
         Parallelism: world.rng.below(3),
         Delay: 0,

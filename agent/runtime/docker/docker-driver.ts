@@ -8,6 +8,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
+import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import { readUsage } from "../../stats/cgroup-usage-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { Kills } from "../kills.ts";
@@ -75,6 +76,7 @@ const REMOVAL_BOUND_MS = 30_000;
 const NAME_BOUND_MS = 30_000;
 
 export class DockerRuntime implements Runtime {
+  readonly isAnyPortTaken: typeof isAnyPortTaken = isAnyPortTaken;
   readonly name = "docker";
   readonly #options: DockerRuntimeOptions;
   readonly #client: EngineClient;

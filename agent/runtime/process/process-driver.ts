@@ -13,6 +13,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { HealthLoop } from "../../health/health-loop.ts";
+import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import { readCgroupUsage } from "../../stats/cgroup-usage-driver.ts";
 import { readSessionUsage } from "../../stats/session-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
@@ -71,6 +72,7 @@ const CGROUP_PAUSE_MS = 20;
 const KILLED = 128 + 9;
 
 export class ProcessRuntime implements Runtime {
+  readonly isAnyPortTaken: typeof isAnyPortTaken = isAnyPortTaken;
   readonly name = "process";
   readonly #options: ProcessRuntimeOptions;
   readonly #root: string;

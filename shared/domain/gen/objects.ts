@@ -168,7 +168,7 @@ export interface Task {
   readonly ownSpec?: TaskSpec;
   /** when a READY task may start (restart delay) */
   readonly startAfterMs?: Instant;
-  /** a rebalance stops it when this one runs */
+  /** stops for this one: in a rebalance, or to make room */
   readonly replaces?: TaskId;
   /** see shared/domain/milestones.ts */
   readonly milestonesMs?: readonly number[];

@@ -35,7 +35,9 @@ export function checkForward(before: Task, after: Task): Violation | undefined {
     return new Violation("task states only forward", `${after.id} from ${from} to ${to}`);
   }
   const [desiredBefore, desiredAfter] = [before.desiredState, after.desiredState];
-  if (DESIRED_STATES.indexOf(desiredAfter) < DESIRED_STATES.indexOf(desiredBefore)) {
+  // The scheduler holds a task that takes another's place, before any node sees it.
+  const isHeld = from === "pending" && to === "assigned" && after.replaces !== before.replaces;
+  if (!isHeld && DESIRED_STATES.indexOf(desiredAfter) < DESIRED_STATES.indexOf(desiredBefore)) {
     return new Violation(
       "desired states only forward",
       `${after.id} from ${desiredBefore} to ${desiredAfter}`,
@@ -59,8 +61,18 @@ export function checkCommitment(
   specs: (task: Task) => ServiceSpec | undefined,
 ): Violation | undefined {
   let [cpus, memory] = [0, 0];
+  const ports = new Set<number>();
   for (const task of tasks) {
     if (!holdsResources(task)) continue;
+    // It is not started while the task whose room it takes is there.
+    const waits = tasks.some((old) => old.id === task.replaces && holdsResources(old));
+    if (waits && task.desiredState !== "running") continue;
+    for (const { publishMode, publishedPort: port } of task.endpointPorts) {
+      if (publishMode !== "host" || port === 0) continue;
+      if (ports.has(port))
+        return new Violation("no node over-committed", `${node.id} has port ${port} twice`);
+      ports.add(port);
+    }
     const reserved = specs(task)?.TaskTemplate?.Resources?.Reservations;
     cpus += Number(reserved?.NanoCPUs ?? 0);
     memory += Number(reserved?.MemoryBytes ?? 0);
