@@ -27,7 +27,7 @@ export function newServiceSpec(input: NewServiceInput): ServiceSpec {
   for (const flag of LIST_FLAGS) {
     const texts = textsOf(flags[flag.name]);
     if (texts.length === 0) continue;
-    const entries = texts.map((value) => flag.parse(value, `--${flag.name}`));
+    const entries = texts.flatMap((value) => flag.parse(value, `--${flag.name}`));
     setAt(spec, flag.path, flag.asMap ? Object.assign({}, ...entries) : entries);
   }
   return spec as ServiceSpec;
@@ -83,7 +83,7 @@ function changeList(
   added: readonly string[],
   removed: readonly string[],
 ): void {
-  const entries = added.map((value) => flag.parse(value, `--${flag.name}-add`));
+  const entries = added.flatMap((value) => flag.parse(value, `--${flag.name}-add`));
   if (flag.asMap) {
     const labels: Document = { ...(getAt(spec, flag.path) as Document | undefined) };
     for (const key of removed) delete labels[key];

@@ -117,7 +117,7 @@ const PORT_KEYS = {
   mode: ["PublishMode", oneOf("ingress", "host")],
 } as const;
 
-/** 8080:80/udp, or published=8080,target=80,protocol=tcp,mode=host. */
+/** 8080:80/udp, a list for 8000-8010:8000-8010, or published=8080,target=80,protocol=tcp,mode=host. */
 function parsePorts(value: string, flag: string): object {
   const usual = DEFAULTS.port;
   if (value.includes("=")) {
@@ -126,15 +126,27 @@ function parsePorts(value: string, flag: string): object {
     if (!("TargetPort" in port)) throw usageError(flag, value, "target=PORT in it");
     return port;
   }
-  const match = /^(?:(\d+):)?(\d+)(?:\/(tcp|udp|sctp))?$/.exec(value);
+  const match = /^(?:(\d+(?:-\d+)?):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/.exec(value);
   if (match === null) throw usageError(flag, value, "[published:]target[/protocol]");
   const [, published, target = "", protocol = "tcp"] = match;
-  return {
+  const targets = parseRange(target, flag);
+  const numbers = published === undefined ? undefined : parseRange(published, flag);
+  if (numbers !== undefined && numbers.length !== targets.length) {
+    throw usageError(flag, value, "as many published ports as target ports");
+  }
+  return targets.map((TargetPort, at) => ({
     ...usual,
     Protocol: protocol,
-    TargetPort: parsePort(target, flag),
-    ...(published !== undefined && { PublishedPort: parsePort(published, flag) }),
-  };
+    TargetPort,
+    ...(numbers !== undefined && { PublishedPort: numbers[at] }),
+  }));
+}
+
+/** 80, or 8000-8010. */
+function parseRange(range: string, flag: string): readonly number[] {
+  const [first = 0, last = first] = range.split("-").map((one) => Number(parsePort(one, flag)));
+  if (last < first) throw usageError(flag, range, "a range from the lower port to the higher");
+  return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 }
 
 function parseNetwork(value: string, flag: string): object {

@@ -1,6 +1,8 @@
 /** Lists tasks as docker does. */
+
 import type { Command } from "commander";
 import { compareNames } from "../../shared/compare-names.ts";
+import { portTexts } from "../../shared/domain/port-ranges.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
 import { capital, type OutputRow, renderRows } from "../output.ts";
@@ -68,11 +70,12 @@ function taskRows(tasks: readonly ApiTask[], context: TaskRowContext): OutputRow
 
 /** Omits ports that nodes choose: the tasks' rows show them. */
 export function portsText(ports: readonly ApiPort[] | undefined): string {
-  return (ports ?? [])
-    .map(({ PublishedPort: published, TargetPort: target, Protocol: protocol = "tcp" }) =>
-      (published ?? 0) === 0 ? `${target}/${protocol}` : `*:${published}->${target}/${protocol}`,
-    )
-    .join(",");
+  const all = (ports ?? []).map(({ PublishedPort = 0, TargetPort = 0, Protocol = "tcp" }) => ({
+    protocol: Protocol,
+    targetPort: TargetPort,
+    publishedPort: PublishedPort,
+  }));
+  return portTexts(all).join(",");
 }
 
 /** Without the digest, as docker shows it. */

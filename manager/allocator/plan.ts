@@ -14,7 +14,7 @@ import type {
 import { portKey } from "../../shared/domain/published-ports.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import type { NetworkId } from "../../shared/ids.ts";
-import { PENDING_MESSAGE } from "./allocation.ts";
+import { PENDING_MESSAGE, portsForTask } from "./allocation.ts";
 import type { AllocatorView } from "./allocator-view.ts";
 import { hasVirtualIp, needsOfSpec } from "./needs.ts";
 import { LINGER_MS, type NodeAction, planNetworkHost } from "./network-host-plan.ts";
@@ -207,7 +207,7 @@ function planTask(
   write({
     ...task,
     networks,
-    endpointPorts: endpoint?.ports ?? NO_PORTS,
+    endpointPorts: portsForTask(service?.spec ?? {}, endpoint?.ports ?? NO_PORTS),
     status: attachment
       ? // Its container exists already.
         { state: "running", timestampMs: now, message: "attached" }

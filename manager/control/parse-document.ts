@@ -3,6 +3,7 @@ import { parseJson, refuse } from "../../shared/document.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { ClusterId, ConfigId, NodeId, SecretId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
+import { parseLargeService } from "./port-rules.ts";
 import type { CreateRequest, UpdateRequest } from "./requests.ts";
 
 /**
@@ -10,12 +11,24 @@ import type { CreateRequest, UpdateRequest } from "./requests.ts";
  * three times; files are in base64 here.
  */
 const MAX_DOCUMENT_BYTES = 1024 * 1024;
+/** The API has about 85 bytes for each port of a range. */
+const MAX_WITH_PORTS_BYTES = 4 * 1024 * 1024;
+const MANY_PORTS = 1_000;
 const MAX_FILE_DOCUMENT_BYTES = 1.5 * 1024 * 1024;
 
 export function parseDocument({ kind, specJson }: CreateRequest | UpdateRequest): unknown {
   const most = limitOf(kind);
-  if (specJson.length > most) refuse("body", `${specJson.length} bytes: expected at most ${most}`);
-  return parseJson(specJson);
+  const { length } = specJson;
+  if (length <= most) return parseJson(specJson);
+  if (kind !== "service" || length > MAX_WITH_PORTS_BYTES || !hasManyPorts(specJson)) {
+    refuse("body", `${length} bytes: expected at most ${most}`);
+  }
+  return parseLargeService(parseJson(specJson), length, most);
+}
+
+/** Spares the leader from parsing other large documents. */
+function hasManyPorts(json: Uint8Array): boolean {
+  return new TextDecoder().decode(json).split('"TargetPort"', MANY_PORTS).length === MANY_PORTS;
 }
 
 /**

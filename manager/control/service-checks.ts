@@ -1,10 +1,12 @@
 /** The checks of a service against the cluster's state, for every request that gives it a spec. */
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { inPlaceWarnings } from "../orchestrator/slot-in-place.ts";
 import type { ReadTx } from "../store/types.ts";
 import { volumeWarnings } from "../volumes/warnings.ts";
 import { ignoredOptionWarnings } from "./ignored-options.ts";
 import { labelWarnings } from "./label-rules.ts";
+import { portWarnings } from "./port-rules.ts";
 import { checkPorts, checkReferences } from "./service-references.ts";
 
 /**
@@ -23,7 +25,11 @@ export type ServiceCheck = (
 export const checkService: ServiceCheck = (tx, spec, stored) => {
   checkReferences(tx, spec);
   checkPorts(tx, spec, stored?.id);
-  const warnings = volumeWarnings(tx, spec, stored);
+  const warnings = [
+    ...volumeWarnings(tx, spec, stored),
+    ...inPlaceWarnings(spec),
+    ...portWarnings(spec, stored?.spec),
+  ];
   const ignored = ignoredOptionWarnings(tx, spec, stored?.spec);
   return [...labelWarnings(spec, stored?.spec), ...ignored, ...warnings];
 };

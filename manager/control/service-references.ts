@@ -1,4 +1,5 @@
 /** Validates a service against the cluster's secrets, configs, networks and ports. */
+import { cached } from "../../shared/cached.ts";
 import { refuse } from "../../shared/document.ts";
 import type { Network, Service } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
@@ -8,6 +9,7 @@ import {
   type ServiceSpec,
 } from "../../shared/domain/spec.ts";
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/ids.ts";
+import { portsOf } from "../allocator/allocation.ts";
 import { isPredefined, publishesIngress } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
 import { type FileReference, idAndName } from "./container-rules.ts";
@@ -41,15 +43,17 @@ export function checkNameIsFree(tx: ReadTx, name: string): void {
  * one; the scheduler keeps them apart.
  */
 export function checkPorts(tx: ReadTx, spec: ServiceSpec, self: ServiceId | undefined): void {
+  const known = new Map<Service, ReadonlySet<string>>();
   for (const port of spec.EndpointSpec?.Ports ?? []) {
     const { PublishedPort: number = 0, Protocol: protocol = "tcp" } = port;
     if (number === 0) continue;
     const ingress = (port.PublishMode ?? DEFAULTS.port.PublishMode) === "ingress";
-    for (const other of tx.by("service", "port", portKey(number, protocol))) {
+    const key = portKey(number, protocol);
+    for (const other of tx.by("service", "port", key)) {
       if (other.id === self) continue;
-      const modes = publishedModes(other, number, protocol);
-      if (modes.has("ingress")) conflict(number, other, "an ingress port");
-      if (ingress && modes.has("host")) conflict(number, other, "a host-published port");
+      const modes = cached(known, other, () => publishedModes(other));
+      if (modes.has(`${key} ingress`)) conflict(number, other, "an ingress port");
+      if (ingress && modes.has(`${key} host`)) conflict(number, other, "a host-published port");
     }
   }
 }
@@ -93,18 +97,12 @@ export function findNetwork(tx: ReadTx, target: string): Network | undefined {
   return tx.get("network", target as NetworkId) ?? tx.by("network", "name", target)[0];
 }
 
-function publishedModes(service: Service, port: number, protocol: string): ReadonlySet<string> {
-  const modes = new Set<string>();
-  for (const p of service.spec.EndpointSpec?.Ports ?? []) {
-    if (p.PublishedPort === port && (p.Protocol ?? DEFAULTS.port.Protocol) === protocol) {
-      modes.add(p.PublishMode ?? DEFAULTS.port.PublishMode);
-    }
-  }
-  // Includes ports that the allocator chose.
-  for (const p of service.endpoint?.ports ?? []) {
-    if (p.publishedPort === port && p.protocol === protocol) modes.add(p.publishMode);
-  }
-  return modes;
+/** Such as `80/tcp ingress`. Includes ports that the allocator chose. */
+function publishedModes({ spec, endpoint }: Service): ReadonlySet<string> {
+  const ports = [...portsOf(spec.EndpointSpec), ...(endpoint?.ports ?? [])];
+  return new Set(
+    ports.map((one) => `${portKey(one.publishedPort, one.protocol)} ${one.publishMode}`),
+  );
 }
 
 function conflict(port: number, other: Service, as: string): never {

@@ -23,6 +23,7 @@ type RowKind = keyof NetworkRows;
 /** Rows per message, of about 200 bytes each; long names count as more. */
 const MAX_ROWS = 1_000;
 const ROW_BYTES = 200;
+const PORT_BYTES = 24;
 /** With two, the agent always has the next one. */
 const MAX_UNACKED = 2;
 /** Then updates continue without an answer, since an agent may hang on one network only. */
@@ -212,8 +213,9 @@ function partsOf(state: NetworkState): NetworkState[] {
   const parts: NetworkState[] = [];
   let part: NetworkState = { ...head, peers: [], members: [], services: [] };
   let count = 0;
-  const place = (names: readonly string[]): void => {
-    const rows = 1 + names.reduce((sum, { length }) => sum + length, 0) / ROW_BYTES;
+  const place = (names: readonly string[], ports = 0): void => {
+    const bytes = names.reduce((sum, { length }) => sum + length, ports * PORT_BYTES);
+    const rows = 1 + bytes / ROW_BYTES;
     count += rows;
     if (count <= MAX_ROWS) return;
     parts.push({ ...part, more: true });
@@ -226,7 +228,10 @@ function partsOf(state: NetworkState): NetworkState[] {
     part.peers?.push(row);
   }
   for (const row of services ?? []) {
-    place([...(row.aliases ?? []).flatMap(({ names }) => names ?? []), ...labelsOf(row)]);
+    place(
+      [...(row.aliases ?? []).flatMap(({ names }) => names ?? []), ...labelsOf(row)],
+      row.ports?.length,
+    );
     part.services?.push(row);
   }
   for (const row of members ?? []) {

@@ -107,8 +107,11 @@ export function renderPort(port: Port): object {
 function renderEndpoint({ endpoint, spec }: Service): object {
   if (endpoint === undefined) return { Spec: {} };
   const isGiven = endpoint.ports.length > 0 || endpoint.virtualIps.length > 0;
+  // An endpoint has no copy of many ports.
+  const { Ports } = spec.EndpointSpec ?? {};
+  const given = { ...(Ports !== undefined && { Ports }), ...endpoint.spec };
   return {
-    Spec: spec.EndpointSpec === undefined || !isGiven ? {} : renderEndpointSpec(endpoint.spec),
+    Spec: spec.EndpointSpec === undefined || !isGiven ? {} : renderEndpointSpec(given),
     ...(endpoint.ports.length > 0 && { Ports: endpoint.ports.map(renderPort) }),
     ...(endpoint.virtualIps.length > 0 && {
       VirtualIPs: endpoint.virtualIps.map((vip) => ({ NetworkID: vip.networkId, Addr: vip.addr })),

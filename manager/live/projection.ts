@@ -2,8 +2,10 @@
  * Turns the store's objects and changes into those of the live state. Only what a page shows: no
  * commands, no environment variables, no secrets.
  */
+
 import { labelProblem } from "../../shared/domain/label-values.ts";
-import type { Node, Port, Service, Task } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { portTexts } from "../../shared/domain/port-ranges.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
@@ -58,7 +60,7 @@ export function liveService(service: Service): LiveService {
     ...modeOf(spec),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,
-    ports: (service.endpoint?.ports ?? []).map(portText),
+    ports: portTexts(service.endpoint?.ports ?? []),
     ...(update !== undefined && { update }),
     ...(waitsFor !== undefined && { waitsFor }),
     ...(invalidLabels.length > 0 && { invalidLabels }),
@@ -82,12 +84,6 @@ function modeOf({ Mode: mode = {} }: ServiceSpec): Pick<LiveService, "mode" | "r
     mode: "replicated",
     replicas: mode.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas,
   };
-}
-
-function portText({ protocol, targetPort, publishedPort }: Port): string {
-  return publishedPort === 0
-    ? `${targetPort}/${protocol}`
-    : `*:${publishedPort}->${targetPort}/${protocol}`;
 }
 
 function liveUpdate({

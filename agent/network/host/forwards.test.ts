@@ -10,7 +10,7 @@ import { networkUpdate } from "../../../test/lib/network-values.ts";
 import type { Backend } from "../../sockets/forward.ts";
 import { Forwards } from "../../sockets/forwards-driver.ts";
 import { NetworkModel } from "../model.ts";
-import { planForwards } from "./plan-forwards.ts";
+import { planForwards, withinOpenFiles } from "./plan-forwards.ts";
 
 const ends: (() => void)[] = [];
 afterEach(() => {
@@ -22,6 +22,27 @@ const port = (targetPort: number, publishedPort: number, publishMode = "ingress"
   targetPort,
   publishedPort,
   publishMode,
+});
+
+test("the service with the most ports stays closed where open files are few", () => {
+  const ports = (service: string, length: number) =>
+    Array.from({ length }, (_, port) => ({
+      protocol: "udp" as const,
+      port,
+      service,
+      backends: [],
+    }));
+  const all = [...ports("rtp", 300), ...ports("dns", 1)];
+  expect(withinOpenFiles(all, 4_096)).toEqual({ forwards: all, closed: [] });
+  expect(withinOpenFiles(all, 1_024)).toEqual({
+    forwards: ports("dns", 1),
+    closed: [
+      {
+        port: "each of rtp's 300 ports",
+        reason: "skepd needs a limit of 1204 open files for them, and has 1024",
+      },
+    ],
+  });
 });
 
 test("a port forwards to processes directly, and to containers through their node", () => {

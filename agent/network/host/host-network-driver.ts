@@ -2,6 +2,7 @@
  * Publishes ports, without root, on machines whose tasks are processes on the host's network. One
  * agent of the machine, the owner, holds the ports.
  */
+import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Clock } from "../../../shared/clock.ts";
@@ -16,7 +17,7 @@ import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
 import { Withdrawals } from "../withdrawals-loop.ts";
-import { planForwards } from "./plan-forwards.ts";
+import { type Budgeted, planForwards, withinOpenFiles } from "./plan-forwards.ts";
 
 export interface HostNetworkOptions {
   readonly nodeAddr: string;
@@ -28,6 +29,12 @@ export interface HostNetworkOptions {
 /** The runtime chooses ports when it starts a process. */
 const NOTHING: ContainerNetworking = { networks: [], nameServers: [], env: [], hostPorts: [] };
 
+/** Infinite where the system does not tell. */
+function openFilesLimit(): number {
+  const limits = process.platform === "linux" ? readFileSync("/proc/self/limits", "utf8") : "";
+  return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY);
+}
+
 export class HostNetwork implements NodeNetwork {
   readonly #model: NetworkModel;
   readonly #logger: Logger;
@@ -36,6 +43,8 @@ export class HostNetwork implements NodeNetwork {
   readonly #withdrawals: Withdrawals;
   /** Undefined: no lock is needed or available. */
   readonly #owner: Ownership | undefined;
+  readonly #openFiles = openFilesLimit();
+  #closed: Budgeted["closed"] = [];
 
   constructor({ nodeAddr, model, clock, logger }: HostNetworkOptions) {
     this.#model = model;
@@ -86,7 +95,13 @@ export class HostNetwork implements NodeNetwork {
   }
 
   #update(): Promise<void> {
-    return this.#forwards.set(planForwards(this.#model));
+    const { forwards, closed } = withinOpenFiles(planForwards(this.#model), this.#openFiles);
+    for (const one of closed) {
+      const isKnown = this.#closed.some(({ port }) => port === one.port);
+      if (!isKnown) this.#logger.warn(one, "published ports stay closed on this machine");
+    }
+    this.#closed = closed;
+    return this.#forwards.set(forwards);
   }
 
   async attach(): Promise<ContainerNetworking> {
@@ -109,7 +124,7 @@ export class HostNetwork implements NodeNetwork {
   }
 
   diagnose(): NetworkDiagnosis {
-    return { closedPorts: this.#forwards.problems() };
+    return { closedPorts: [...this.#closed, ...this.#forwards.problems()] };
   }
 
   async close(): Promise<void> {

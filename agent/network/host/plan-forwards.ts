@@ -3,7 +3,38 @@
  * reaches containers through a port that their node publishes.
  */
 import { type Backend, type Forward, forwardKey } from "../../sockets/forward.ts";
+import { groupBy } from "../group-by.ts";
 import type { NetworkMember, NetworkModel } from "../model.ts";
+
+export interface Budgeted {
+  readonly forwards: readonly Forward[];
+  /** A row for each service whose ports stay closed. */
+  readonly closed: readonly { readonly port: string; readonly reason: string }[];
+}
+
+/** A port takes a socket for each address family. Half of the files stay for everything else. */
+const FILES_A_PORT = 4;
+
+/** Leaves out the services with the most ports until the rest fits the limit on open files. */
+export function withinOpenFiles(forwards: readonly Forward[], openFiles: number): Budgeted {
+  const services = [...groupBy(forwards, ({ service }) => service)];
+  let needed = 0;
+  const closed = services
+    .toSorted(([, a], [, b]) => a.length - b.length)
+    .filter(([, ports]) => {
+      needed += ports.length * FILES_A_PORT;
+      return needed > openFiles;
+    });
+  const names = new Set(closed.map(([name]) => name));
+  const reason = `skepd needs a limit of ${needed} open files for them, and has ${openFiles}`;
+  return {
+    forwards: forwards.filter(({ service }) => !names.has(service)),
+    closed: closed.map(([name, { length }]) => ({
+      port: `each of ${name}'s ${length} ports`,
+      reason,
+    })),
+  };
+}
 
 export function planForwards(model: NetworkModel): readonly Forward[] {
   const ingress = model.ingress();
