@@ -1,12 +1,14 @@
-import { expect, test } from "vitest";
-import { WEB_IMAGE } from "../lib/engine.ts";
-import { on, type Site } from "./site.ts";
+/** Every way to a published port. */
+import { describe } from "vitest";
+import { matrix } from "./ports/matrix.ts";
+import { ranges } from "./ports/ranges.ts";
+import { takenPorts } from "./ports/taken.ts";
+import { updates } from "./ports/updates.ts";
+import type { Site } from "./site.ts";
 
 export function ports(site: Site): void {
-  test("a task runs behind the firewall", async () => {
-    await site.create("web", ...on(site.guarded), WEB_IMAGE);
-    await site.running("web", 1);
-    const container = await site.container(site.guarded, "web");
-    expect((await site.exec(site.guarded, container, "echo up")).stdout).toBe("up\n");
-  });
+  describe("the ways", () => matrix(site));
+  describe("a taken port", () => takenPorts(site));
+  describe("a range", () => ranges(site));
+  describe("start-first", () => updates(site));
 }
