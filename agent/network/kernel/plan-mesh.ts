@@ -29,6 +29,7 @@ import {
   nftSet,
 } from "./nft-table.ts";
 import { markStale, STALE_PRIORITY } from "./plan-connections.ts";
+import { unansweredChains } from "./plan-name-path.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 import { isSticky, readySets } from "./plan-virtual.ts";
@@ -79,7 +80,12 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
     table: {
       name: TABLE,
       sets: new Map([...balancer.sets, ...hostSets(open, overlays, returns), ...readySets(ready)]),
-      chains: new Map([...chains, ...rangeChains(open), ...hostChains(overlays, ingress)]),
+      chains: new Map([
+        ...chains,
+        ...rangeChains(open),
+        ...hostChains(overlays, ingress),
+        ...unansweredChains(overlays),
+      ]),
     },
     returns: returns.table,
     ports,
@@ -262,11 +268,11 @@ function hostChains(
   ];
   const stale = markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`);
   // All packets pass here, so the cheapest match comes first.
-  const zone = cmd`meta l4proto udp fib daddr type local udp dport vmap @zones`;
-  const inRanges = cmd`meta l4proto udp goto zones_of_ranges`;
+  const zone = cmd`meta l4proto udp ct state != untracked fib daddr type local udp dport vmap @zones`;
+  const inRanges = cmd`meta l4proto udp ct state != untracked goto zones_of_ranges`;
   // Containers must not reach the host's loopback addresses.
   const lockOut = ingress ? [cmd`iifname "${ingress.bridge}" ip daddr 127.0.0.0/8 drop`] : [];
-  // Only our networks may query this name server.
+  // Only our networks may reach the bridges' addresses.
   const strangers = eachFamily(
     ({ nft, suffix }) => cmd`iifname != "skb*" iifname != "lo" ${nft} daddr @own_${suffix} drop`,
   );
