@@ -26,9 +26,10 @@ interface Case {
 function updated(spec: ServiceSpec, options: Case = {}): Scheduling {
   const { next = spec, nodes = [node("a", ROOM)], others = [], isGlobal = false } = options;
   const UpdateConfig = { Order: "start-first" } as const;
+  const updateStatus = { state: "updating", message: "", startedMs: 0 } as const;
   const s = new Scheduling({
     nodes,
-    services: [service("web", { UpdateConfig, ...next }, 2)],
+    services: [{ ...service("web", { UpdateConfig, ...next }, 2), updateStatus }],
     tasks: [],
   });
   s.view.putSpecRevision(revision(service("web", spec)));

@@ -31,6 +31,8 @@ export class ServiceRecord {
   current: number | undefined = undefined;
   /** Why none of its tasks may be placed yet. */
   waitsFor: string | undefined = undefined;
+  /** True during an update or rollback that may start new tasks before old ones stop. */
+  startsFirst = false;
 
   constructor(id: ServiceId) {
     this.id = id;

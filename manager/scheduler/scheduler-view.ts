@@ -9,6 +9,7 @@ import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
+import { mayStartFirst } from "../../shared/domain/update-order.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
@@ -96,11 +97,8 @@ export class SchedulerView {
     return [...this.#records.values()].filter(({ kind }) => kind === "holding");
   }
 
-  /** True if the service's updates or rollbacks may. */
   startsFirst(id: ServiceId): boolean {
-    const service = this.#services.get(id);
-    const { UpdateConfig, RollbackConfig } = service?.specs.get(service.current ?? -1)?.spec ?? {};
-    return UpdateConfig?.Order === "start-first" || RollbackConfig?.Order === "start-first";
+    return this.#services.get(id)?.startsFirst === true;
   }
 
   apply(change: Change, now: Instant): void {
@@ -137,9 +135,12 @@ export class SchedulerView {
     }
   }
 
-  putService({ id, specVersion, spec, waitsFor }: Service): void {
+  putService({ id, specVersion, spec, waitsFor, updateStatus }: Service): void {
     const record = this.#ensureService(id);
-    if (record.waitsFor !== waitsFor) {
+    const isUpdating = updateStatus?.state.endsWith("completed") === false;
+    const startsFirst = isUpdating && mayStartFirst(spec);
+    if (record.waitsFor !== waitsFor || record.startsFirst !== startsFirst) {
+      record.startsFirst = startsFirst;
       record.waitsFor = waitsFor;
       this.#retry(record);
     }

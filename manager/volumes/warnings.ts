@@ -5,6 +5,7 @@ import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { mayStartFirst } from "../../shared/domain/update-order.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
@@ -24,9 +25,8 @@ export function volumeWarnings(
 }
 
 export function orderWarnings(service: Described, byDefault: boolean): readonly string[] {
-  const { Name, UpdateConfig, RollbackConfig } = service.spec;
-  const startsFirst = [UpdateConfig, RollbackConfig].some((one) => one?.Order === "start-first");
-  if (!startsFirst || !hasOneWriter(service, byDefault)) return [];
+  const { Name } = service.spec;
+  if (!mayStartFirst(service.spec) || !hasOneWriter(service, byDefault)) return [];
   const name = homedVolumesOf(service).find(({ writes }) => writes)?.name;
   return [
     `${Name}: start-first runs as stop-first, because two tasks would write volume ${name}. ` +

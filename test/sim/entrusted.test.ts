@@ -32,6 +32,10 @@ const spec = (Name: string, more: ServiceSpec): ServiceSpec => ({
     },
   },
 });
+const inPlace = (PublishedPort: number): ServiceSpec => ({
+  EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort, PublishMode: "host" }] },
+  UpdateConfig: { Order: "start-first" },
+});
 const SERVICES = [
   spec("web", { Mode: { Replicated: { Replicas: 4 } } }),
   spec("single", {}),
@@ -41,9 +45,12 @@ const SERVICES = [
     TaskTemplate: { ContainerSpec: { Mounts: [{ Type: "volume", Source: "data", Target: "/d" }] } },
     UpdateConfig: { Order: "start-first" },
   }),
+  // Their new tasks fit only in the old ones' places.
+  spec("edge", { Mode: { Global: {} }, ...inPlace(80) }),
+  spec("front", { TaskTemplate: { Placement: { Constraints: ["node.id==w2"] } }, ...inPlace(81) }),
   spec("once", { Labels: { "skep.failover": "never" } }),
 ];
-const ONLY_ONE = ["pinned", "once", "db"];
+const ONLY_ONE = ["pinned", "once", "db", "front"];
 
 class Scenario {
   readonly wrong: string[] = [];
