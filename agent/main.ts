@@ -12,6 +12,7 @@ import { packageFile } from "../shared/node/package-file.ts";
 import { sourceStack } from "../shared/node/source-stack.ts";
 import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
+import { engineOptions } from "./beside-swarm/docker-swarm-driver.ts";
 import { claimDataRoot } from "./claim-driver.ts";
 import { addressPools, parseConfig } from "./config.ts";
 import type { SkepdConfig } from "./config-schema.ts";
@@ -119,6 +120,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
     defaultAdvertiseAddr: config.defaultAdvertiseAddr,
     interfaces: interfaceAddresses,
     routeTo,
+    ...engineOptions(config, runtime),
     managerSettings: {
       raftPort: Number(config.raftPort),
       logLevel: levelOf(config),
@@ -188,7 +190,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
   // Comes first, so that a taken port fails before any task is touched.
   if (config.metricsAddr !== "") {
     const options = { addr: config.metricsAddr, text: () => metrics.text(), life, logger };
-    await serveMetrics(options, end.signal);
+    await serveMetrics({ ...options, awaitsAddress: await life.wasInCluster() }, end.signal);
   }
   if (config.uiAddr !== "") {
     page = await serveNodePage(

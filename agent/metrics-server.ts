@@ -27,6 +27,8 @@ export interface MetricsServiceOptions {
   readonly text: () => Promise<string>;
   readonly life: Pick<NodeLife, "status" | "apiSocket">;
   readonly logger: Logger;
+  /** An address that no device has is awaited: a node must start in order to report the loss. */
+  readonly awaitsAddress?: boolean;
 }
 
 interface Answer {
@@ -46,6 +48,7 @@ const PATHS: ReadonlySet<string> = new Set([
   "/readyz",
   "/skep/v1/prometheus/targets",
 ]);
+const LISTEN_AGAIN_MS = 5_000;
 const SHARED_MS = 500;
 /** From one address. */
 const MAX_CONNECTIONS = 64;
@@ -70,18 +73,22 @@ export async function serveMetrics(
   try {
     await once(server, "listening", { signal });
   } catch (error) {
-    throw new ClusterError(
-      "UNAVAILABLE",
-      `metrics-addr: cannot listen on ${options.addr}: ${messageOf(error)}`,
-      { cause: error },
-    );
+    const message = `metrics-addr: cannot listen on ${options.addr}: ${messageOf(error)}`;
+    const isGone = (error as NodeJS.ErrnoException).code === "EADDRNOTAVAIL";
+    if (!isGone || options.awaitsAddress !== true) {
+      throw new ClusterError("UNAVAILABLE", message, { cause: error });
+    }
+    options.logger.warn({}, `${message}; trying again until a device has that address`);
+    const listen = (): void => void (signal.aborted || server.listen(port, host));
+    server.on("error", () => server.listening || setTimeout(listen, LISTEN_AGAIN_MS).unref());
+    listen();
   }
   const stop = (): void => {
     server.close();
     server.closeAllConnections();
   };
   signal.addEventListener("abort", stop, { once: true });
-  return { port: (server.address() as AddressInfo).port };
+  return { port: (server.address() as AddressInfo | null)?.port ?? port };
 }
 
 async function respond(

@@ -11,6 +11,7 @@ import { hostNetworks } from "../shared/node/host-networks.ts";
 import { issuerOfChain } from "../shared/node/pki.ts";
 import type { Rng } from "../shared/rng.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
+import { engineOptions } from "./beside-swarm/docker-swarm-driver.ts";
 import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { ClusterContent } from "./images/cluster-content-driver.ts";
@@ -26,7 +27,8 @@ import type { NodeNetwork } from "./network/network.ts";
 import { FileNetworkDb } from "./network/network-db-driver.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
-import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
+import { besideSwarm } from "./node/entry-driver.ts";
+import type { AgentParts, JoinedNode, NodeInCluster } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
 import { Presence } from "./node/presence-loop.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
@@ -61,7 +63,7 @@ const REMOVE_TIMEOUT_MS = 30_000;
 
 export async function startParts(
   options: PartsOptions,
-  membership: JoinedNode,
+  membership: NodeInCluster,
 ): Promise<AgentParts> {
   const { config, runtime, clock, rng, logger } = options;
   const { nodeId, identity } = membership;
@@ -120,6 +122,10 @@ export async function startParts(
   presence.start();
   return {
     welcomed,
+    readdress() {
+      networks.network.readdress?.();
+      session.readdress();
+    },
     async stop(why) {
       if (why === "leave") await removeAll(worker, networks.network, logger);
       else if (why !== "fallen-out") await presence.announceStop(why === "restart");
@@ -147,13 +153,14 @@ interface NodeNetworks {
 /** Restores the networks first, since managers may be down. */
 async function startNetworks(
   { config, runtime, clock, logger }: PartsOptions,
-  { nodeId, nodeAddr, managers: all }: JoinedNode,
+  own: JoinedNode,
   folder: string,
 ): Promise<NodeNetworks> {
+  const { nodeId, managers: all } = own;
   const model = new NetworkModel();
   const log = logger.child({ part: "network" });
   const managers = (): readonly string[] => all().map(({ addr }) => bareHost(addr));
-  const choice = { nodeId, nodeAddr, managers, config, runtime, model, clock, logger: log };
+  const choice = { nodeId, own, managers, config, runtime, model, clock, logger: log };
   const network = await chooseNetwork(choice);
   const db = new FileNetworkDb(folder, log);
   const loop = new NetworkLoop({ model, network, db, logger: log });
@@ -163,13 +170,13 @@ async function startNetworks(
 
 function showNetworks(
   options: PartsOptions,
-  membership: JoinedNode,
+  membership: NodeInCluster,
   networks: NodeNetworks,
   redescribe: () => void,
   signal: AbortSignal,
 ): void {
   const { config, runtime } = options;
-  const { nodeId, nodeAddr, managers } = membership;
+  const { nodeId, managers } = membership;
   const attachments = startAttachments(options, membership, networks, signal);
   options.showNetworks({
     ...(attachments !== undefined && { attachments }),
@@ -180,7 +187,13 @@ function showNetworks(
           runtime: runtime.name,
           engine: config.engine,
           nodeId,
-          nodeAddr,
+          nodeAddr: membership.nodeAddr,
+          addressProblem: membership.addressProblem,
+          besideSwarm: () =>
+            besideSwarm(engineOptions(config, runtime), {
+              listenAddr: membership.listenAddr,
+              advertiseAddr: "",
+            }),
           model: networks.model,
           managers,
           diagnose: () => {

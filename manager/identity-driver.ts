@@ -44,7 +44,7 @@ export async function establishIdentity(
   const first =
     how.kind === "init"
       ? await createFirstCluster({ ...how, addr }, clock.now(), rng)
-      : await restoreCluster({ file: how.file, stateDir, advertiseAddr, addr, clock, rng });
+      : await restoreCluster({ ...how, stateDir, advertiseAddr, addr, clock, rng });
   const { unlockKey } = first.cluster;
   await writeCertificates(stateDir, first, unlockKey);
   return identityOf(first, unlockKey, first);

@@ -249,6 +249,7 @@ class Manager implements RunningManager {
     const dispatcher = new Dispatcher({
       ...common,
       telemetry: telemetry.recorder,
+      advertiseAddr: start.advertiseAddr,
       renewCertificate: (node, { rootCa }) => mustRenew(node, rootCa),
     });
     const logs = new LogBroker({

@@ -6,6 +6,7 @@
  * leadership and exits, because two managers of one node must never share a Raft state.
  */
 import type { SwarmSpec } from "./domain/spec.ts";
+import type { BesideSwarm } from "./network/beside-swarm.ts";
 
 /** skepd's first message. */
 export interface ManagerStart {
@@ -33,8 +34,12 @@ export interface ManagerStart {
     /** These managers should add the node to Raft. */
     | { readonly kind: "join"; readonly remoteAddrs: readonly string[] }
     | { readonly kind: "restart"; readonly forceNewCluster: boolean }
-    /** Continue a backup's cluster, alone. */
-    | { readonly kind: "restore"; readonly file: string };
+    /** Continue a backup's cluster, alone. `beside`: the engine is in a Docker Swarm. */
+    | {
+        readonly kind: "restore";
+        readonly file: string;
+        readonly beside?: BesideSwarm | undefined;
+      };
   /** For a locked state. */
   readonly unlockKey?: string;
   readonly redis?: string;

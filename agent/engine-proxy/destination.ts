@@ -35,6 +35,7 @@ export type NodeCall =
   | "leave"
   | "unlock"
   | "restore"
+  | "reconnect"
   | "healthz"
   | "readyz"
   | "network-doctor"
@@ -54,6 +55,7 @@ const NODE_CALLS: ReadonlyMap<string, NodeCall> = new Map([
   ["POST /swarm/leave", "leave"],
   ["POST /swarm/unlock", "unlock"],
   [`POST ${RESTORE}`, "restore"],
+  ["POST /skep/v1/reconnect", "reconnect"],
   ["GET /skep/v1/network/doctor", "network-doctor"],
   ["GET /skep/v1/ui", "page"],
 ]);

@@ -15,7 +15,12 @@ import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { findPoolProblem } from "../address-pools.ts";
-import type { InitRequest, RestoreRequest, SwarmJoinRequest } from "../node/lifecycle.ts";
+import type {
+  InitRequest,
+  ReconnectRequest,
+  RestoreRequest,
+  SwarmJoinRequest,
+} from "../node/lifecycle.ts";
 
 const AVAILABILITY = choice("active", "pause", "drain");
 
@@ -39,6 +44,13 @@ const JOIN = object({
   RemoteAddrs: list(string),
   JoinToken: string,
   Availability: AVAILABILITY,
+});
+
+const RECONNECT = object({
+  ListenAddr: string,
+  AdvertiseAddr: string,
+  DataPathAddr: string,
+  RemoteAddrs: list(string),
 });
 
 const DEFAULT_LISTEN = "0.0.0.0:2377";
@@ -105,6 +117,20 @@ export function parseJoin(document: unknown): SwarmJoinRequest {
     joinToken: body.JoinToken ?? "",
     availability: body.Availability ?? "active",
   };
+}
+
+export function parseReconnect(document: unknown): ReconnectRequest {
+  const body = conform(document, RECONNECT, "");
+  const request = {
+    listenAddr: body.ListenAddr ?? "",
+    advertiseAddr: body.AdvertiseAddr ?? "",
+    dataPathAddr: body.DataPathAddr ?? "",
+    remoteAddrs: body.RemoteAddrs ?? [],
+  };
+  if (Object.values(request).every(({ length }) => length === 0)) {
+    refuse("", "expected a manager's address, or an address for this node");
+  }
+  return request;
 }
 
 /** Clients match on Docker's words. */

@@ -29,7 +29,8 @@ export interface NetworkChoice extends Known {
 
 /** Call this before the node looks for its tasks. */
 export async function chooseNetwork(choice: NetworkChoice): Promise<NodeNetwork> {
-  const { runtime, config, logger, nodeAddr, model, clock } = choice;
+  const { runtime, config, logger, model, clock } = choice;
+  const { nodeAddr } = choice.own;
   if (runtime.name === "process") return new HostNetwork({ nodeAddr, model, clock, logger });
   if (runtime.name !== "docker") return new NoNetwork(undefined);
   const lacking = await lackingForKernelNetwork();

@@ -85,6 +85,8 @@ export interface NodeNetwork {
   release(taskId: TaskId): Promise<void>;
   /** Called when the node leaves its cluster. */
   removeAll(signal: AbortSignal): Promise<void>;
+  /** The node's address has changed, is gone, or is back. */
+  readdress?(): void;
   diagnose?(): NetworkDiagnosis;
   /** Called when the agent ends; tasks and their networks stay. */
   close(): Promise<void>;

@@ -1,6 +1,7 @@
-/** Chooses a manager's listen and advertise addresses, by Swarm's rules. */
+/** Chooses a node's listen, advertise and data path addresses, by Swarm's rules. */
 import { ClusterError } from "../../shared/errors.ts";
 import { parseIp } from "../../shared/ip.ts";
+import { bareHost, portOf, type StoredAddresses } from "./phase.ts";
 
 export const DEFAULT_PORT = 2377;
 
@@ -10,6 +11,7 @@ export interface InterfaceAddress {
   readonly address: string;
   readonly family: "IPv4" | "IPv6";
   readonly internal: boolean;
+  readonly cidr?: string | null;
 }
 
 export interface HostPort {
@@ -17,11 +19,22 @@ export interface HostPort {
   readonly port: number;
 }
 
+export const ADDRESS_NAMES = ["listenAddr", "advertiseAddr", "dataPathAddr"] as const;
+export type AddressName = (typeof ADDRESS_NAMES)[number];
+
+interface OwnHost {
+  readonly host: string;
+  /** The device that the address follows. Absent: the operator named the address itself. */
+  readonly device?: string;
+}
+
+type OwnEndpoint = OwnHost & HostPort;
+
 export interface OwnAddresses {
-  readonly listen: HostPort;
-  readonly advertise: HostPort;
-  /** Without a port; empty: the advertised address. */
-  readonly dataPath: string;
+  readonly listen: OwnEndpoint;
+  readonly advertise: OwnEndpoint;
+  /** Absent: the advertised address. */
+  readonly dataPath?: OwnHost;
 }
 
 export interface AddressRequest {
@@ -50,49 +63,97 @@ const BAD_DATA_PATH =
   "data path address must be a non-zero IP address or network interface (without a port number)";
 
 export function resolveAddresses(request: AddressRequest, context: AddressContext): OwnAddresses {
-  const listen = resolveListen(request.listenAddr, context);
+  const listen = resolveListen(request.listenAddr, DEFAULT_PORT, context);
   return {
     listen,
     advertise: resolveAdvertise(request.advertiseAddr, listen, context),
-    dataPath:
-      request.dataPathAddr === "" ? "" : nonZeroHost(request.dataPathAddr, BAD_DATA_PATH, context),
+    ...(request.dataPathAddr !== "" && {
+      dataPath: nonZeroHost(request.dataPathAddr, BAD_DATA_PATH, context),
+    }),
   };
 }
 
-function resolveListen(text: string, context: AddressContext): HostPort {
-  const { host, port } = splitHostPort(text === "" ? "0.0.0.0" : text, DEFAULT_PORT, BAD_LISTEN);
-  if (parseIp(host) !== undefined) return { host, port };
-  return { host: interfaceAddress(host, BAD_LISTEN, context), port };
+/**
+ * Keeps the addresses and ports that the request leaves out. A node that listened only where it
+ * advertised goes on doing so, and an advertised port that was the listening one stays that.
+ */
+export function changeAddresses(
+  stored: StoredAddresses,
+  request: AddressRequest,
+  context: AddressContext,
+): StoredAddresses {
+  const old = ownAddresses(stored);
+  let listen = old.listen;
+  if (request.listenAddr !== "") {
+    listen = resolveListen(request.listenAddr, listen.port, context);
+    const bits = parseIp(listen.host)?.bits;
+    if (bits !== 0n && !listen.host.startsWith("127.") && !isLocal(listen.host, context)) {
+      throw invalid("listen address must be an address of this machine", listen.host);
+    }
+  }
+  const port = old.advertise.port === old.listen.port ? listen.port : old.advertise.port;
+  let advertise = { ...old.advertise, port };
+  if (request.advertiseAddr !== "") {
+    advertise = resolveAdvertise(request.advertiseAddr, advertise, context);
+    const wasOne = request.listenAddr === "" && listen.host === old.advertise.host;
+    if (wasOne && isLocal(advertise.host, context)) listen = { ...advertise, port: listen.port };
+  }
+  const dataPath =
+    request.dataPathAddr === ""
+      ? old.dataPath
+      : nonZeroHost(request.dataPathAddr, BAD_DATA_PATH, context);
+  // An address that the operator names again may have moved to a router.
+  const named = [request.advertiseAddr && advertise.host, request.dataPathAddr && dataPath?.host];
+  return {
+    ...storedAddresses({ listen, advertise, ...(dataPath !== undefined && { dataPath }) }),
+    localAddrs: (stored.localAddrs ?? []).filter((host) => !named.includes(host)),
+  };
 }
 
-function resolveAdvertise(text: string, listen: HostPort, context: AddressContext): HostPort {
+function isLocal(host: string, { interfaces }: AddressContext): boolean {
+  return interfaces.some(({ address }) => parseIp(address)?.bits === parseIp(host)?.bits);
+}
+
+function resolveListen(text: string, defaultPort: number, context: AddressContext): OwnEndpoint {
+  const { host, port } = splitHostPort(text === "" ? "0.0.0.0" : text, defaultPort, BAD_LISTEN);
+  if (parseIp(host) !== undefined) return { host, port };
+  return { host: interfaceAddress(host, BAD_LISTEN, context), port, device: host };
+}
+
+function resolveAdvertise(text: string, listen: OwnEndpoint, context: AddressContext): OwnEndpoint {
   if (text !== "") {
     const { host, port } = splitHostPort(text, listen.port, BAD_ADVERTISE);
-    return { host: nonZeroHost(host, BAD_ADVERTISE, context), port };
+    return { ...nonZeroHost(host, BAD_ADVERTISE, context), port };
   }
   const { port } = listen;
   if (context.defaultAdvertiseAddr !== "") {
-    return {
-      host: nonZeroHost(context.defaultAdvertiseAddr, BAD_DEFAULT_ADVERTISE, context),
-      port,
-    };
+    return { ...nonZeroHost(context.defaultAdvertiseAddr, BAD_DEFAULT_ADVERTISE, context), port };
   }
   // Swarm advertises the system's address here, where nothing listens.
   if (!isUnspecified(listen.host)) return listen;
-  if (context.routeAddress !== "") return { host: context.routeAddress, port };
-  return { host: systemAddress(context.interfaces), port };
+  const host = context.routeAddress || systemAddress(context.interfaces);
+  const device = context.interfaces.find(({ address }) => address === host)?.interface;
+  return { host, port, ...(device !== undefined && { device }) };
 }
 
-function nonZeroHost(host: string, refusal: string, context: AddressContext): string {
-  if (parseIp(host) === undefined) return interfaceAddress(host, refusal, context);
+function nonZeroHost(host: string, refusal: string, context: AddressContext): OwnHost {
+  if (parseIp(host) === undefined) {
+    return { host: interfaceAddress(host, refusal, context), device: host };
+  }
   if (isUnspecified(host)) throw invalid(refusal, host);
-  return host;
+  return { host };
+}
+
+/** A device gets such an address by itself, with or without a network. */
+export function isLinkLocal(address: string): boolean {
+  return /^(169\.254\.|fe80:)/.test(address);
 }
 
 /** Prefers IPv4, as overlays do. */
 function interfaceAddress(name: string, refusal: string, context: AddressContext): string {
-  const all = context.interfaces.filter((entry) => entry.interface === name);
-  if (all.length === 0) throw invalid(refusal, name);
+  const onDevice = context.interfaces.filter((entry) => entry.interface === name);
+  const routed = onDevice.filter(({ address }) => !isLinkLocal(address));
+  const all = routed.length > 0 ? routed : onDevice;
   for (const family of ["IPv4", "IPv6"] as const) {
     const [first, second] = all.filter((entry) => entry.family === family);
     if (first !== undefined && second !== undefined) {
@@ -142,16 +203,45 @@ export function parseRemote(text: string): HostPort {
 }
 
 /** As `state.json` has them. */
-export function storedAddresses({ listen, advertise, dataPath }: OwnAddresses): {
-  readonly listenAddr: string;
-  readonly advertiseAddr: string;
-  readonly dataPathAddr: string;
-} {
+export function storedAddresses({ listen, advertise, dataPath }: OwnAddresses): StoredAddresses {
   return {
     listenAddr: formatHostPort(listen),
     advertiseAddr: formatHostPort(advertise),
-    dataPathAddr: dataPath,
+    dataPathAddr: dataPath?.host ?? "",
+    devices: {
+      ...(listen.device !== undefined && { listenAddr: listen.device }),
+      ...(advertise.device !== undefined && { advertiseAddr: advertise.device }),
+      ...(dataPath?.device !== undefined && { dataPathAddr: dataPath.device }),
+    },
   };
+}
+
+/** The new addresses, with the old data path address unless they name one. */
+export function withDataPathOf(old: StoredAddresses, next: StoredAddresses): StoredAddresses {
+  return storedAddresses({ ...ownAddresses(old), ...ownAddresses(next) });
+}
+
+function ownAddresses(stored: StoredAddresses): OwnAddresses {
+  const own = (name: AddressName, host: string): OwnHost => {
+    const device = stored.devices?.[name];
+    return { host, ...(device !== undefined && { device }) };
+  };
+  const endpoint = (name: AddressName): OwnEndpoint => ({
+    ...own(name, bareHost(stored[name])),
+    port: portOf(stored[name]),
+  });
+  return {
+    listen: endpoint("listenAddr"),
+    advertise: endpoint("advertiseAddr"),
+    ...(stored.dataPathAddr !== "" && { dataPath: own("dataPathAddr", stored.dataPathAddr) }),
+  };
+}
+
+/** The host of `text`, if it spells out that port. */
+export function spelledHost(text: string, port: number): string | undefined {
+  if (text === "") return undefined;
+  const found = splitHostPort(text, 0, BAD_ADVERTISE);
+  return found.port === port ? found.host : undefined;
 }
 
 export function formatHostPort({ host, port }: HostPort): string {

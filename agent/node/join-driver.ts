@@ -3,10 +3,12 @@ import type { Clock } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import { type JoinToken, parseJoinToken } from "../../shared/join-token.ts";
 import type { Logger } from "../../shared/logger.ts";
+import { type BesideSwarm, checkBesideSwarm } from "../../shared/network/beside-swarm.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";
 import {
+  fetchDataPath,
   fetchRoot,
   fetchUnlockKey,
   type IssuedCertificate,
@@ -29,6 +31,8 @@ export interface JoinOptions {
   readonly hostname: string;
   readonly request: SwarmJoinRequest;
   readonly addresses: OwnAddresses;
+  /** Set if the engine is in a Docker Swarm. */
+  readonly beside?: BesideSwarm | undefined;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -47,7 +51,7 @@ export function parseTokenIfAny(text: string): JoinToken | undefined {
 
 /** Retries until `signal` aborts or the error is permanent, such as a wrong token. */
 export async function joinCluster(options: JoinOptions, signal: AbortSignal): Promise<Joined> {
-  const { request, log } = options;
+  const { request, beside, log } = options;
   const token = parseTokenIfAny(request.joinToken);
   const remotes = request.remoteAddrs.map((text) => formatHostPort(parseRemote(text)));
   // After a first answer, only a refusal ends the attempt.
@@ -59,10 +63,15 @@ export async function joinCluster(options: JoinOptions, signal: AbortSignal): Pr
       const first = {
         token: request.joinToken.trim(),
         availability: request.availability,
-        addr: options.addresses.dataPath || options.addresses.advertise.host,
+        addr: (options.addresses.dataPath ?? options.addresses.advertise).host,
         hostname: options.hostname,
       };
       const credentials = anonymousCredentials(rootPem);
+      // Before the certificate, with which the managers would count this node.
+      if (beside !== undefined) {
+        const dataPath = await fetchDataPath(remotes, credentials, first.token, signal);
+        checkBesideSwarm("join", beside, dataPath);
+      }
       const issued = await issueCertificate(remotes, credentials, rootPem, first, signal);
       return await persist(options, issued, remotes, signal);
     } catch (error) {

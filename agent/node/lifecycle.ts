@@ -23,6 +23,8 @@ export interface LocalNodeStatus {
   readonly error: string;
   readonly remoteManagers: readonly ManagerAddr[];
   readonly certificateExpiresMs: number | undefined;
+  /** Set while an address of this node is gone. Says what to do. */
+  readonly addressProblem?: string;
 }
 
 /** The value of /_ping's `Swarm` header. */
@@ -49,6 +51,11 @@ export interface SwarmJoinRequest extends AddressRequest {
 
 export type RestoreRequest = AddressRequest;
 
+/** Empty fields stay as they are. */
+export interface ReconnectRequest extends AddressRequest {
+  readonly remoteAddrs: readonly string[];
+}
+
 export interface NodeLife {
   status(): LocalNodeStatus;
   onChange(listener: (status: LocalNodeStatus) => void): { close(): void };
@@ -58,6 +65,8 @@ export interface NodeLife {
   restore(request: RestoreRequest, bytes: AsyncIterable<Uint8Array>): Promise<NodeId>;
   /** Rejects after 20 s, as Swarm does, but continues in the background. */
   join(request: SwarmJoinRequest): Promise<void>;
+  /** Changes this node's addresses, or where it looks for managers. Its tasks go on. */
+  reconnect(request: ReconnectRequest): Promise<void>;
   leave(force: boolean): Promise<void>;
   /** @param key `SWMKEY-1-…` */
   unlock(key: string): Promise<void>;
@@ -78,6 +87,8 @@ export interface JoinedNode {
   readonly identity: TlsIdentity;
   /** Without a port; empty: as the managers see it. */
   readonly nodeAddr: string;
+  /** True while no device has `nodeAddr`, though one had it. */
+  readonly isAddressGone?: boolean;
   managers(): readonly ManagerAddr[];
   /** Called for every Welcome, ClusterView and Redirect. */
   learn(update: Partial<ClusterUpdate>): void;
@@ -91,9 +102,19 @@ export interface JoinedNode {
  */
 export type StopReason = "leave" | "restart" | "shutdown" | "fallen-out";
 
+/** What the agent's parts know about this node, beyond what its session needs. */
+export interface NodeInCluster extends JoinedNode {
+  /** host:port. */
+  readonly listenAddr: string;
+  /** As in LocalNodeStatus, or "". */
+  readonly addressProblem: string;
+}
+
 export interface AgentParts {
   readonly welcomed: Promise<void>;
+  /** The node's addresses have changed, or those of its managers. */
+  readdress(): void;
   stop(why: StopReason): Promise<void>;
 }
 
-export type StartAgentParts = (membership: JoinedNode) => Promise<AgentParts> | AgentParts;
+export type StartAgentParts = (membership: NodeInCluster) => Promise<AgentParts> | AgentParts;

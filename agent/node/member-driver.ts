@@ -17,24 +17,37 @@ import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { announceLeave, fetchUnlockKey, issueCertificate } from "./adapters/ca-client.ts";
 import { hasRaftState, removeRaftState, writeState } from "./adapters/state-file.ts";
+import { AddressWatch, type AddressWatchOptions } from "./address-loop.ts";
+import {
+  addressProblem,
+  dataName,
+  type Followed,
+  hasMoved,
+  hostIn,
+  managerAddresses,
+} from "./follow-addresses.ts";
 import type { Joined } from "./join-driver.ts";
 import type {
   AgentParts,
   ClusterUpdate,
-  JoinedNode,
   ManagerAddr,
+  NodeInCluster,
   StartAgentParts,
   StopReason,
 } from "./lifecycle.ts";
 import { chooseRenewal, type NodeFacts, type NodeStep, planNode } from "./node-plan.ts";
-import { bareHost, type StoredNode } from "./phase.ts";
+import type { StoredAddresses, StoredNode } from "./phase.ts";
 import type { ManagerSupervisor, SupervisorEvent } from "./supervisor-driver.ts";
 
-export interface MemberOptions extends Joined {
+export interface MemberOptions extends Joined, AddressWatchOptions {
   readonly stateDir: string;
   readonly forceNewCluster: boolean;
   readonly supervisor: ManagerSupervisor;
-  readonly managerStart: (how: ManagerStart["how"], unlockKey: string) => ManagerStart;
+  readonly managerStart: (
+    at: ManagerAddresses,
+    how: ManagerStart["how"],
+    unlockKey: string,
+  ) => ManagerStart;
   readonly startParts: StartAgentParts;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -42,6 +55,8 @@ export interface MemberOptions extends Joined {
   readonly onChange: () => void;
   readonly onGone: (gone: MemberEnd) => void;
 }
+
+export type ManagerAddresses = Pick<ManagerStart, "listenAddr" | "advertiseAddr">;
 
 export type MemberEnd =
   | { readonly kind: "expired" }
@@ -59,6 +74,9 @@ export class ClusterMember {
   readonly #over = new AbortController();
   readonly identity: TlsIdentity;
   #state: StoredNode;
+  readonly #addresses: AddressWatch;
+  /** What the manager process was last started with. */
+  #managerAt: ManagerAddresses;
   #parts: AgentParts | undefined;
   #certified: NodeRole;
   #desired: NodeRole;
@@ -77,7 +95,9 @@ export class ClusterMember {
 
   constructor(options: MemberOptions) {
     this.#options = options;
-    this.#state = options.state;
+    this.#addresses = new AddressWatch(options, options.state);
+    this.#state = { ...options.state, ...this.#addresses.current.addresses };
+    this.#managerAt = options.state;
     this.#unlockKey = options.unlockKey;
     this.#forceNewCluster = options.forceNewCluster;
     this.identity = new TlsIdentity(options.certificates.rootPem, options.certificates.pair);
@@ -109,10 +129,18 @@ export class ClusterMember {
     return this.#expiresAt;
   }
 
+  get addressProblem(): string {
+    return addressProblem(this.#addresses.current, this.#certified === "manager");
+  }
+
   async start(): Promise<void> {
+    this.#onAddresses({ addresses: this.#options.state, gone: [] });
+    this.#addresses.start((before) => this.#onAddresses(before));
     this.#options.supervisor.listen((event) => this.#onSupervisor(event));
     this.#steps.wake();
+    const { current } = this.#addresses;
     this.#parts = await this.#options.startParts(this.#membership());
+    if (current !== this.#addresses.current) this.#parts.readdress();
     // `stop()` came before the parts had started.
     if (this.#over.signal.aborted) await this.#parts.stop("fallen-out");
   }
@@ -126,6 +154,7 @@ export class ClusterMember {
   /** Stops the parts first, because they still send messages. */
   async stop(why: StopReason): Promise<void> {
     this.#over.abort();
+    this.#addresses.stop();
     const parts = this.#parts;
     this.#parts = undefined;
     await parts?.stop(why);
@@ -149,20 +178,70 @@ export class ClusterMember {
   }
 
   managers(): readonly ManagerAddr[] {
-    const { nodeId, advertiseAddr, remotes } = this.#state;
+    const { nodeId, remotes } = this.#state;
     const others = remotes.filter((remote) => remote.nodeId !== nodeId);
     if (this.#certified !== "manager") return others;
-    const self: ManagerAddr = { nodeId: nodeId as NodeId, addr: advertiseAddr };
+    const self: ManagerAddr = { nodeId: nodeId as NodeId, addr: this.#managerAddresses().ownAddr };
     return this.#options.supervisor.state.phase === "up" ? [self, ...others] : [...others, self];
   }
 
-  #membership(): JoinedNode {
-    const { nodeId, clusterId, dataPathAddr, advertiseAddr } = this.#state;
+  /** @param remotes replace the managers that this node knows, unless there are none */
+  async reconnect(addresses: StoredAddresses, remotes: readonly string[]): Promise<void> {
+    // The next session brings the ids.
+    if (remotes.length > 0)
+      this.#learnManagers(remotes.map((addr) => ({ nodeId: "" as NodeId, addr })));
+    this.#addresses.set(addresses);
+    if (remotes.length > 0) this.#parts?.readdress();
+    await this.#writes.run(() => writeState(this.#options.stateDir, this.#state));
+  }
+
+  #onAddresses(before: Followed): void {
+    const { stateDir, log, onChange } = this.#options;
+    const { addresses, gone } = this.#addresses.current;
+    const { listenAddr, advertiseAddr, dataPathAddr } = addresses;
+    const moved = hasMoved(before.addresses, addresses);
+    const said = addressProblem(before, this.#certified === "manager");
+    if (moved) log.info({ listenAddr, advertiseAddr, dataPathAddr }, "this node's address changed");
+    if (said !== this.addressProblem) {
+      if (this.addressProblem !== "") log.warn({}, this.addressProblem);
+      else if (!moved) log.info({}, "this node's address is back");
+    }
+    const next = { ...before.addresses, ...addresses };
+    this.#state = { ...this.#state, ...addresses };
+    if (JSON.stringify(next) !== JSON.stringify(before.addresses)) {
+      this.#store("node's addresses", () => writeState(stateDir, this.#state));
+    }
+    if (moved || gone.join() !== before.gone.join()) this.#parts?.readdress();
+    this.#steps.wake();
+    onChange();
+  }
+
+  #managerAddresses(): ManagerAddresses & { readonly ownAddr: string } {
+    const { nodeId, advertiseAddr, remotes } = this.#state;
+    const isOnly = remotes.every((remote) => remote.nodeId === nodeId);
+    return { advertiseAddr, ...managerAddresses(this.#addresses.current, isOnly) };
+  }
+
+  #membership(): NodeInCluster {
+    const { nodeId, clusterId } = this.#state;
+    const watch = this.#addresses;
+    const problem = (): string => this.addressProblem;
     return {
       nodeId: nodeId as NodeId,
       clusterId: clusterId as ClusterId,
       identity: this.identity,
-      nodeAddr: dataPathAddr || bareHost(advertiseAddr),
+      get nodeAddr() {
+        return hostIn(watch.current.addresses, dataName(watch.current.addresses));
+      },
+      get isAddressGone() {
+        return watch.current.gone.includes(dataName(watch.current.addresses));
+      },
+      get listenAddr() {
+        return watch.current.addresses.listenAddr;
+      },
+      get addressProblem() {
+        return problem();
+      },
       managers: () => this.managers(),
       learn: (update) => this.#learn(update),
       refused: (reason) => {
@@ -265,11 +344,14 @@ export class ClusterMember {
 
   #facts(): NodeFacts {
     const { phase, restartAt, removed } = this.#options.supervisor.state;
+    const { listenAddr, advertiseAddr } = this.#managerAddresses();
+    const at = this.#managerAt;
     return {
       certified: this.#certified,
       desired: this.#desired,
       manager: phase,
       restartAt,
+      managerMoved: at.listenAddr !== listenAddr || at.advertiseAddr !== advertiseAddr,
       raftState: hasRaftState(this.#options.stateDir),
       removedFromRaft: removed,
       roleInDoubt: this.#roleInDoubt,
@@ -298,6 +380,7 @@ export class ClusterMember {
         supervisor.forgetRemoval();
         return;
       case "start-manager":
+        this.#managerAt = this.#managerAddresses();
         void supervisor.start(this.#managerStart(step.how));
         return;
       case "renew":
@@ -312,12 +395,12 @@ export class ClusterMember {
     if (how === "join") {
       const { nodeId, remotes } = this.#state;
       const remoteAddrs = remotes.filter((r) => r.nodeId !== nodeId).map(({ addr }) => addr);
-      return managerStart({ kind: "join", remoteAddrs }, key);
+      return managerStart(this.#managerAt, { kind: "join", remoteAddrs }, key);
     }
     // Only the first start may drop the other managers.
     const forceNewCluster = this.#forceNewCluster;
     this.#forceNewCluster = false;
-    return managerStart({ kind: "restart", forceNewCluster }, key);
+    return managerStart(this.#managerAt, { kind: "restart", forceNewCluster }, key);
   }
 
   #renewInBackground(why: string): void {

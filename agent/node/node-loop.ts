@@ -6,6 +6,7 @@ import type { NodeId } from "../../shared/ids.ts";
 import { parseUnlockKey } from "../../shared/join-token.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { ManagerStart } from "../../shared/manager-ipc.ts";
+import { checkBesideSwarm, dataPathOf } from "../../shared/network/beside-swarm.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { readCertificate } from "../../shared/node/pki.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -24,22 +25,29 @@ import {
 } from "./adapters/state-file.ts";
 import {
   type AddressRequest,
-  type InterfaceAddress,
   type OwnAddresses,
-  parseRemote,
   resolveAddresses,
   storedAddresses,
+  withDataPathOf,
 } from "./addresses.ts";
+import {
+  addressContext,
+  besideSwarm,
+  type EntryOptions,
+  joinAddresses,
+  reconnect,
+} from "./entry-driver.ts";
 import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
 import type {
   InitRequest,
   LocalNodeStatus,
   NodeLife,
+  ReconnectRequest,
   RestoreRequest,
   StartAgentParts,
   SwarmJoinRequest,
 } from "./lifecycle.ts";
-import { ClusterMember, type MemberEnd } from "./member-driver.ts";
+import { ClusterMember, type ManagerAddresses, type MemberEnd } from "./member-driver.ts";
 import {
   type Phase as AnyPhase,
   nothingToUnlock,
@@ -50,16 +58,12 @@ import {
 import { joinTimeout, wrongUnlockKey } from "./refusals.ts";
 import { ManagerSupervisor } from "./supervisor-driver.ts";
 
-export interface NodeLifecycleOptions {
+export interface NodeLifecycleOptions extends EntryOptions {
   readonly stateDir: string;
   readonly apiSocket: string;
   /** A parameter, because agent/ never imports manager/. */
   readonly managerModule: string;
   readonly hostname: string;
-  readonly defaultAdvertiseAddr: string;
-  readonly interfaces: () => readonly InterfaceAddress[];
-  /** This machine's address as host:port sees it; rejects without a route. */
-  readonly routeTo: (host: string, port: number) => Promise<string>;
   readonly managerSettings: Pick<
     ManagerStart,
     "raftPort" | "redis" | "historyBytes" | "logLevel" | "logFormat"
@@ -110,6 +114,11 @@ export class NodeLifecycle implements NodeLife {
   onChange(listener: (status: LocalNodeStatus) => void): { close(): void } {
     this.#listeners.add(listener);
     return { close: () => this.#listeners.delete(listener) };
+  }
+
+  /** Answers before `start` too. */
+  async wasInCluster(): Promise<boolean> {
+    return (await readState(this.#options.stateDir)).kind === "present";
   }
 
   start(): Promise<void> {
@@ -171,7 +180,11 @@ export class NodeLifecycle implements NodeLife {
       const { defaultAddrPool = [], subnetSize = 0 } = pools ?? {};
       const options = { defaultAddrPool, subnetSize, dataPathPort: request.dataPathPort };
       const how = { kind: "init", spec, availability, autoLock, ...options } as const;
-      return await this.#found(request, this.#timeoutMs, async () => how);
+      return await this.#found(request, this.#timeoutMs, async () => {
+        const beside = await besideSwarm(this.#options, request);
+        if (beside !== undefined) checkBesideSwarm("init", beside, dataPathOf(how));
+        return how;
+      });
     });
   }
 
@@ -181,6 +194,7 @@ export class NodeLifecycle implements NodeLife {
       return await this.#found(request, RESTORE_TIMEOUT_MS, async (signal) => ({
         kind: "restore",
         file: await receiveBackup(this.#options.stateDir, bytes, signal),
+        beside: await besideSwarm(this.#options, request),
       }));
     });
   }
@@ -193,12 +207,21 @@ export class NodeLifecycle implements NodeLife {
       if (remote === undefined) {
         throw new ClusterError("INVALID_ARGUMENT", "at least one RemoteAddr is required to join");
       }
-      const addresses = await this.#joinAddresses(request, remote);
+      const addresses = await joinAddresses(this.#options, request, remote);
       const joining = this.#join(request, addresses, this.#beginAttempt(addresses));
       this.#joining = joining.catch(() => undefined);
       const { clock, log } = this.#options;
       const late = (): ClusterError => joinTimeout(this.status().error);
       await waitInBackground(joining, { clock, log, ms: this.#timeoutMs, late });
+    });
+  }
+
+  reconnect(request: ReconnectRequest): Promise<void> {
+    return this.#exclusive.run(async () => {
+      if (this.#phase.kind === "locked") throw unavailable("locked");
+      if (this.#phase.kind !== "active") throw unavailable("notInSwarm");
+      await reconnect(this.#options, this.#phase.member, request);
+      await this.#settled();
     });
   }
 
@@ -251,7 +274,7 @@ export class NodeLifecycle implements NodeLife {
   /** Starts a cluster's first manager. After a failure the node is inactive again. */
   async #found(request: AddressRequest, timeoutMs: number, how: Foundation): Promise<NodeId> {
     const { stateDir } = this.#options;
-    const addresses = resolveAddresses(request, this.#addressContext());
+    const addresses = resolveAddresses(request, addressContext(this.#options));
     const signal = this.#beginAttempt(addresses);
     try {
       await removeState(stateDir);
@@ -299,24 +322,6 @@ export class NodeLifecycle implements NodeLife {
     return nodeId;
   }
 
-  async #joinAddresses(request: SwarmJoinRequest, remote: string): Promise<OwnAddresses> {
-    const { host, port } = parseRemote(remote);
-    let noWay: unknown;
-    const route = await this.#options.routeTo(host, port).catch((error: unknown) => {
-      noWay = error;
-      return "";
-    });
-    try {
-      return resolveAddresses(request, this.#addressContext(route));
-    } catch (error) {
-      // The missing route explains more than "could not choose an address".
-      if (noWay === undefined || request.advertiseAddr !== "") throw error;
-      throw new ClusterError("UNAVAILABLE", `cannot reach ${remote}: ${messageOf(noWay)}`, {
-        cause: noWay,
-      });
-    }
-  }
-
   async #join(
     request: SwarmJoinRequest,
     addresses: OwnAddresses,
@@ -325,7 +330,8 @@ export class NodeLifecycle implements NodeLife {
     const { stateDir, hostname, clock, log } = this.#options;
     try {
       await removeState(stateDir);
-      const options = { stateDir, hostname, request, addresses, clock, log };
+      const beside = await besideSwarm(this.#options, request);
+      const options = { stateDir, hostname, request, addresses, beside, clock, log };
       const joined = await joinCluster(options, signal);
       signal.throwIfAborted();
       await this.#enter(joined);
@@ -343,13 +349,13 @@ export class NodeLifecycle implements NodeLife {
   async #forceNewCluster(member: ClusterMember, request: InitRequest): Promise<NodeId> {
     if (member.certified !== "manager") throw unavailable("notManager");
     const given = request.listenAddr !== "" || request.advertiseAddr !== "";
-    const { listenAddr, advertiseAddr } = given
-      ? storedAddresses(resolveAddresses(request, this.#addressContext()))
-      : member.state;
+    const chosen =
+      given && storedAddresses(resolveAddresses(request, addressContext(this.#options)));
+    const addresses = chosen ? withDataPathOf(member.state, chosen) : member.state;
     await member.stop("fallen-out");
     const nodeId = member.state.nodeId as NodeId;
-    const remotes = [{ nodeId, addr: advertiseAddr }];
-    const state: StoredNode = { ...member.state, listenAddr, advertiseAddr, remotes };
+    const remotes = [{ nodeId, addr: addresses.advertiseAddr }];
+    const state: StoredNode = { ...member.state, ...addresses, remotes };
     await writeState(this.#options.stateDir, state);
     const { rootPem, pair } = member.identity;
     if (rootPem === undefined || pair === undefined) throw unavailable("notManager");
@@ -386,13 +392,16 @@ export class NodeLifecycle implements NodeLife {
   }
 
   async #enter(joined: Joined, forceNewCluster = false): Promise<void> {
-    const { stateDir, startParts, clock, rng, log } = this.#options;
+    const { stateDir, startParts, interfaces, defaultAdvertiseAddr, clock, rng, log } =
+      this.#options;
     const member = new ClusterMember({
       ...joined,
       stateDir,
       forceNewCluster,
       supervisor: this.#supervisor,
-      managerStart: (how, key) => this.#managerStart(joined.state, how, key),
+      managerStart: (at, how, key) => this.#managerStart(at, how, key),
+      interfaces,
+      defaultAdvertiseAddr,
       startParts,
       clock,
       rng,
@@ -425,7 +434,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   #managerStart(
-    { listenAddr, advertiseAddr }: Pick<StoredNode, "listenAddr" | "advertiseAddr">,
+    { listenAddr, advertiseAddr }: ManagerAddresses,
     how: How,
     unlockKey = "",
   ): ManagerStart {
@@ -470,11 +479,6 @@ export class NodeLifecycle implements NodeLife {
     if (managers === undefined || managers.length === 0) return undefined;
     const reachable = managers.filter((manager) => manager.reachable).length;
     return { reachable, unreachable: managers.length - reachable };
-  }
-
-  #addressContext(routeAddress = ""): Parameters<typeof resolveAddresses>[1] {
-    const { interfaces, defaultAdvertiseAddr } = this.#options;
-    return { interfaces: interfaces(), defaultAdvertiseAddr, routeAddress };
   }
 
   #become(phase: Phase): void {

@@ -9,13 +9,14 @@
  * | C   |           | not             | present    | removed from Raft     | forget it, ask role   |
  * | D   | worker    | runs, or resting|            |                       | stop the manager      |
  * | E   | worker    | not             | present    |                       | forget it             |
- * | F   | manager   | not             | present    | role is certain       | start: restart        |
- * | G   | manager   | not             | none       | role is certain       | start: join           |
- * | H   | manager   | resting, due    |            | role is certain       | start, as F and G     |
- * | I   |           |                 |            | a renewal is wanted   | renew                 |
- * | J   |           |                 |            |                       | none                  |
+ * | F   | manager   | runs            |            | its addresses are old | stop the manager      |
+ * | G   | manager   | not             | present    | role is certain       | start: restart        |
+ * | H   | manager   | not             | none       | role is certain       | start: join           |
+ * | I   | manager   | resting, due    |            | role is certain       | start, as G and H     |
+ * | J   |           |                 |            | a renewal is wanted   | renew                 |
+ * | K   |           |                 |            |                       | none                  |
  *
- * F to H come before I because, after an outage of the whole cluster, nodes can renew only once
+ * G to I come before J because, after an outage of the whole cluster, nodes can renew only once
  * managers run. During a demotion the manager keeps running, and the node renews until it gets a
  * worker's certificate: the CA issues one after the leader has removed it from Raft.
  */
@@ -32,6 +33,8 @@ export interface NodeFacts {
   readonly manager: ManagerPhase;
   /** When to restart a crashed manager. */
   readonly restartAt: Instant;
+  /** The manager process was started with other addresses than the node has. */
+  readonly managerMoved: boolean;
   readonly raftState: boolean;
   /** Its Raft identity is invalid for good. */
   readonly removedFromRaft: boolean;
@@ -72,6 +75,8 @@ function chooseStep(facts: NodeFacts, now: Instant): NodeStep | undefined {
   } else if (facts.certified === "worker") {
     if (runs || manager === "resting") return { kind: "stop-manager" };
     if (manager === "absent" && raftState) return { kind: "forget-raft" };
+  } else if (runs && facts.managerMoved) {
+    return { kind: "stop-manager" };
   } else if (!facts.roleInDoubt) {
     const due = manager === "absent" || (manager === "resting" && now >= facts.restartAt);
     if (due) return { kind: "start-manager", how: raftState ? "restart" : "join" };

@@ -3,18 +3,27 @@ import type { Instant } from "../../shared/clock.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
+import type { AddressName } from "./addresses.ts";
 import type { LocalNodeStatus, ManagerAddr } from "./lifecycle.ts";
 import type { ManagerPhase } from "./node-plan.ts";
 
-/** This node's cluster and addresses, as `state.json` has them. */
-export interface StoredNode {
-  readonly nodeId: string;
-  readonly clusterId: string;
+/** Releases before 0.3.0 ignore the optional fields, and drop them when they write. */
+export interface StoredAddresses {
   /** host:port. */
   readonly listenAddr: string;
   readonly advertiseAddr: string;
   /** Without a port; empty: the advertised address. */
   readonly dataPathAddr: string;
+  /** The device that each address follows, if any. */
+  readonly devices?: Readonly<Partial<Record<AddressName, string>>>;
+  /** Those of the addresses that a device of this machine has had, without ports. */
+  readonly localAddrs?: readonly string[];
+}
+
+/** This node's cluster and addresses, as `state.json` has them. */
+export interface StoredNode extends StoredAddresses {
+  readonly nodeId: string;
+  readonly clusterId: string;
   readonly remotes: readonly ManagerAddr[];
 }
 
@@ -22,6 +31,7 @@ interface MemberView {
   readonly state: StoredNode;
   readonly certified: NodeRole;
   readonly expiresAt: Instant;
+  readonly addressProblem: string;
 }
 
 export type Phase<Member extends MemberView> =
@@ -72,6 +82,7 @@ export function statusOf(
         error: isManager ? manager.error : "",
         remoteManagers: member.state.remotes,
         certificateExpiresMs: member.expiresAt,
+        ...(member.addressProblem !== "" && { addressProblem: member.addressProblem }),
       };
     }
   }
@@ -85,6 +96,10 @@ function place(state?: StoredNode): Pick<LocalNodeStatus, "nodeId" | "clusterId"
 /** `[::1]:2377` ⇒ `::1` */
 export function bareHost(hostPort: string): string {
   return hostPort.slice(0, hostPort.lastIndexOf(":")).replace(/^\[|\]$/g, "");
+}
+
+export function portOf(hostPort: string): number {
+  return Number(hostPort.slice(hostPort.lastIndexOf(":") + 1));
 }
 
 export const WAY_OUT =

@@ -46,7 +46,7 @@ export interface LogSubscriptions {
 }
 
 export interface AgentSessionOptions {
-  readonly membership: Pick<JoinedNode, "nodeAddr" | "managers" | "learn" | "refused">;
+  readonly membership: Omit<JoinedNode, "nodeId" | "clusterId" | "identity">;
   readonly connect: Connect;
   /** Keeps connections to exactly these managers ready for `connect`. */
   readonly standBy?: (addrs: readonly string[]) => void;
@@ -165,6 +165,12 @@ export class AgentSession {
     await sleep(this.#options.clock, STOP_TIMEOUT_MS, heard.signal);
   }
 
+  /** Only a hello tells the node's address, and connections from an old address are dead. */
+  readdress(): void {
+    this.#options.standBy?.([]);
+    if (this.#live !== undefined) this.#giveUp(this.#live, "an address has changed");
+  }
+
   /** Drops usage when the stream is full or closed. */
   sendUsage(usage: skep.v1.UsageBatch.$Properties): void {
     this.#offer({ usage });
@@ -239,6 +245,7 @@ export class AgentSession {
       description: encodeNodeDescription(description),
       previousSession: this.#lastSession,
       advertiseAddr: this.#options.membership.nodeAddr,
+      addressGone: this.#options.membership.isAddressGone === true,
       metricsAddr: this.#options.metricsAddr,
     };
   }

@@ -48,6 +48,7 @@ interface AddressOptions {
 export function registerCluster(program: Command, context: CliContext): void {
   registerInit(program, context);
   registerJoin(program, context);
+  registerReconnect(program, context);
   registerTokens(program, context);
   program
     .command("leave")
@@ -169,6 +170,29 @@ function registerJoin(program: Command, context: CliContext): void {
       const info = await context.api().call<Info>("/info");
       const role = info.Swarm.ControlAvailable ? "manager" : "worker";
       context.write(`This node joined a swarm as a ${role}.\n`);
+    });
+}
+
+function registerReconnect(program: Command, context: CliContext): void {
+  program
+    .command("reconnect")
+    .description("Change this node's addresses, or tell it a manager's; its tasks go on")
+    .argument("[manager...]", "host:port of a manager that has moved")
+    .option("--advertise-addr <address>", "Address or interface to advertise to other nodes")
+    .option("--listen-addr <address>", "Address or interface to listen on")
+    .option("--data-path-addr <address>", "Address or interface for traffic between containers")
+    .action(async (managers: string[], options: Partial<AddressOptions>) => {
+      await context.api().call("/skep/v1/reconnect", {
+        method: "POST",
+        body: {
+          ListenAddr: options.listenAddr,
+          AdvertiseAddr: options.advertiseAddr,
+          DataPathAddr: options.dataPathAddr,
+          RemoteAddrs: managers,
+        },
+      });
+      const { Swarm } = await context.api().call<Info>("/info");
+      context.write(`This node reconnects to its swarm from ${Swarm.NodeAddr}.\n`);
     });
 }
 

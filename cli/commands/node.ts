@@ -96,10 +96,11 @@ function registerUpdates(node: Command, context: CliContext): void {
 function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions): OutputRow {
   // Scripts need the bare id.
   const forPeople = format === undefined && quiet !== true;
+  const isCutOff = node.Status.Message?.startsWith("advertise_addr: ") === true;
   return {
     ID: isSelf && forPeople ? `${node.ID} *` : node.ID,
     Hostname: node.Description?.Hostname ?? "",
-    Status: capital(node.Status.State),
+    Status: `${capital(node.Status.State)}${isCutOff && forPeople ? " (no address)" : ""}`,
     Availability: capital(node.Spec.Availability ?? ""),
     ManagerStatus: managerStatus(node),
     EngineVersion: node.Description?.Engine?.EngineVersion ?? "",

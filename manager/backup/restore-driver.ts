@@ -6,6 +6,11 @@ import { createReadStream } from "node:fs";
 import type { Clock } from "../../shared/clock.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { newId } from "../../shared/ids.ts";
+import {
+  type BesideSwarm,
+  checkBesideSwarm,
+  dataPathIn,
+} from "../../shared/network/beside-swarm.ts";
 import { backupChunks, verifyBackup } from "../../shared/node/backup-file.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { certifyFirst, type FirstCluster } from "../ca/bootstrap.ts";
@@ -25,6 +30,7 @@ const TERM_GAP = 1_000;
 
 export interface RestoreOptions {
   readonly file: string;
+  readonly beside?: BesideSwarm | undefined;
   readonly stateDir: string;
   readonly advertiseAddr: string;
   /** Without a port. */
@@ -34,12 +40,15 @@ export interface RestoreOptions {
 }
 
 export async function restoreCluster(options: RestoreOptions): Promise<FirstCluster> {
-  const { file, stateDir, advertiseAddr, addr, clock, rng } = options;
+  const { file, beside, stateDir, advertiseAddr, addr, clock, rng } = options;
   const facts = await verifyBackup(createReadStream(file));
   const state = await readImage(backupChunks(createReadStream(file)));
   const now = clock.now();
+  const stored = clusterOf(state, facts.clusterId);
+  if (beside !== undefined)
+    checkBesideSwarm("restore", beside, dataPathIn(stored, state.all("network")));
   const first = await certifyFirst(
-    clusterOf(state, facts.clusterId),
+    stored,
     {
       ...newNode(newId<NodeId>(rng), "manager", "active", { addr }),
       meta: { versionIndex: facts.index, createdMs: now, updatedMs: now },

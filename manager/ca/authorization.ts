@@ -39,6 +39,8 @@ export const RULES: Rules = {
     getRootCa: anyone(1 * KB),
     // With a join token, or to renew a certificate. A signing request has 500 bytes.
     issueNodeCertificate: anyone(8 * KB),
+    // With a join token.
+    getDataPath: anyone(1 * KB),
     getUnlockKey: manager(1 * KB),
   },
   // The statuses of 1,000 tasks, or the usage of all tasks of a node.

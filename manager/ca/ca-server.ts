@@ -13,6 +13,7 @@ import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { newId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
+import { dataPathIn } from "../../shared/network/beside-swarm.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import {
   DEFAULT_CERT_LIFE_MS,
@@ -24,10 +25,18 @@ import type { Rng } from "../../shared/rng.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
-import type { Store, WriteTx } from "../store/types.ts";
+import type { ReadTx, Store, WriteTx } from "../store/types.ts";
+import { settleAddresses } from "./address-claim.ts";
 import type { AuthorizationFacts } from "./authorization.ts";
-import { decideIssuance, type Issuance, isRemoved, theCluster } from "./issuance.ts";
-import { nodeAddresses } from "./node-address.ts";
+import {
+  decideIssuance,
+  INVALID_TOKEN,
+  type Issuance,
+  isRemoved,
+  roleOfToken,
+  theCluster,
+} from "./issuance.ts";
+import { type NodeAddresses, nodeAddresses } from "./node-address.ts";
 import { signingRoot, trustedRoots } from "./root-rotation.ts";
 import { rotationBasis } from "./wanted-root.ts";
 
@@ -44,6 +53,8 @@ interface Issuer extends NodeCaOptions {
   readonly renewals: Allowances<NodeId>;
 }
 
+/** The node's first session names its network host, and settles its address again. */
+const JOINING = { node: undefined, networkHost: undefined };
 const MAX_CSR_BYTES = 8_192;
 const MAX_VERSION_CHARACTERS = 64;
 const RENEWALS_AT_ONCE = 20;
@@ -59,6 +70,7 @@ export function registerNodeCa(server: GrpcServer, options: NodeCaOptions): void
     const cluster = knownCluster(options.store);
     return { unlockKey: cluster.unlockKey, version: cluster.unlockKeyVersion };
   });
+  server.unary(nodeCaService.getDataPath, ({ token }) => dataPathOf(options.store, token ?? ""));
   const renewals = new Allowances<NodeId>(RENEWALS_AT_ONCE, RENEWALS_PER_SECOND);
   server.unary(nodeCaService.issueNodeCertificate, (request, context) =>
     issue({ ...options, renewals }, request, context),
@@ -88,12 +100,12 @@ async function issue(
     caller: context.caller,
     token: request.token ?? "",
     availability: request.availability ?? "",
-    addresses: nodeAddresses(request.addr ?? "", context.peer),
     freshId: newId<NodeId>(options.rng),
   };
-  const decide = (tx: Parameters<typeof decideIssuance>[1]): Issuance =>
-    decideIssuance(asked, tx, DEFAULT_CERT_LIFE_MS);
-  const decided = options.store.view(decide);
+  const claim = nodeAddresses(request.addr ?? "", context.peer);
+  const decide = (tx: ReadTx, addresses: NodeAddresses = claim): Issuance =>
+    decideIssuance({ ...asked, addresses }, tx, DEFAULT_CERT_LIFE_MS);
+  const decided = options.store.view((tx) => decide(tx));
   // Before any signing, so that callers without a token can't keep this manager busy.
   if (decided.kind === "refused") throw decided.error;
   if (decided.kind === "renewal") checkPace(options, decided.nodeId);
@@ -108,7 +120,7 @@ async function issue(
     ...{ csrPem, nodeId, role, clusterId, lifeMs },
     signal: context.signal,
     write: (tx, pem) => {
-      const again = decide(tx);
+      const again = decide(tx, settleAddresses(tx, JOINING, claim, options.clock.now()).addresses);
       // The token was rotated, or the node removed, during the signing.
       if (again.kind === "refused") throw again.error;
       write(tx, again, pem, { hostname, skepVersion });
@@ -182,6 +194,15 @@ function knownCluster(store: Store): Cluster {
   const cluster = store.view(theCluster);
   if (cluster !== undefined) return cluster;
   throw new ClusterError("UNAVAILABLE", "this manager does not know its cluster yet");
+}
+
+function dataPathOf(store: Store, token: string): skep.v1.GetDataPathResponse.$Properties {
+  const cluster = knownCluster(store);
+  if (roleOfToken(token, cluster) === undefined) {
+    throw new ClusterError("INVALID_ARGUMENT", INVALID_TOKEN);
+  }
+  const { port, pools, ingress } = store.view((tx) => dataPathIn(cluster, tx.all("network")));
+  return { port, addressPools: [...pools], ingressSubnets: [...ingress] };
 }
 
 /** Each renewal costs a signature and a log entry. */

@@ -31,6 +31,7 @@ export type Issuance =
   | (Granted & { readonly kind: "renewal" })
   | { readonly kind: "refused"; readonly error: ClusterError };
 
+export const INVALID_TOKEN = "A valid join token is necessary to join this cluster";
 const AVAILABILITIES = ["active", "pause", "drain"] as const;
 type Availability = (typeof AVAILABILITIES)[number];
 
@@ -59,7 +60,7 @@ export function decideIssuance(
 function admit(request: IssuanceRequest, cluster: Cluster, lifeMs: number): Issuance {
   const role = roleOfToken(request.token, cluster);
   if (role === undefined) {
-    return refused("INVALID_ARGUMENT", "A valid join token is necessary to join this cluster");
+    return refused("INVALID_ARGUMENT", INVALID_TOKEN);
   }
   const availability = parseAvailability(request.availability);
   if (availability === undefined) {
@@ -89,7 +90,7 @@ export function newNode(
 }
 
 /** Always compares both tokens, for constant time. */
-function roleOfToken(token: string, cluster: Cluster): NodeRole | undefined {
+export function roleOfToken(token: string, cluster: Cluster): NodeRole | undefined {
   // Unauthenticated callers choose this length.
   if (token.length > 256) return undefined;
   const worker = constantTimeEqual(token, cluster.rootCa.joinTokenWorker);

@@ -1,5 +1,6 @@
 /** Creates and removes networks, and allocates subnets in the same transaction. */
 import { refuse } from "../../shared/document.ts";
+import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
@@ -9,7 +10,6 @@ import { parseIpAddress } from "../../shared/ip.ts";
 import { isNodeLocal } from "../../shared/network/node-local.ts";
 import { publishesIngress } from "../allocator/needs.ts";
 import { type NetworkPlan, planNetwork } from "../allocator/network-plan.ts";
-import { dataAddressOf } from "../dispatcher/data-addresses.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";

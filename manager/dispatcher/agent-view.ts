@@ -104,3 +104,19 @@ function sameCommonView(a: CommonView, b: CommonView): boolean {
     isSame(a.managers, b.managers)
   );
 }
+
+export function redirectTo(
+  consensus: Pick<Consensus, "status">,
+  reason: string,
+): skep.v1.Redirect.$Properties {
+  const managers = managerPeers(consensus.status().members);
+  const leader = managers.find((peer) => peer.leader);
+  return leader === undefined ? { managers, reason } : { leader, managers, reason };
+}
+
+/** The node that this manager runs on. */
+export function ownNode({ store, consensus }: ViewOptions): Node | undefined {
+  const { members, raftId } = consensus.status();
+  const own = members.find((member) => member.raftId === raftId);
+  return own && store.view((tx) => tx.get("node", own.nodeId));
+}

@@ -2,13 +2,10 @@
  * Chooses where other nodes send a node's container traffic. A node whose address lies within a
  * cluster network gets no traffic, because the packets would loop through that network.
  */
+import { dataAddressOf, lacksAddress } from "../../shared/domain/data-address.ts";
 import type { Network, Node } from "../../shared/domain/objects.ts";
 import type { NetworkId, NodeId } from "../../shared/ids.ts";
 import { contains, type IpNetwork, parseCidr, parseIp } from "../../shared/ip.ts";
-
-export function dataAddressOf({ status }: Node): string {
-  return status.dataAddr ?? status.addr;
-}
 
 export function subnetsOf(network: Network | undefined): readonly IpNetwork[] {
   return (network?.ipam?.pools ?? []).flatMap(({ subnet }) => parseCidr(subnet) ?? []);
@@ -52,6 +49,6 @@ export class DataAddresses {
 
   /** Empty when the node is cut off. */
   of(node: Node): string {
-    return this.inside.has(node.id) ? "" : dataAddressOf(node);
+    return this.inside.has(node.id) || lacksAddress(node) ? "" : dataAddressOf(node);
   }
 }

@@ -14,7 +14,7 @@ import { checkProtocol, PROTOCOL_VERSION } from "../../shared/version.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
-import { ClusterViews, managerPeers, type ViewOptions } from "./agent-view.ts";
+import { ClusterViews, ownNode, redirectTo, type ViewOptions } from "./agent-view.ts";
 import { DispatchWindow } from "./dispatch-window.ts";
 import { Incoming, type IncomingOptions } from "./incoming-loop.ts";
 import { Liveness, RunningTime } from "./liveness.ts";
@@ -29,6 +29,7 @@ import {
   type SessionSource,
 } from "./session-loop.ts";
 import { SpecSource } from "./spec-source.ts";
+import { furtherWait, type Wait, waitAfterMove } from "./stranded.ts";
 import { type Timing, timingOf } from "./timing.ts";
 
 type TaskStreamRequest = skep.v1.TaskStreamRequest.$Properties;
@@ -40,6 +41,8 @@ export interface DispatcherOptions extends ViewOptions {
   readonly rng: Rng;
   readonly logger: Logger;
   readonly telemetry: IncomingOptions["telemetry"];
+  /** This manager's host:port. */
+  readonly advertiseAddr?: string;
 }
 
 type ConnectionListener = (nodeId: NodeId, connected: boolean) => void;
@@ -100,7 +103,7 @@ export class LeaderLoop {
   }
 
   start(): void {
-    const { store, consensus, clock } = this.#options;
+    const { store, consensus, clock, advertiseAddr } = this.#options;
     const { initial, subscription } = store.watch(
       (tx) => {
         this.#networks.load(tx);
@@ -117,6 +120,9 @@ export class LeaderLoop {
       if (status.state !== "disconnected") continue;
       this.#liveness.restarts(id, awaitedUntilMs - this.#options.clock.now(), now);
     }
+    const own = ownNode(this.#options);
+    const wait = store.view((tx) => waitAfterMove(tx, own, advertiseAddr, clock.now()));
+    for (const { id } of initial) if (wait !== undefined && id !== own?.id) this.#await(id, wait);
     // Most status changes do not concern agents.
     const status = consensus.onStatus(() => {
       if (this.#views.refresh()) this.#allViewsChanged();
@@ -373,6 +379,7 @@ export class LeaderLoop {
     }
     this.#liveness.forget(id);
     this.#incoming.forget(id);
+    this.#reports.settleAgain([]);
     const session = this.#sessions.get(id);
     if (session !== undefined) {
       this.#drop(session);
@@ -428,7 +435,7 @@ export class LeaderLoop {
   }
 
   #sweep(): void {
-    const { logger, clock } = this.#options;
+    const { store, logger, clock } = this.#options;
     const { down, unknown, brake, suspects: nodes } = this.#liveness.sweep(this.#now());
     if (brake === "engaged") {
       logger.warn({ nodes }, "most nodes went silent at once: waiting before they count as down");
@@ -442,13 +449,22 @@ export class LeaderLoop {
       this.#reports.node(nodeId, { state: { state: "unknown", message: UNKNOWN_MESSAGE, at } });
     }
     for (const { nodeId, message } of down) {
-      logger.info({ node: nodeId, message }, "node is down");
-      this.#reports.node(nodeId, { state: { state: "down", message, at } });
+      const own = ownNode(this.#options);
+      const wait = store.view((tx) => furtherWait(tx, own, tx.get("node", nodeId), at));
+      if (wait === undefined) {
+        logger.info({ node: nodeId, message }, "node is down");
+        this.#reports.node(nodeId, { state: { state: "down", message, at } });
+      } else this.#await(nodeId, wait);
       const session = this.#sessions.get(nodeId);
       if (session === undefined) continue;
       this.#drop(session);
       session.fail(new ClusterError("UNAVAILABLE", message));
     }
+  }
+
+  #await(nodeId: NodeId, wait: Wait): void {
+    this.#liveness.restarts(nodeId, wait.awaitedUntilMs - wait.at, this.#now());
+    this.#reports.node(nodeId, { state: wait });
   }
 
   #stop(): void {
@@ -461,18 +477,6 @@ export class LeaderLoop {
     }
     for (const session of this.#stopping.values()) session.redirect(redirect);
   }
-}
-
-export function redirectTo(consensus: Consensus, reason: string): skep.v1.Redirect.$Properties {
-  const managers = managerPeers(consensus.status().members);
-  const leader = managers.find((peer) => peer.leader);
-  return leader === undefined ? { managers, reason } : { leader, managers, reason };
-}
-
-function ownNode({ store, consensus }: DispatcherOptions): Node | undefined {
-  const { members, raftId } = consensus.status();
-  const own = members.find((member) => member.raftId === raftId);
-  return own && store.view((tx) => tx.get("node", own.nodeId));
 }
 
 function removed(nodeId: NodeId): ClusterError {

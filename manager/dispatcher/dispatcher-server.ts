@@ -2,7 +2,8 @@
 import { dispatcherService } from "../../proto/gen/services.ts";
 import { asClusterError, ClusterError } from "../../shared/errors.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
-import { type DispatcherOptions, LeaderLoop, redirectTo } from "./dispatcher-loop.ts";
+import { redirectTo } from "./agent-view.ts";
+import { type DispatcherOptions, LeaderLoop } from "./dispatcher-loop.ts";
 import type { AgentStream, DispatcherSession } from "./session-loop.ts";
 
 const HELLO_TIMEOUT_MS = 5_000;

@@ -53,7 +53,7 @@ export class Incoming {
 
   hello(
     nodeId: NodeId,
-    { advertiseAddr, description }: skep.v1.AgentHello.$Properties,
+    { advertiseAddr, addressGone, description }: skep.v1.AgentHello.$Properties,
     peer: string,
   ): Pick<NodeUpdate, "addresses" | "description"> {
     const debtMs = this.#spend(nodeId, SESSION_WEIGHT);
@@ -63,7 +63,10 @@ export class Incoming {
       throw new ClusterError("RESOURCE_EXHAUSTED", `node ${nodeId} ${reason}`);
     }
     return this.#orRefuse(nodeId, () => ({
-      addresses: nodeAddresses(advertiseAddr ?? "", peer),
+      addresses: {
+        ...nodeAddresses(advertiseAddr ?? "", peer),
+        ...(addressGone && { isGone: true }),
+      },
       ...(description && { description: parseDescription(description).description }),
     }));
   }

@@ -1,8 +1,8 @@
 /** Finds changes of a node that matter to other nodes' networks. */
+import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../is-same.ts";
-import { dataAddressOf } from "./data-addresses.ts";
 
 export function networkHostOf(node: Node | undefined): string {
   return node?.description?.networkHost ?? "";

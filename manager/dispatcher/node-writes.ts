@@ -4,7 +4,8 @@ import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
-import type { NodeAddresses } from "../ca/node-address.ts";
+import { settleAddresses } from "../ca/address-claim.ts";
+import type { AddressClaim } from "../ca/node-address.ts";
 import { neverFailsOver } from "../orchestrator/failover.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { settle } from "./contested.ts";
@@ -18,7 +19,7 @@ export interface NodeUpdate {
     /** For a disconnected node, see Node. */
     readonly awaitedUntilMs?: Instant;
   };
-  readonly addresses?: NodeAddresses;
+  readonly addresses?: AddressClaim;
   readonly description?: NodeDescription;
 }
 
@@ -66,15 +67,37 @@ export class NodeWrites {
   }
 }
 
-/** @returns why part of the description was not accepted, or "" */
-export function applyNodeUpdate(tx: WriteTx, nodeId: NodeId, update: NodeUpdate): string {
+/** @returns why part of the report was not accepted, or "" */
+export function applyNodeUpdate(
+  tx: WriteTx,
+  nodeId: NodeId,
+  update: NodeUpdate,
+  now: Instant,
+): string {
   const node = tx.get("node", nodeId);
   if (node === undefined) return "";
-  const settled =
-    update.description && settle(tx, node, { ...update, description: update.description });
-  const next = withUpdate(node, settled === undefined ? update : { ...update, ...settled });
+  const settled = settleUpdate(tx, node, update, now);
+  const next = withUpdate(node, settled);
   if (next !== node) tx.update("node", next);
-  return settled?.contested ?? "";
+  return settled.contested ?? "";
+}
+
+function settleUpdate(
+  tx: ReadTx,
+  node: Node,
+  update: NodeUpdate,
+  now: Instant,
+): NodeUpdate & { readonly contested?: string } {
+  if (update.description === undefined && update.addresses === undefined) return update;
+  const { description = node.description, addresses: claim } = update;
+  const claimant = { node, networkHost: description?.networkHost };
+  const { addresses, reason } =
+    claim === undefined
+      ? { addresses: node.status, reason: "" }
+      : settleAddresses(tx, claimant, claim, now);
+  const described = description && settle(tx, node, { description, addresses });
+  const contested = [reason, described?.contested].filter(Boolean).join("; ");
+  return { ...update, ...described, addresses, contested };
 }
 
 /** Returns the same object when nothing changes. */

@@ -9,6 +9,7 @@ import type { NodeId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { AddressClaim } from "../ca/node-address.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import {
@@ -40,8 +41,10 @@ export class ReportLoop {
   readonly #lead: AbortSignal;
   readonly #statuses = new StatusQueue();
   readonly #nodes = new NodeWrites();
-  /** Descriptions that conflict with another node's (contested.ts). */
-  readonly #contested = new Map<NodeId, NodeDescription>();
+  /** Reports that were not accepted in full (contested.ts), with the description as it was sent. */
+  readonly #contested = new Map<NodeId, NodeDescription | undefined>();
+  /** The claims that may be refused. Only a session's first message has one. */
+  readonly #claims = new Map<NodeId, AddressClaim>();
   readonly #statusWriter: Reconciler;
   readonly #nodeWriter: Reconciler;
   readonly #orphanWriter: Reconciler;
@@ -61,23 +64,27 @@ export class ReportLoop {
 
   node(nodeId: NodeId, update: NodeUpdate): void {
     if (update.description !== undefined) this.#contested.delete(nodeId);
-    this.#nodes.add(nodeId, update);
+    const { addresses = this.#claims.get(nodeId), description, state } = update;
+    const isDoubtful = addresses?.source !== undefined || addresses?.isGone === true;
+    if (isDoubtful) this.#claims.set(nodeId, addresses);
+    else this.#claims.delete(nodeId);
+    // These two rewrite the node's message, which must keep what is wrong with its address.
+    const repeats = isDoubtful && (description !== undefined || state?.state === "ready");
+    this.#nodes.add(nodeId, repeats ? { ...update, addresses } : update);
     this.#nodeWriter.wake();
   }
 
   /**
-   * Another node may have released the name or key.
+   * Another node may have released the name, key or address.
    * @param also nodes whose address now lies within a cluster network
    */
   settleAgain(also: Iterable<NodeId>): void {
-    const told = new Map(this.#contested);
-    this.#options.store.view((tx) => {
-      for (const nodeId of also) {
-        const description = tx.get("node", nodeId)?.description;
-        if (description !== undefined && !told.has(nodeId)) told.set(nodeId, description);
-      }
-    });
-    for (const [nodeId, description] of told) this.node(nodeId, { description });
+    const { store } = this.#options;
+    for (const nodeId of new Set([...this.#contested.keys(), ...also])) {
+      const description =
+        this.#contested.get(nodeId) ?? store.view((tx) => tx.get("node", nodeId))?.description;
+      if (description !== undefined) this.node(nodeId, { description });
+    }
   }
 
   orphans(): void {
@@ -118,16 +125,16 @@ export class ReportLoop {
     while (this.#nodes.size > 0 && !this.#lead.aborted) {
       const taken = this.#nodes.take();
       const contested = new Map<NodeId, string>();
+      const now = this.#options.clock.now();
       await this.#write(
         NODES,
         [...taken].map(([nodeId, update]) => ({ nodeId, update })),
-        (tx, { nodeId, update }) => contested.set(nodeId, applyNodeUpdate(tx, nodeId, update)),
+        (tx, { nodeId, update }) => contested.set(nodeId, applyNodeUpdate(tx, nodeId, update, now)),
         () => this.#nodes.putBack(taken),
       );
       for (const [nodeId, reason] of contested) {
-        const description = taken.get(nodeId)?.description;
-        if (reason === "" || description === undefined) continue;
-        this.#contested.set(nodeId, description);
+        if (reason === "") continue;
+        this.#contested.set(nodeId, taken.get(nodeId)?.description ?? this.#contested.get(nodeId));
         this.#options.complain(nodeId, reason);
       }
     }

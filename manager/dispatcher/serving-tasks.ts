@@ -1,8 +1,10 @@
 /**
  * Decides which running tasks get new connections. Tasks on a silent node leave names and
  * balancing, unless they are their service's last ones: a node that only the managers can't reach
- * still serves, and otherwise nothing is lost by trying.
+ * still serves, and otherwise nothing is lost by trying. The same holds for a node without an
+ * address, whose own containers still reach its tasks.
  */
+import { lacksAddress } from "../../shared/domain/data-address.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
@@ -12,7 +14,7 @@ import { SetMap } from "./set-map.ts";
 const NONE: readonly never[] = [];
 
 export class ServingTasks {
-  /** The tasks that serve on nodes that are not down. */
+  /** The tasks that serve on nodes that are up and have an address. */
   readonly #heard = new SetMap<ServiceId, TaskId>();
   readonly #silent = new SetMap<ServiceId, TaskId>();
 
@@ -23,7 +25,9 @@ export class ServingTasks {
   put({ id, serviceId }: Task, task: Task | undefined, node: Node | undefined): readonly TaskId[] {
     const had = this.#hasHeard(serviceId);
     const serves = task?.status.state === "running" && !isLeaving(task);
-    const absence = serves ? absenceOf(node) : "gone";
+    const absence = serves
+      ? (absenceOf(node) ?? (lacksAddress(node) ? "silent" : undefined))
+      : "gone";
     if (absence === undefined) this.#heard.add(serviceId, id);
     else this.#heard.remove(serviceId, id);
     if (absence === "silent") this.#silent.add(serviceId, id);

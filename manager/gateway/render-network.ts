@@ -1,4 +1,6 @@
 /** Renders a network for `ls`, `inspect` and `inspect --verbose`. */
+
+import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import type {
   Network,
   NetworkDriverState,
@@ -13,7 +15,6 @@ import type { NodeId } from "../../shared/ids.ts";
 import { macOfIpv4, macOfIpv6 } from "../../shared/network/mac.ts";
 import { vnisOf } from "../../shared/network/segments.ts";
 import { networksOf, publishesIngress } from "../allocator/needs.ts";
-import { dataAddressOf } from "../dispatcher/data-addresses.ts";
 import type { ReadTx } from "../store/types.ts";
 import { bareAddress, timestamp } from "./json.ts";
 

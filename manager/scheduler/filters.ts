@@ -1,7 +1,7 @@
 /**
  * The filters that decide whether a task may run on a node. Each is one entry of FILTERS: what a
  * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
- * `runtime`, `encryption` and `level` are Skep's own.
+ * `runtime`, `address`, `encryption` and `level` are Skep's own.
  */
 import {
   type Constraint,
@@ -9,6 +9,7 @@ import {
   matchesConstraints,
   parseConstraints,
 } from "../../shared/domain/constraint.ts";
+import { lacksAddress } from "../../shared/domain/data-address.ts";
 import { type Platform, platformFits } from "../../shared/domain/platform.ts";
 import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
@@ -35,6 +36,8 @@ export interface Context {
   readonly networkDrivers: readonly string[];
   /** At least one of its networks is. */
   readonly encrypted: boolean;
+  /** True if the task is on a network of the cluster, such as the ingress network. */
+  readonly overlay: boolean;
 }
 
 export interface Filter<Demand> {
@@ -140,6 +143,13 @@ const FILTERS: readonly AnyFilter[] = [
     phrase: (nodes) => `runtime cannot run this image on ${nodes}`,
     detail: (wanted) =>
       wanted === "process" ? "it runs only containers" : "it has no container engine",
+  }),
+  filter<true>({
+    name: "address",
+    demand: (_spec, { overlay }) => (overlay ? true : undefined),
+    refuses: (_wanted, { node }) => lacksAddress(node),
+    phrase: (nodes) => `no address for the cluster's networks on ${nodes}`,
+    detail: (_wanted, { node }) => `other nodes can't reach it (${node.status.message})`,
   }),
   filter<true>({
     name: "encryption",

@@ -11,6 +11,7 @@ const CONTEXT = {
   room: { nanoCpus: 0, memoryBytes: 0, generic: [], hostPorts: [] },
   networkDrivers: [],
   encrypted: false,
+  overlay: false,
 };
 
 function worker(skepVersion: string): SchedulerNode {

@@ -47,7 +47,7 @@ const MOST_KNOWN = 10_000;
 export function parseRequirements(
   spec: TaskSpec,
   hostPorts: readonly string[],
-  { networkDrivers, encrypted }: Omit<Context, "room">,
+  networks: Omit<Context, "room">,
 ): Requirements {
   const { Resources, Placement } = spec;
   const room = {
@@ -56,7 +56,7 @@ export function parseRequirements(
     generic: genericOf(spec),
     hostPorts,
   };
-  const demands = demandsOf(spec, { room, networkDrivers, encrypted });
+  const demands = demandsOf(spec, { room, ...networks });
   const key = keyOf(demands);
   const maxReplicas = Placement?.MaxReplicas ?? 0;
   const spreads = spreadsOf(spec);

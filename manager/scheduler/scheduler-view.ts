@@ -12,7 +12,7 @@ import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-stat
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
-import { publishesIngress } from "../allocator/needs.ts";
+import { overlaysOf, publishesIngress } from "../allocator/needs.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";
@@ -317,6 +317,7 @@ export class SchedulerView {
     const usesIngress = service !== undefined && publishesIngress(service);
     return parseRequirements(spec, hostPortsOf(ports), {
       networkDrivers: networks.map(({ Driver = "" }) => Driver),
+      overlay: usesIngress || overlaysOf(attachments).length > 0,
       encrypted:
         networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
     });

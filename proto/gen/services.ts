@@ -52,10 +52,12 @@ export const logsService: {
 export const nodeCaService: {
   readonly getRootCa: Method<skep.v1.GetRootCaRequest.$Properties, skep.v1.GetRootCaResponse.$Properties>;
   readonly issueNodeCertificate: Method<skep.v1.IssueNodeCertificateRequest.$Properties, skep.v1.IssueNodeCertificateResponse.$Properties>;
+  readonly getDataPath: Method<skep.v1.GetDataPathRequest.$Properties, skep.v1.GetDataPathResponse.$Properties>;
   readonly getUnlockKey: Method<skep.v1.GetUnlockKeyRequest.$Properties, skep.v1.GetUnlockKeyResponse.$Properties>;
 } = {
   getRootCa: method("/skep.v1.NodeCa/GetRootCa", skep.v1.GetRootCaRequest, skep.v1.GetRootCaResponse, false, false),
   issueNodeCertificate: method("/skep.v1.NodeCa/IssueNodeCertificate", skep.v1.IssueNodeCertificateRequest, skep.v1.IssueNodeCertificateResponse, false, false),
+  getDataPath: method("/skep.v1.NodeCa/GetDataPath", skep.v1.GetDataPathRequest, skep.v1.GetDataPathResponse, false, false),
   getUnlockKey: method("/skep.v1.NodeCa/GetUnlockKey", skep.v1.GetUnlockKeyRequest, skep.v1.GetUnlockKeyResponse, false, false),
 };
 

@@ -2631,6 +2631,84 @@ export namespace skep {
             type $Shape = skep.v1.IssueNodeCertificateResponse.$Properties;
         }
 
+        interface IGetDataPathRequest extends skep.v1.GetDataPathRequest.$Properties {
+        }
+
+        class GetDataPathRequest {
+
+            constructor(properties?: skep.v1.GetDataPathRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            token: string;
+
+            static create(properties: skep.v1.GetDataPathRequest.$Shape): skep.v1.GetDataPathRequest & skep.v1.GetDataPathRequest.$Shape;
+            static create(properties?: skep.v1.GetDataPathRequest.$Properties): skep.v1.GetDataPathRequest;
+
+            static encode(message: skep.v1.GetDataPathRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetDataPathRequest & skep.v1.GetDataPathRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace GetDataPathRequest {
+
+            interface $Properties {
+
+                token?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.GetDataPathRequest.$Properties;
+        }
+
+        interface IGetDataPathResponse extends skep.v1.GetDataPathResponse.$Properties {
+        }
+
+        class GetDataPathResponse {
+
+            constructor(properties?: skep.v1.GetDataPathResponse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            port: number;
+
+            addressPools: string[];
+
+            ingressSubnets: string[];
+
+            static create(properties: skep.v1.GetDataPathResponse.$Shape): skep.v1.GetDataPathResponse & skep.v1.GetDataPathResponse.$Shape;
+            static create(properties?: skep.v1.GetDataPathResponse.$Properties): skep.v1.GetDataPathResponse;
+
+            static encode(message: skep.v1.GetDataPathResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetDataPathResponse & skep.v1.GetDataPathResponse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace GetDataPathResponse {
+
+            interface $Properties {
+
+                port?: (number|null);
+
+                addressPools?: (string[]|null);
+
+                ingressSubnets?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.GetDataPathResponse.$Properties;
+        }
+
         interface IGetUnlockKeyRequest extends skep.v1.GetUnlockKeyRequest.$Properties {
         }
 
@@ -4096,6 +4174,8 @@ export namespace skep {
 
             metricsAddr: string;
 
+            addressGone: boolean;
+
             static create(properties: skep.v1.AgentHello.$Shape): skep.v1.AgentHello & skep.v1.AgentHello.$Shape;
             static create(properties?: skep.v1.AgentHello.$Properties): skep.v1.AgentHello;
 
@@ -4123,6 +4203,8 @@ export namespace skep {
                 advertiseAddr?: (string|null);
 
                 metricsAddr?: (string|null);
+
+                addressGone?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -8958,6 +8958,258 @@ export const skep = $root.skep = (() => {
             return IssueNodeCertificateResponse;
         })();
 
+        v1.GetDataPathRequest = (function() {
+
+            const GetDataPathRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GetDataPathRequest.prototype.token = "";
+
+            GetDataPathRequest.create = function(properties) {
+                return new GetDataPathRequest(properties);
+            };
+
+            GetDataPathRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.token);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GetDataPathRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.GetDataPathRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.token = value;
+                            else
+                                delete message.token;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            GetDataPathRequest.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
+                    if (!$util.isString(message.token))
+                        return "token: string expected";
+                return null;
+            };
+
+            GetDataPathRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.GetDataPathRequest";
+            };
+
+            return GetDataPathRequest;
+        })();
+
+        v1.GetDataPathResponse = (function() {
+
+            const GetDataPathResponse = function (properties) {
+                this.addressPools = [];
+                this.ingressSubnets = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GetDataPathResponse.prototype.port = 0;
+
+            GetDataPathResponse.prototype.addressPools = $util.emptyArray;
+
+            GetDataPathResponse.prototype.ingressSubnets = $util.emptyArray;
+
+            GetDataPathResponse.create = function(properties) {
+                return new GetDataPathResponse(properties);
+            };
+
+            GetDataPathResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.port != null && $Object.hasOwnProperty.call(message, "port") && message.port !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.port);
+                if (message.addressPools != null && message.addressPools.length)
+                    for (let i = 0; i < message.addressPools.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.addressPools[i]);
+                if (message.ingressSubnets != null && message.ingressSubnets.length)
+                    for (let i = 0; i < message.ingressSubnets.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.ingressSubnets[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GetDataPathResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.GetDataPathResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.port = value;
+                            else
+                                delete message.port;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.addressPools && message.addressPools.length))
+                                message.addressPools = [];
+                            message.addressPools.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ingressSubnets && message.ingressSubnets.length))
+                                message.ingressSubnets = [];
+                            message.ingressSubnets.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            GetDataPathResponse.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.port != null && $Object.hasOwnProperty.call(message, "port"))
+                    if (!$util.isInteger(message.port))
+                        return "port: integer expected";
+                if (message.addressPools != null && $Object.hasOwnProperty.call(message, "addressPools")) {
+                    if (!$Array.isArray(message.addressPools))
+                        return "addressPools: array expected";
+                    for (let i = 0; i < message.addressPools.length; ++i)
+                        if (!$util.isString(message.addressPools[i]))
+                            return "addressPools: string[] expected";
+                }
+                if (message.ingressSubnets != null && $Object.hasOwnProperty.call(message, "ingressSubnets")) {
+                    if (!$Array.isArray(message.ingressSubnets))
+                        return "ingressSubnets: array expected";
+                    for (let i = 0; i < message.ingressSubnets.length; ++i)
+                        if (!$util.isString(message.ingressSubnets[i]))
+                            return "ingressSubnets: string[] expected";
+                }
+                return null;
+            };
+
+            GetDataPathResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.GetDataPathResponse";
+            };
+
+            return GetDataPathResponse;
+        })();
+
         v1.GetUnlockKeyRequest = (function() {
 
             const GetUnlockKeyRequest = function (properties) {
@@ -13631,6 +13883,8 @@ export const skep = $root.skep = (() => {
 
             AgentHello.prototype.metricsAddr = "";
 
+            AgentHello.prototype.addressGone = false;
+
             AgentHello.create = function(properties) {
                 return new AgentHello(properties);
             };
@@ -13654,6 +13908,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.advertiseAddr);
                 if (message.metricsAddr != null && $Object.hasOwnProperty.call(message, "metricsAddr") && message.metricsAddr !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.metricsAddr);
+                if (message.addressGone != null && $Object.hasOwnProperty.call(message, "addressGone") && message.addressGone !== false)
+                    writer.uint32(/* id 45, wireType 0 =*/360).bool(message.addressGone);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13738,6 +13994,15 @@ export const skep = $root.skep = (() => {
                                 delete message.metricsAddr;
                             continue;
                         }
+                    case 45: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.addressGone = value;
+                            else
+                                delete message.addressGone;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13782,6 +14047,9 @@ export const skep = $root.skep = (() => {
                 if (message.metricsAddr != null && $Object.hasOwnProperty.call(message, "metricsAddr"))
                     if (!$util.isString(message.metricsAddr))
                         return "metricsAddr: string expected";
+                if (message.addressGone != null && $Object.hasOwnProperty.call(message, "addressGone"))
+                    if (typeof message.addressGone !== "boolean")
+                        return "addressGone: boolean expected";
                 return null;
             };
 

@@ -75,7 +75,7 @@ function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
         stops.push(why);
         return stopped;
       };
-      return { welcomed, stop };
+      return { welcomed, stop, readdress: () => {} };
     },
     clock: systemClock,
     rng: systemRng(),

@@ -1,12 +1,11 @@
-import { expect, test } from "vitest";
-import { WEB_IMAGE } from "../lib/engine.ts";
-import { on, type Site } from "./site.ts";
+/** Nodes whose addresses change, and engines that are also in a Docker Swarm. */
+import { besideSwarm } from "./addresses/beside-swarm.ts";
+import { movingManagers } from "./addresses/moving-managers.ts";
+import { movingWorkers } from "./addresses/moving-workers.ts";
+import type { Site } from "./site.ts";
 
 export function addresses(site: Site): void {
-  test("a task runs behind the firewall", async () => {
-    await site.create("web", ...on(site.guarded), WEB_IMAGE);
-    await site.running("web", 1);
-    const container = await site.container(site.guarded, "web");
-    expect((await site.exec(site.guarded, container, "echo up")).stdout).toBe("up\n");
-  });
+  movingWorkers(site);
+  movingManagers(site);
+  besideSwarm(site);
 }

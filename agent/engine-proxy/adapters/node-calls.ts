@@ -4,7 +4,13 @@ import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { NodeCall } from "../destination.ts";
 import { loweredTarget } from "../lowering.ts";
-import { parseInit, parseJoin, parseRestore, parseUnlock } from "../node-requests.ts";
+import {
+  parseInit,
+  parseJoin,
+  parseReconnect,
+  parseRestore,
+  parseUnlock,
+} from "../node-requests.ts";
 import { hostInfo, refusalOfSwarmRoute, renderSwarmInfo } from "../swarm-info.ts";
 import { announce, type Exchange, engineOf, type ProxyParts, toManager } from "./exchange.ts";
 import { readDocument, sendEmpty, sendJson, sendText } from "./http.ts";
@@ -51,6 +57,12 @@ export async function answerNodeCall(
     case "restore": {
       const nodeId = await parts.life.restore(parseRestore(query), incoming);
       sendJson(response, nodeId);
+      return;
+    }
+    case "reconnect": {
+      const { document } = await readDocument(incoming);
+      await parts.life.reconnect(parseReconnect(document ?? {}));
+      sendEmpty(response);
       return;
     }
     case "healthz":
@@ -175,6 +187,7 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const warnings = [
     ...known,
     ...(parts.warnings ?? []),
+    ...(status.addressProblem === undefined ? [] : [`WARNING: ${status.addressProblem}`]),
     ...(Array.isArray(ofSwarm) ? ofSwarm : []),
   ];
   sendJson(exchange.response, {

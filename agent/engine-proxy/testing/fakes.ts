@@ -91,6 +91,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
       return "n1" as NodeId;
     },
     join: async () => {},
+    reconnect: async () => {},
     leave: async () => {},
     unlock: async () => {},
     restore: async () => "n1" as NodeId,

@@ -2,6 +2,7 @@
 import { connect } from "node:net";
 import { messageOf } from "../../../shared/errors.ts";
 import type { NodeId } from "../../../shared/ids.ts";
+import type { BesideSwarm } from "../../../shared/network/beside-swarm.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { type CommandOutcome, enterProcess, NetCommands } from "../kernel/commands-driver.ts";
 import type { LinkView } from "../kernel/links.ts";
@@ -12,6 +13,7 @@ import type { EncryptionStatus, NameServerStatus, NetworkDiagnosis } from "../ne
 import { networkNamespaceOf } from "../network-namespace-driver.ts";
 import { type Overlay, overlaysOf } from "../segments.ts";
 import { parseDump } from "../tunnel/plan-tunnel.ts";
+import type { SwarmFacts } from "./docker-swarm.ts";
 import type { EncryptionFacts } from "./encryption.ts";
 import type { DoctorFacts, KernelFacts, NetworkFact, ProbeFact } from "./findings.ts";
 import { droppingChains } from "./firewall.ts";
@@ -22,6 +24,8 @@ export interface DoctorOptions {
   readonly engine: string;
   readonly nodeId: NodeId;
   readonly nodeAddr: string;
+  readonly addressProblem: string;
+  readonly besideSwarm: () => Promise<BesideSwarm | undefined>;
   readonly model: NetworkModel;
   readonly managers: () => readonly { readonly nodeId: NodeId; readonly addr: string }[];
   readonly diagnose: () => NetworkDiagnosis;
@@ -55,6 +59,8 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
     ...diagnosis,
     runtime,
     nodeAddr,
+    addressProblem: options.addressProblem,
+    swarm: await swarmFacts(options).catch(messageOf),
     dataPathPort: [...model.networks()][0]?.dataPathPort || DEFAULT_PORT,
     kernel,
     managers: await Promise.all(others.map(({ addr }) => reach(addr))),
@@ -66,6 +72,15 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
     names: names && { ...names, probes: probesOf(OWN) },
     encryption: encryption && (await encryptionFacts(encryption, model, signal)),
   };
+}
+
+async function swarmFacts({ besideSwarm, model }: DoctorOptions): Promise<SwarmFacts | undefined> {
+  const node = await besideSwarm();
+  const networks = [...model.networks()];
+  const pools = networks.flatMap(({ subnets }) => subnets.map(({ subnet }) => subnet));
+  // A node without networks uses no port for them.
+  const port = networks[0]?.dataPathPort ?? 0;
+  return node && { node, dataPath: { port, pools, ingress: [] } };
 }
 
 async function encryptionFacts(

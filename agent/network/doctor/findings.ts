@@ -1,5 +1,6 @@
 /** Turns facts about this node's networks into findings in words. */
 import type { NameServerStatus, NetworkDiagnosis } from "../network.ts";
+import { type SwarmFacts, swarmFinding } from "./docker-swarm.ts";
 import { type EncryptionFacts, encryptionFindings } from "./encryption.ts";
 import { type Finding, foundBy, ok, problem, warning } from "./finding.ts";
 
@@ -41,6 +42,10 @@ export interface KernelFacts {
 export interface DoctorFacts extends Required<Omit<NetworkDiagnosis, "names" | "encryption">> {
   readonly runtime: string;
   readonly nodeAddr: string;
+  /** Set while an address of this node is gone. */
+  readonly addressProblem?: string;
+  /** Set if the engine is in a Docker Swarm; a text says why the engine can't tell. */
+  readonly swarm?: SwarmFacts | string | undefined;
   readonly dataPathPort: number;
   readonly kernel: KernelFacts | undefined;
   readonly managers: readonly { readonly addr: string; readonly reason: string }[];
@@ -59,6 +64,17 @@ const VXLAN_BYTES = 50;
 const WIREGUARD_BYTES = 130;
 
 export function findingsOf(facts: DoctorFacts): readonly Finding[] {
+  const { addressProblem = "", swarm } = facts;
+  return [
+    ...foundBy([
+      addressProblem !== "" && problem("address", addressProblem),
+      swarm !== undefined && swarmFinding(swarm),
+    ]),
+    ...clusterFindings(facts),
+  ];
+}
+
+function clusterFindings(facts: DoctorFacts): readonly Finding[] {
   if (facts.lacking !== "") {
     return [
       problem("node", `cluster networks are unavailable on this node: ${facts.lacking}`),
@@ -84,7 +100,7 @@ export function findingsOf(facts: DoctorFacts): readonly Finding[] {
 }
 
 function kernelFindings(
-  { nodeAddr }: DoctorFacts,
+  { nodeAddr, addressProblem = "" }: DoctorFacts,
   { vxlan, nft, nftBridge, ipForward, bridgeFilter, underlay, networks, blocking }: KernelFacts,
 ): readonly Finding[] {
   const findings = foundBy([
@@ -111,6 +127,7 @@ function kernelFindings(
     ...(findings.length > 0 ? findings : [ok("kernel", "VXLAN, nftables and forwarding work")]),
     ...foundBy([
       underlay === undefined &&
+        addressProblem === "" &&
         warning(
           "address",
           `no device has this node's address ${nodeAddr}: behind NAT, packets of overlays do not ` +

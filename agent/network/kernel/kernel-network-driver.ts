@@ -8,6 +8,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { JoinedNode } from "../../node/lifecycle.ts";
 import { EngineError } from "../../runtime/docker/adapters/engine-client.ts";
 import {
   type ContainerNetworking,
@@ -34,7 +35,7 @@ import { leaveOut } from "./leave-out.ts";
 import { type LinkView, vxlanState } from "./links.ts";
 import { OwnChanges } from "./own-changes-driver.ts";
 import { Ownership } from "./owner-driver.ts";
-import { macOf, type OverlayPlan, planOverlay } from "./plan-overlay.ts";
+import { macOf, type OverlayPlan, planOverlay, type Underlay } from "./plan-overlay.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
 import { parseTaskAddresses, type TaskAddresses } from "./task-addresses.ts";
 import { isIpv6, type Topology, topologyOf } from "./topology.ts";
@@ -45,7 +46,8 @@ export interface KernelNetworkOptions {
   readonly nodeId: NodeId;
   readonly runFolder: string;
   readonly engine: string;
-  readonly nodeAddr: string;
+  /** Read at each look, since the address may change. */
+  readonly own: Pick<JoinedNode, "nodeAddr" | "isAddressGone">;
   readonly managers: () => readonly string[];
   readonly model: NetworkModel;
   readonly wireguard: Pick<TunnelsOptions, "folder" | "port" | "keyPeriodMs">;
@@ -84,6 +86,7 @@ export class KernelNetwork implements NodeNetwork {
   readonly #end = new AbortController();
   readonly #reconciler: ReconcileLoop;
   #facts: HostFacts | undefined;
+  #underlay: Underlay | undefined;
   /** By network, not segment. */
   #refused: ReadonlyMap<string, LeftOut> = new Map();
   #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
@@ -143,6 +146,10 @@ export class KernelNetwork implements NodeNetwork {
     this.#withdrawals.drained(change.drained);
     this.#tunnels.known(change.knownKey);
     await this.#reconciler.next(this.#end.signal);
+  }
+
+  readdress(): void {
+    this.#reconciler.look("rules");
   }
 
   async attach(runnable: RunnableTask, signal: AbortSignal): Promise<ContainerNetworking> {
@@ -377,10 +384,14 @@ export class KernelNetwork implements NodeNetwork {
     const given = topologyOf(this.#options.model);
     // Most changes are of members alone, and need no new facts.
     if (verify !== "no" || this.#notInForce(given.networks)) this.#facts = undefined;
-    const { nodeAddr, managers } = this.#options;
+    const { own, managers } = this.#options;
     const { id } = this.#networkHost;
-    this.#facts ??= await hostFacts(this.#commands, id, nodeAddr, managers(), signal);
-    const facts = this.#facts;
+    this.#facts ??= await hostFacts(this.#commands, id, own.nodeAddr, managers(), signal);
+    // Devices stay as they are while the address is away, so that its return disturbs nothing.
+    if (this.#facts.underlay.address !== "" || this.#underlay?.address !== own.nodeAddr) {
+      this.#underlay = this.#facts.underlay;
+    }
+    const facts = { ...this.#facts, underlay: this.#underlay };
     // Networks that would cut the host off.
     const blocked = new Map<string, LeftOut>(
       given.networks.flatMap((network) => {
@@ -389,7 +400,8 @@ export class KernelNetwork implements NodeNetwork {
       }),
     );
     const networks = given.networks.filter(({ networkId }) => !blocked.has(networkId));
-    const { topology, leftOut } = leaveOut({ ...given, networks }, { ...facts, networkHost: id });
+    const host = { ...facts, networkHost: id, isCutOff: own.isAddressGone === true };
+    const { topology, leftOut } = leaveOut({ ...given, networks }, host);
     const usable = { ...topology, networks: given.networks };
     const all = facts.underlay.ipv6 ? withIngressIpv6(usable) : usable;
     return { topology: all, facts, blocked, leftOut };

@@ -8,7 +8,11 @@ import type { Overlay } from "../segments.ts";
 import type { HostFacts } from "./host-facts-driver.ts";
 import type { Peer, Topology, TopologyMember } from "./topology.ts";
 
-type Host = Pick<HostFacts, "addresses" | "onLoopback"> & { readonly networkHost: string };
+type Host = Pick<HostFacts, "addresses" | "onLoopback"> & {
+  readonly networkHost: string;
+  /** This node's address is gone. Peers would drop its packets, so it refuses at once instead. */
+  readonly isCutOff?: boolean;
+};
 
 export function leaveOut(
   topology: Topology,
@@ -17,6 +21,7 @@ export function leaveOut(
   const leftOut: LeftOut[] = [];
   const problemWith = elsewhere(topology.networks, host);
   const peers = topology.peers.filter(({ nodeId, networkHost, addr }) => {
+    if (host.isCutOff === true) return networkHost === host.networkHost;
     const why = networkHost === host.networkHost ? undefined : problemWith(addr);
     if (why !== undefined) leftOut.push({ row: `node ${nodeId}`, why });
     return why === undefined;

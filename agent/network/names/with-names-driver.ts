@@ -27,6 +27,7 @@ export function withNames(options: WithNamesOptions, inner: NodeNetwork): NamedN
   return {
     own: (owned) => (owned ? server.start() : server.stop()),
     describe: () => inner.describe(),
+    readdress: () => inner.readdress?.(),
     diagnose() {
       const names = server.status;
       return { ...inner.diagnose?.(), ...(names !== undefined && { names }) };

@@ -3,9 +3,10 @@ import type { ChannelCredentials } from "@grpc/grpc-js";
 import { controlService, nodeCaService } from "../../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../../shared/caller.ts";
 import type { NodeRole } from "../../../shared/domain/objects.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { ClusterId, NodeId } from "../../../shared/ids.ts";
 import type { JoinToken } from "../../../shared/join-token.ts";
+import type { DataPath } from "../../../shared/network/beside-swarm.ts";
 import type { NodeCertificates } from "../../../shared/node/certificate-files.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { checkKeyPair, createSigningRequest, rootDigest } from "../../../shared/node/pki.ts";
@@ -45,6 +46,43 @@ export async function fetchRoot(
     );
   }
   return rootPem;
+}
+
+/** The port and the addresses that the cluster's networks use. */
+export async function fetchDataPath(
+  addresses: readonly string[],
+  credentials: ChannelCredentials,
+  token: string,
+  signal: AbortSignal,
+): Promise<DataPath> {
+  try {
+    const { port, addressPools, ingressSubnets } = await atSomeManager(
+      addresses,
+      credentials,
+      (channel) =>
+        channel.call(nodeCaService.getDataPath, { token }, { signal, timeoutMs: CALL_MS }),
+    );
+    return { port: port ?? 0, pools: addressPools ?? [], ingress: ingressSubnets ?? [] };
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== "UNIMPLEMENTED") throw error;
+    const message =
+      "this node's engine is in a Docker Swarm, and that manager is too old to say which ports " +
+      "and addresses its cluster uses: join through a manager of Skep 0.3.0 or later, or take " +
+      "the engine out of that Swarm";
+    throw new ClusterError("FAILED_PRECONDITION", message, { cause: error });
+  }
+}
+
+/** Throws unless a manager of this node's cluster answers there. */
+export async function checkManager(address: string, identity: TlsIdentity): Promise<void> {
+  try {
+    await atSomeManager([address], identity.channelCredentials(), (channel) =>
+      channel.call(nodeCaService.getRootCa, {}, { timeoutMs: CALL_MS }),
+    );
+  } catch (error) {
+    const message = `${address}: expected a manager of this node's swarm: ${messageOf(error)}`;
+    throw new ClusterError("UNAVAILABLE", message, { cause: error });
+  }
 }
 
 /** For a node without a certificate. */

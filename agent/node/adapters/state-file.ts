@@ -98,8 +98,24 @@ function parseState(value: unknown): StoredNode {
     listenAddr: text("listenAddr"),
     advertiseAddr: text("advertiseAddr"),
     dataPathAddr: text("dataPathAddr"),
+    ...parseOrigins(record),
     remotes,
   };
+}
+
+function parseOrigins({
+  devices,
+  localAddrs = [],
+}: Readonly<Record<string, unknown>>): Pick<StoredNode, "devices" | "localAddrs"> {
+  const isText = (value: unknown): value is string => typeof value === "string";
+  if (!Array.isArray(localAddrs) || !localAddrs.every(isText)) {
+    throw new Error(`localAddrs: ${JSON.stringify(localAddrs)}, expected a list of addresses`);
+  }
+  if (devices === undefined) return { localAddrs };
+  if (typeof devices !== "object" || devices === null || !Object.values(devices).every(isText)) {
+    throw new Error(`devices: ${JSON.stringify(devices)}, expected an object of device names`);
+  }
+  return { devices, localAddrs };
 }
 
 function isManagerAddr(value: unknown): value is ManagerAddr {

@@ -254,17 +254,34 @@ export class MembershipDriver {
     const { advertiseAddr: addr, raftPort, identity, node, transport, logger } = this.#loop;
     const self = findMember(this.#membership, this.#selfId);
     const leader = findMember(this.#membership, node.basicStatus().lead);
-    if (self === undefined || leader === undefined || this.#announcing) return;
+    if (self === undefined || this.#announcing) return;
     if (self.addr === addr && self.raftPort === raftPort) return;
     const request = { nodeId: identity.nodeId, addr, raftPort, raftId: this.#selfId };
     this.#announcing = true;
     try {
       if (isLeader(this.#loop)) await this.join(request);
+      else if (leader === undefined) await this.#announceThroughPeers(request);
       else await transport.requestJoin(leader.addr, request);
     } catch (error) {
-      logger.warn({ error }, "could not tell the leader this manager's new address; trying again");
+      // Failures are expected while there is no leader.
+      const level = leader === undefined ? "debug" : "warn";
+      logger[level](
+        { error },
+        "could not tell the leader this manager's new address; trying again",
+      );
     }
     this.#announcing = false;
+  }
+
+  /** If the leader has moved too, neither reaches the other, but a third manager knows where it is. */
+  async #announceThroughPeers(request: JoinRequest): Promise<void> {
+    const { transport } = this.#loop;
+    const ask = ({ addr }: MemberAddress): Promise<unknown> =>
+      transport.requestJoin(addr, request).catch((error: unknown) => {
+        if (!(error instanceof ClusterError) || error.leaderAddr === undefined) throw error;
+        return transport.requestJoin(error.leaderAddr, request);
+      });
+    await Promise.any(this.#peers().map(ask));
   }
 
   /** @param request from a node that has proved its id and may be a manager */

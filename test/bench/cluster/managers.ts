@@ -170,7 +170,7 @@ async function askToJoin(
     availability: "drain",
   };
   const { stateDir, hostname } = start;
-  const addresses = { listen: endpoint, advertise: endpoint, dataPath: "" };
+  const addresses = { listen: endpoint, advertise: endpoint };
   const options = { stateDir, hostname, request, addresses, clock: systemClock, log };
   await joinCluster(options, AbortSignal.timeout(START_MS));
   return { kind: "join", remoteAddrs: [first.addr] };

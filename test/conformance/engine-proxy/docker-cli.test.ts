@@ -26,6 +26,7 @@ const life: NodeLife = {
   init: notHere,
   join: notHere,
   leave: notHere,
+  reconnect: notHere,
   unlock: notHere,
   restore: notHere,
 };

@@ -1,0 +1,85 @@
+/**
+ * Watches the machine's devices for follow-addresses.ts. It polls, because Node.js has no netlink
+ * sockets and a node without an engine may lack `ip`. A look is one call into the kernel.
+ */
+import type { Clock, Timer } from "../../shared/clock.ts";
+import { messageOf } from "../../shared/errors.ts";
+import type { Logger } from "../../shared/logger.ts";
+import type { InterfaceAddress } from "./addresses.ts";
+import { type Followed, followAddresses } from "./follow-addresses.ts";
+import type { StoredAddresses } from "./phase.ts";
+
+export interface AddressWatchOptions {
+  readonly interfaces: () => readonly InterfaceAddress[];
+  readonly defaultAdvertiseAddr: string;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+const LOOK_MS = 1_000;
+/** A look costs more with each container's device, so a full machine looks less often. */
+const MS_AN_ADDRESS = 10;
+
+export class AddressWatch {
+  readonly #options: AddressWatchOptions;
+  #current: Followed;
+  #onChange: (before: Followed) => void = () => {};
+  #timer: Timer | undefined;
+  /** The last look missed an address for the first time. */
+  #isInDoubt = false;
+
+  constructor(options: AddressWatchOptions, stored: StoredAddresses) {
+    this.#options = options;
+    this.#current = followAddresses(stored, options.interfaces(), options.defaultAdvertiseAddr);
+  }
+
+  get current(): Followed {
+    return this.#current;
+  }
+
+  start(onChange: (before: Followed) => void): void {
+    this.#onChange = onChange;
+    this.#lookAfter(LOOK_MS);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** The operator has chosen other addresses. */
+  set(addresses: StoredAddresses): void {
+    const { interfaces, defaultAdvertiseAddr } = this.#options;
+    this.#adopt(followAddresses(addresses, interfaces(), defaultAdvertiseAddr));
+  }
+
+  #lookAfter(ms: number): void {
+    this.#timer = this.#options.clock.after(ms, () => this.#look());
+  }
+
+  #look(): void {
+    const { interfaces, defaultAdvertiseAddr, log } = this.#options;
+    let found: readonly InterfaceAddress[];
+    try {
+      found = interfaces();
+    } catch (error) {
+      // The process may be out of file descriptors.
+      log.warn({ err: messageOf(error) }, "cannot read this machine's addresses");
+      this.#lookAfter(10 * LOOK_MS);
+      return;
+    }
+    this.#lookAfter(LOOK_MS + MS_AN_ADDRESS * found.length);
+    const { addresses, gone } = this.#current;
+    const next = followAddresses(addresses, found, defaultAdvertiseAddr);
+    // A DHCP client may take an address away and add it again, so a loss counts at the second look.
+    const isLoss = next.gone.some((name) => !gone.includes(name));
+    this.#isInDoubt = isLoss && !this.#isInDoubt;
+    if (!this.#isInDoubt) this.#adopt(next);
+  }
+
+  #adopt(next: Followed): void {
+    const before = this.#current;
+    if (JSON.stringify(next) === JSON.stringify(before)) return;
+    this.#current = next;
+    this.#onChange(before);
+  }
+}

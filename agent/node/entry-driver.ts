@@ -1,0 +1,83 @@
+/** Works out the addresses with which a node enters a cluster, or goes on in one. */
+import { ClusterError, messageOf } from "../../shared/errors.ts";
+import type { BesideSwarm, DockerSwarm } from "../../shared/network/beside-swarm.ts";
+import { checkManager } from "./adapters/ca-client.ts";
+import {
+  type AddressContext,
+  type AddressRequest,
+  changeAddresses,
+  formatHostPort,
+  type InterfaceAddress,
+  type OwnAddresses,
+  parseRemote,
+  resolveAddresses,
+  spelledHost,
+} from "./addresses.ts";
+import type { ReconnectRequest } from "./lifecycle.ts";
+import type { ClusterMember } from "./member-driver.ts";
+
+export interface EntryOptions {
+  readonly defaultAdvertiseAddr: string;
+  readonly interfaces: () => readonly InterfaceAddress[];
+  /** This machine's address as host:port sees it; rejects without a route. */
+  readonly routeTo: (host: string, port: number) => Promise<string>;
+  /** Absent on a node without an engine. */
+  readonly engine?: {
+    readonly findSwarm: () => Promise<DockerSwarm | undefined>;
+    readonly raftPort: number;
+    readonly wireguardPort: number;
+  };
+}
+
+export function addressContext(options: EntryOptions, routeAddress = ""): AddressContext {
+  const { interfaces, defaultAdvertiseAddr } = options;
+  return { interfaces: interfaces(), defaultAdvertiseAddr, routeAddress };
+}
+
+export async function joinAddresses(
+  options: EntryOptions,
+  request: AddressRequest,
+  remote: string,
+): Promise<OwnAddresses> {
+  const { host, port } = parseRemote(remote);
+  let noWay: unknown;
+  const route = await options.routeTo(host, port).catch((error: unknown) => {
+    noWay = error;
+    return "";
+  });
+  try {
+    return resolveAddresses(request, addressContext(options, route));
+  } catch (error) {
+    // The missing route explains more than "could not choose an address".
+    if (noWay === undefined || request.advertiseAddr !== "") throw error;
+    throw new ClusterError("UNAVAILABLE", `cannot reach ${remote}: ${messageOf(noWay)}`, {
+      cause: noWay,
+    });
+  }
+}
+
+/** Undefined unless the node's engine is in a Docker Swarm. */
+export async function besideSwarm(
+  { engine }: Pick<EntryOptions, "engine">,
+  { listenAddr, advertiseAddr }: Pick<AddressRequest, "listenAddr" | "advertiseAddr">,
+): Promise<BesideSwarm | undefined> {
+  const swarm = await engine?.findSwarm();
+  if (engine === undefined || swarm === undefined) return undefined;
+  const { host: listenHost, port: listenPort } = parseRemote(listenAddr || "0.0.0.0");
+  const advertiseHost = spelledHost(advertiseAddr, listenPort);
+  const { raftPort, wireguardPort } = engine;
+  const ports = { listenPort, raftPort, wireguardPort };
+  return { swarm, listenHost, ...ports, ...(advertiseHost !== undefined && { advertiseHost }) };
+}
+
+/** Checks the whole request before it changes anything. */
+export async function reconnect(
+  options: EntryOptions,
+  member: ClusterMember,
+  request: ReconnectRequest,
+): Promise<void> {
+  const addresses = changeAddresses(member.state, request, addressContext(options));
+  const remotes = request.remoteAddrs.map((text) => formatHostPort(parseRemote(text)));
+  await Promise.all(remotes.map((remote) => checkManager(remote, member.identity)));
+  await member.reconnect(addresses, remotes);
+}

@@ -1,0 +1,61 @@
+/**
+ * Decides how long to wait for workers that can't find their only manager, because its address has
+ * changed or is gone. Their silence says nothing about them, so their tasks are not replaced.
+ */
+import type { Instant } from "../../shared/clock.ts";
+import type { Node } from "../../shared/domain/objects.ts";
+import { goneMessage, hostOf } from "../ca/address-claim.ts";
+import type { ReadTx } from "../store/types.ts";
+import type { NodeUpdate } from "./node-writes.ts";
+
+export type Wait = NonNullable<NodeUpdate["state"]> & { readonly awaitedUntilMs: Instant };
+
+/** The operator must visit each worker. */
+const AFTER_MOVE_MS = 3_600_000;
+/** The wait is renewed while the address is gone. */
+const WHILE_GONE_MS = 120_000;
+const MOVED = "the only manager has moved";
+
+/**
+ * The wait for all other nodes, if this manager leads at another address than it had.
+ * @param advertiseAddr this manager's host:port
+ */
+export function waitAfterMove(
+  tx: ReadTx,
+  own: Node | undefined,
+  advertiseAddr: string | undefined,
+  now: Instant,
+): Wait | undefined {
+  const before = onlyManagersAddr(tx, own);
+  if (before === undefined || advertiseAddr === undefined || before === advertiseAddr) return;
+  const until = now + AFTER_MOVE_MS;
+  const step = `run \`skep reconnect ${advertiseAddr}\` on this node`;
+  const deadline = `down if it is not back by ${new Date(until).toISOString()}`;
+  return wait(`${MOVED}: ${step}; ${deadline}`, now, until);
+}
+
+/** Undefined if the node, whose time is up, counts as down. */
+export function furtherWait(
+  tx: ReadTx,
+  own: Node | undefined,
+  node: Node | undefined,
+  now: Instant,
+): Wait | undefined {
+  if (node === undefined || node.id === own?.id) return undefined;
+  const { status, awaitedUntilMs = now } = node;
+  if (status.message.startsWith(MOVED) && awaitedUntilMs > now) {
+    return wait(status.message, now, awaitedUntilMs);
+  }
+  const addr = onlyManagersAddr(tx, own);
+  if (addr === undefined || !own?.status.message.includes(goneMessage(hostOf(addr)))) return;
+  return wait(`the only manager has lost its address ${hostOf(addr)}`, now, now + WHILE_GONE_MS);
+}
+
+/** By the store, since after `--force-new-cluster` the lost managers' tasks must be replaced. */
+function onlyManagersAddr(tx: ReadTx, own: Node | undefined): string | undefined {
+  return tx.by("node", "role", "manager").length === 1 ? own?.manager?.addr : undefined;
+}
+
+function wait(message: string, at: Instant, awaitedUntilMs: Instant): Wait {
+  return { state: "disconnected", message, at, awaitedUntilMs };
+}
