@@ -5,8 +5,8 @@
 import type { Clock, Timer } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
-import type { InterfaceAddress } from "./addresses.ts";
-import { type Followed, followAddresses } from "./follow-addresses.ts";
+import { ADDRESS_NAMES, type InterfaceAddress } from "./addresses.ts";
+import { type Followed, followAddresses, hostIn } from "./follow-addresses.ts";
 import type { StoredAddresses } from "./phase.ts";
 
 export interface AddressWatchOptions {
@@ -23,6 +23,8 @@ const MS_AN_ADDRESS = 10;
 export class AddressWatch {
   readonly #options: AddressWatchOptions;
   #current: Followed;
+  /** At the last look. */
+  #found: readonly InterfaceAddress[];
   #onChange: (before: Followed) => void = () => {};
   #timer: Timer | undefined;
   /** The last look missed an address for the first time. */
@@ -30,7 +32,8 @@ export class AddressWatch {
 
   constructor(options: AddressWatchOptions, stored: StoredAddresses) {
     this.#options = options;
-    this.#current = followAddresses(stored, options.interfaces(), options.defaultAdvertiseAddr);
+    this.#found = options.interfaces();
+    this.#current = followAddresses(stored, this.#found, options.defaultAdvertiseAddr);
   }
 
   get current(): Followed {
@@ -68,12 +71,22 @@ export class AddressWatch {
       return;
     }
     this.#lookAfter(LOOK_MS + MS_AN_ADDRESS * found.length);
-    const { addresses, gone } = this.#current;
-    const next = followAddresses(addresses, found, defaultAdvertiseAddr);
+    const next = followAddresses(this.#current.addresses, found, defaultAdvertiseAddr);
     // A DHCP client may take an address away and add it again, so a loss counts at the second look.
-    const isLoss = next.gone.some((name) => !gone.includes(name));
+    const isLoss = this.#isLoss(next);
+    this.#found = found;
     this.#isInDoubt = isLoss && !this.#isInDoubt;
     if (!this.#isInDoubt) this.#adopt(next);
+  }
+
+  /** True if an address has left, and no new one has come in its place. */
+  #isLoss(next: Followed): boolean {
+    const { addresses, gone } = this.#current;
+    return ADDRESS_NAMES.some((name) => {
+      const host = hostIn(next.addresses, name);
+      if (host === hostIn(addresses, name)) return next.gone.includes(name) && !gone.includes(name);
+      return this.#found.some(({ address }) => address === host);
+    });
   }
 
   #adopt(next: Followed): void {

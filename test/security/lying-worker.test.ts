@@ -2,16 +2,18 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import {
   controlService,
+  nodeCaService,
   resourceAllocatorService,
   taskStreamsService,
 } from "../../proto/gen/services.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
+import { createSigningRequest } from "../../shared/node/pki.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 import { dialAs, stolenIdentity } from "./attacker.ts";
 import { stateIsFollowed } from "./node-state.ts";
-import { heardBy, type PosingAgent, poseAsAgent } from "./posing-agent.ts";
+import { HONEST, heardBy, type PosingAgent, poseAsAgent } from "./posing-agent.ts";
 
 const SOON_MS = 15_000;
 
@@ -187,6 +189,83 @@ describe("a worker that lies", () => {
     await shows("{{.Status.State}} {{.Status.Message}}", new RegExp(`^down ${field}`));
     expect(manager.log()).toContain(field);
     await othersAreHeard();
+  });
+
+  describe("about its address", () => {
+    const STATUS = "{{.Status.State}} {{.Status.Addr}} {{.Status.Message}}";
+    const statusOf = ({ name }: TestNode): Promise<string> =>
+      manager.dockerOk("node", "inspect", "--format", STATUS, name);
+    const isRefused = ({ plan: { address } }: TestNode): Promise<unknown> =>
+      shows(STATUS, new RegExp(`^ready 127.0.0.1 advertise_addr: ${address} is the address of`));
+    /** The task of the service `reached` is in the balance, at its node's address. */
+    const isReached = async (victim: TestNode): Promise<void> => {
+      const { address } = victim.plan;
+      expect(await statusOf(victim)).toBe(`ready ${address}`);
+      await eventually("the task answers through the manager", SOON_MS, async () => {
+        const answer = await fetch(`http://${manager.plan.address}:18070/`);
+        return (await answer.text()) === "reached";
+      });
+    };
+
+    beforeAll(async () => {
+      const server = "require('http').createServer((_, out) => out.end('reached'))";
+      await manager.dockerOk(
+        ...["service", "create", "--detach", "--name", "reached", "--publish", "18070:80"],
+        ...["--constraint", "node.hostname==worker-1", "host", process.execPath],
+        ...["-e", `${server}.listen(process.env.PORT)`],
+      );
+    });
+    afterAll(() => manager.dockerOk("service", "rm", "reached"));
+
+    test.each(["worker-1", "manager-1"])("does not get that of %s", async (name) => {
+      const victim = cluster.named(name);
+      const agent = pose({ networkHostSecret: "mine/1" }, { advertiseAddr: victim.plan.address });
+      await isRefused(victim);
+      // A new description must not clear the refusal.
+      agent.say({ description: { ...HONEST, networkHostSecret: "mine/1", engineVersion: name } });
+      await shows("{{.Description.Engine.EngineVersion}}", new RegExp(name));
+      await isRefused(victim);
+      expect(await statusOf(victim)).toBe(`ready ${victim.plan.address}`);
+      await isReached(cluster.named("worker-1"));
+    });
+
+    test("takes only itself out of the balance by saying that an address is gone", async () => {
+      const victim = cluster.named("worker-1");
+      const hello = { advertiseAddr: victim.plan.address, addressGone: true };
+      pose({ networkHostSecret: "mine/1" }, hello);
+      await shows(STATUS, /^ready 127.0.0.1 advertise_addr: .* is gone/);
+      await isReached(victim);
+    });
+
+    test("does not get that of a node that is briefly down", async () => {
+      const victim = cluster.named("worker-1");
+      await victim.crash();
+      await eventually("worker-1 is down", SOON_MS, async () =>
+        /^down/.test(await statusOf(victim)),
+      );
+      pose(
+        { networkHostSecret: "mine/1" },
+        { advertiseAddr: victim.plan.address, description: null },
+      );
+      await isRefused(victim);
+      await victim.start();
+      await eventually("worker-1 is back", SOON_MS, async () =>
+        /^ready/.test(await statusOf(victim)),
+      );
+      await isReached(victim);
+    });
+
+    test("does not get another node's by joining with it", async () => {
+      const { address } = cluster.named("worker-1").plan;
+      const token = await manager.dockerOk("swarm", "join-token", "-q", "worker");
+      const csrPem = Buffer.from((await createSigningRequest()).csrPem);
+      const request = { csrPem, token, addr: address, hostname: "newcomer" };
+      await channel.call(nodeCaService.issueNodeCertificate, request);
+      const shown = ["node", "inspect", "--format", "{{.Status.Addr}}", "newcomer"];
+      expect(await manager.dockerOk(...shown)).toBe("127.0.0.1");
+      await manager.dockerOk("node", "rm", "--force", "newcomer");
+      await expect(channel.call(nodeCaService.getDataPath, {})).rejects.toThrow("join token");
+    });
   });
 
   test("cannot make Prometheus scrape other machines", async () => {

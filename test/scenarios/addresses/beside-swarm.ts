@@ -55,7 +55,7 @@ export function besideSwarm(site: Site): void {
     const tasksMeet = async (service: string): Promise<void> => {
       const script =
         `for one in $(nslookup -type=a tasks.${service}. | sed -n 's/^Address: //p'); do ` +
-        "timeout 2 wget -qO /dev/null http://$one/ && echo answers; done";
+        "timeout 2 wget -qO /dev/null http://$one:8080/ && echo answers; done";
       for (const host of pair()) {
         const container = await site.container(host, service);
         await eventually(`${service} on ${host.name} reaches both tasks`, WAIT_MS, async () => {
@@ -120,7 +120,7 @@ export function besideSwarm(site: Site): void {
         await worker.dockerOk("swarm", ...joining, ...flagsAfter("this command", refusal));
 
         await manager.dockerOk("network", "create", "-d", "overlay", "--opt", "encrypted", "ours");
-        const flags = ["--mode", "global", "--network", "ours", "--publish", `${PORT}:80`];
+        const flags = ["--mode", "global", "--network", "ours", "--publish", `${PORT}:8080`];
         await createServer(site, "new", ...flags);
         await tasksMeet("new");
         const answers = new Set<string>();

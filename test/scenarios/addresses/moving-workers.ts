@@ -60,8 +60,12 @@ export function movingWorkers(site: Site): void {
 
       // A service's only task stays, for the containers beside it.
       const beside = await site.container(worker, "web");
-      expect((await site.exec(worker, beside, "wget -qO- http://only/")).stdout).toBe("host-2\n");
-      expect((await site.exec(manager, web, "wget -qO- http://only/")).stderr).toContain("refused");
+      expect((await site.exec(worker, beside, "wget -qO- http://only:8080/")).stdout).toBe(
+        "host-2\n",
+      );
+      expect((await site.exec(manager, web, "wget -qO- http://only:8080/")).stderr).toContain(
+        "refused",
+      );
       await createServer(site, "later", ...on(worker), "--network", "moving");
       await createServer(site, "plain", ...on(worker));
       await site.running("plain", 1);
@@ -141,7 +145,7 @@ export function movingWorkers(site: Site): void {
       await site.running("back", 1);
       const web = await site.container(manager, "web");
       await eventually("the worker's task answers", WAIT_MS, async () => {
-        const { stdout } = await site.exec(manager, web, "timeout 2 wget -qO- http://back/");
+        const { stdout } = await site.exec(manager, web, "timeout 2 wget -qO- http://back:8080/");
         return stdout === "host-2\n";
       });
     });

@@ -10,7 +10,7 @@ export const PORT = 8070;
 /** Each of three tasks gets several. */
 const REQUESTS = 9;
 /** Serves its node's name. */
-const SERVER = 'mkdir /www2; echo "$NODE" >/www2/index.html; exec httpd -f -p 80 -h /www2';
+const SERVER = 'mkdir /www2; echo "$NODE" >/www2/index.html; exec httpd -f -p 8080 -h /www2';
 
 /** An address of the hosts' network that no host starts with. */
 export function spare(number: number): string {
@@ -58,7 +58,7 @@ export function createServer(
 /** Starts `web` on every host, with a published port and on the network `moving`. */
 export async function startWeb(site: Site, ...networkFlags: readonly string[]): Promise<void> {
   await site.manager.dockerOk("network", "create", "-d", "overlay", ...networkFlags, "moving");
-  const flags = ["--replicas", "3", "--network", "moving", "--publish", `${PORT}:80`];
+  const flags = ["--replicas", "3", "--network", "moving", "--publish", `${PORT}:8080`];
   await createServer(site, "web", ...flags);
   await site.running("web", 3);
 }
@@ -83,7 +83,7 @@ export async function servedBy(site: Site, via: Host, hosts: readonly Host[]): P
   await eventually(`${names.join(", ")} serve`, WAIT_MS, async () => {
     const mesh = await via.runOk("sh", "-c", repeat(`curl -sf -m 1 http://127.0.0.1:${PORT}/`));
     expect(mesh.split("\n"), "mesh").toEqual(names);
-    const virtual = await site.exec(via, container, repeat("timeout 2 wget -qO- http://web/"));
+    const virtual = await site.exec(via, container, repeat("timeout 2 wget -qO- http://web:8080/"));
     expect(virtual.stdout.trim().split("\n"), "virtual address").toEqual(names);
     return true;
   });
