@@ -1,7 +1,7 @@
 /**
  * The filters that decide whether a task may run on a node. Each is one entry of FILTERS: what a
  * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
- * `runtime`, `address`, `encryption` and `level` are Skep's own.
+ * `runtime`, `networks`, `address`, `encryption` and `level` are Skep's own.
  */
 import {
   type Constraint,
@@ -36,8 +36,6 @@ export interface Context {
   readonly networkDrivers: readonly string[];
   /** At least one of its networks is. */
   readonly encrypted: boolean;
-  /** True if the task is on a network of the cluster, such as the ingress network. */
-  readonly overlay: boolean;
 }
 
 export interface Filter<Demand> {
@@ -145,8 +143,16 @@ const FILTERS: readonly AnyFilter[] = [
       wanted === "process" ? "it runs only containers" : "it has no container engine",
   }),
   filter<true>({
+    name: "networks",
+    demand: (_spec, { networkDrivers }) => (networkDrivers.includes("overlay") ? true : undefined),
+    refuses: (_wanted, { node: { description } }) =>
+      description?.runtime === "docker" && description.networkHost === undefined,
+    phrase: (nodes) => `cluster networks are unavailable on ${nodes}`,
+    detail: () => "it has no cluster networks: `docker info` on that node says why",
+  }),
+  filter<true>({
     name: "address",
-    demand: (_spec, { overlay }) => (overlay ? true : undefined),
+    demand: (_spec, { networkDrivers }) => (networkDrivers.includes("overlay") ? true : undefined),
     refuses: (_wanted, { node }) => lacksAddress(node),
     phrase: (nodes) => `no address for the cluster's networks on ${nodes}`,
     detail: (_wanted, { node }) => `other nodes can't reach it (${node.status.message})`,

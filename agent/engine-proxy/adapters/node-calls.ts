@@ -186,7 +186,7 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : [];
   const warnings = [
     ...known,
-    ...(parts.warnings ?? []),
+    ...(parts.warnings?.() ?? []),
     ...(status.addressProblem === undefined ? [] : [`WARNING: ${status.addressProblem}`]),
     ...(Array.isArray(ofSwarm) ? ofSwarm : []),
   ];
