@@ -96,7 +96,7 @@ function registerUpdates(node: Command, context: CliContext): void {
 function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions): OutputRow {
   // Scripts need the bare id.
   const forPeople = format === undefined && quiet !== true;
-  const isCutOff = node.Status.Message?.startsWith("advertise_addr: ") === true;
+  const isCutOff = node.Status.Message?.includes("advertise_addr: ") === true;
   return {
     ID: isSelf && forPeople ? `${node.ID} *` : node.ID,
     Hostname: node.Description?.Hostname ?? "",
