@@ -138,8 +138,13 @@ export function movingWorkers(site: Site): void {
     });
 
     test.runIf(LONG)("follows its data path's device across a reboot", async () => {
-      const { manager, worker } = site;
-      await worker.reboot();
+      const { manager, worker, guarded } = site;
+      worker.powerOff();
+      // Meanwhile another node gets the address.
+      await lease(guarded, spare(62));
+      await isReadyAt(manager, guarded, spare(62));
+      await servedBy(site, manager, [manager, guarded]);
+      await worker.powerOn();
       await isReadyAt(manager, worker, worker.address);
       await createServer(site, "back", ...on(worker), "--network", "moving");
       await site.running("back", 1);

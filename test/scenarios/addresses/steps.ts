@@ -4,9 +4,10 @@ import { WEB_IMAGE } from "../../lib/engine.ts";
 import { ROUTER_ADDRESS } from "../../lib/hosts/lan.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
-import { type Site, WAIT_MS } from "../site.ts";
+import type { Site } from "../site.ts";
 
 export const PORT = 8070;
+const SOON_MS = 12_000;
 /** Each of three tasks gets several. */
 const REQUESTS = 9;
 /** Serves its node's name. */
@@ -35,7 +36,7 @@ export function inspect(asked: Host, host: Host, format: string): Promise<string
 }
 
 export async function shows(asked: Host, host: Host, format: string, text: RegExp): Promise<void> {
-  await eventually(`${host.name} shows ${text}`, WAIT_MS, async () => {
+  await eventually(`${host.name} shows ${text}`, SOON_MS, async () => {
     expect(await inspect(asked, host, format)).toMatch(text);
     return true;
   });
@@ -80,7 +81,7 @@ export async function servedBy(site: Site, via: Host, hosts: readonly Host[]): P
   const repeat = (command: string): string =>
     `for i in $(seq ${REQUESTS}); do ${command} || { echo lost; break; }; done | sort -u`;
   const container = await site.container(via, "web");
-  await eventually(`${names.join(", ")} serve`, WAIT_MS, async () => {
+  await eventually(`${names.join(", ")} serve through ${via.name}`, SOON_MS, async () => {
     const mesh = await via.runOk("sh", "-c", repeat(`curl -sf -m 1 http://127.0.0.1:${PORT}/`));
     expect(mesh.split("\n"), "mesh").toEqual(names);
     const virtual = await site.exec(via, container, repeat("timeout 2 wget -qO- http://web:8080/"));
