@@ -4,6 +4,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { inPlaceWarnings } from "../orchestrator/slot-in-place.ts";
 import type { ReadTx } from "../store/types.ts";
 import { volumeWarnings } from "../volumes/warnings.ts";
+import { checkApiAccess } from "./api-rules.ts";
 import { ignoredOptionWarnings } from "./ignored-options.ts";
 import { labelWarnings } from "./label-rules.ts";
 import { portWarnings } from "./port-rules.ts";
@@ -24,6 +25,7 @@ export type ServiceCheck = (
 
 export const checkService: ServiceCheck = (tx, spec, stored) => {
   checkReferences(tx, spec);
+  checkApiAccess(spec, stored?.spec);
   checkPorts(tx, spec, stored?.id);
   const warnings = [
     ...volumeWarnings(tx, spec, stored),

@@ -1,6 +1,7 @@
 /** Turns facts about this node's networks into findings in words. */
 import type { NameServerStatus, NetworkDiagnosis } from "../network.ts";
 import { type AskedFact, containerFindings } from "./containers.ts";
+import { type SwarmFacts, swarmFinding } from "./docker-swarm.ts";
 import { type EncryptionFacts, encryptionFindings } from "./encryption.ts";
 import { type Finding, foundBy, ok, problem, warning } from "./finding.ts";
 
@@ -45,6 +46,10 @@ export interface DoctorFacts
   extends Required<Omit<NetworkDiagnosis, "names" | "encryption" | "containers">> {
   readonly runtime: string;
   readonly nodeAddr: string;
+  /** Set while an address of this node is gone. */
+  readonly addressProblem?: string;
+  /** Set if the engine is in a Docker Swarm; a text says why the engine can't tell. */
+  readonly swarm?: SwarmFacts | string | undefined;
   readonly dataPathPort: number;
   readonly kernel: KernelFacts | undefined;
   readonly managers: readonly { readonly addr: string; readonly reason: string }[];
@@ -66,6 +71,17 @@ const VXLAN_BYTES = 50;
 const WIREGUARD_BYTES = 130;
 
 export function findingsOf(facts: DoctorFacts): readonly Finding[] {
+  const { addressProblem = "", swarm } = facts;
+  return [
+    ...foundBy([
+      addressProblem !== "" && problem("address", addressProblem),
+      swarm !== undefined && swarmFinding(swarm),
+    ]),
+    ...clusterFindings(facts),
+  ];
+}
+
+function clusterFindings(facts: DoctorFacts): readonly Finding[] {
   if (facts.lacking !== "") {
     return [
       problem("node", `cluster networks are unavailable on this node: ${facts.lacking}`),
@@ -92,7 +108,7 @@ export function findingsOf(facts: DoctorFacts): readonly Finding[] {
 }
 
 function kernelFindings(
-  { nodeAddr, asked }: DoctorFacts,
+  { nodeAddr, asked, addressProblem = "" }: DoctorFacts,
   { vxlan, nft, nftBridge, ipForward, bridgeFilter, underlay, networks, blocking }: KernelFacts,
 ): readonly Finding[] {
   const findings = foundBy([
@@ -121,6 +137,7 @@ function kernelFindings(
     ...(findings.length > 0 ? findings : [ok("kernel", "VXLAN, nftables and forwarding work")]),
     ...foundBy([
       underlay === undefined &&
+        addressProblem === "" &&
         warning(
           "address",
           `no device has this node's address ${nodeAddr}: behind NAT, packets of overlays do not ` +
