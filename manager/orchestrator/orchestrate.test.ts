@@ -97,6 +97,21 @@ describe("restarts", () => {
     expect(model.wanted("s")).toEqual(["1:running@1"]);
   });
 
+  test.each([
+    ["that waited for a taken port is replaced at once", 5_000, "running"],
+    ["that did not wait for it is replaced after the delay", 0, "ready"],
+  ])("a task %s", async (_, waitedMs, desired) => {
+    const model = await cluster();
+    await model.createService("s", policy({ Delay: 5 * SECOND }));
+    await model.step(waitedMs);
+    const err = "failed to bind host port for 0.0.0.0:80: address already in use";
+    const status = { state: "failed", timestampMs: 0, message: "starting", err } as const;
+    const tasks = model.tasks("s");
+    await model.store.update((tx) => tasks.map((task) => tx.update("task", { ...task, status })));
+    await model.clock.advance(0);
+    expect(model.tasks("s").at(-1)?.desiredState).toBe(desired);
+  });
+
   const ended: readonly [string, object, "failed" | "complete", number][] = [
     ["none never restarts", { Condition: "none" }, "failed", 1],
     ["on-failure ignores success", { Condition: "on-failure", Delay: 0 }, "complete", 1],

@@ -52,6 +52,7 @@ const ALL = ["task-11", "task-12", "task-13"];
 const isSkipped = unavailable("ip", "nft", "mmdebstrap");
 describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => {
   const sandbox = new Sandbox();
+  let nft: string;
   let client: Station;
   let containers: readonly Container[];
   let asker: Container;
@@ -79,6 +80,7 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
   beforeAll(async () => {
     const lan = new Lan(sandbox);
     const path = folderOf(sandbox, await command());
+    nft = `${path}/nft`;
     const machine = (number: number): Machine => {
       const station = new Station(sandbox, `host-${number}`, number);
       lan.attach(station);
@@ -229,7 +231,7 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
       for (const sender of [from(), taskAt(12)]) {
         for (const sequence of [2 ** 30, 3 * 2 ** 30]) {
           const rule = `tcp flags psh numgen inc mod 1000 0 tcp sequence set ${sequence}`;
-          await whileRule(sender, "output priority -400", rule, async () =>
+          await whileRule(nft, sender, "output priority -400", rule, async () =>
             expect(await works()).toBe(true),
           );
         }
@@ -240,9 +242,9 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     test("may have the client port of one whose task has vanished", async () => {
       const ended = hold(from(), address(), ECHO_PORT, sourcePort + 2);
       expect(await ended()).toBe(true);
-      await whileRule(taskAt(12), "input priority 0", "drop", async () => {
+      await whileRule(nft, taskAt(12), "input priority 0", "drop", async () => {
         const close = () => from().runOk("ss", "--kill", `sport = :${sourcePort + 2}`);
-        await whileRule(from(), "output priority -400", "tcp flags rst drop", close);
+        await whileRule(nft, from(), "output priority -400", "tcp flags rst drop", close);
         await tellTask(13);
         const works = hold(from(), address(), ECHO_PORT, sourcePort + 2);
         expect([await works(), await works()]).toEqual([true, true]);

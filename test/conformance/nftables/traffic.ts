@@ -108,18 +108,22 @@ export async function ask(
     .map((line) => JSON.parse(line) as Answer);
 }
 
-/** Runs `action` while the station has one more nftables rule. */
+/**
+ * Runs `action` while the station has one more nftables rule.
+ * @param nft the version that wrote the station's tables, since an older one may crash on them
+ */
 export async function whileRule(
+  nft: string,
   station: Station,
   hook: string,
   rule: string,
   action: () => Promise<unknown>,
 ): Promise<void> {
   const chain = `chain fault { type filter hook ${hook}; ${rule}; }`;
-  await station.runOk("nft", `table inet fault { ${chain}; }`);
+  await station.runOk(nft, `table inet fault { ${chain}; }`);
   try {
     await action();
   } finally {
-    await station.runOk("nft", "delete table inet fault");
+    await station.runOk(nft, "delete table inet fault");
   }
 }

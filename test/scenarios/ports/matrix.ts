@@ -11,6 +11,7 @@ import {
   type Place,
   PROTOCOLS,
   publish,
+  runIn,
   STATES,
   server,
   taskOf,
@@ -116,7 +117,7 @@ export function matrix(site: Site): void {
     ]);
     if (host === undefined) return cells;
     if (place === host) return [...cells, ...cellsAt(host, "127.0.0.1")];
-    const [, gateway = ""] = /via (\S+)/.exec(await place.runOk("ip", "route", "show")) ?? [];
+    const [, gateway = ""] = /via (\S+)/.exec(await runIn(place, "ip", "route", "show")) ?? [];
     return [...cells, ...cellsAt(host, gateway)];
   }
 
@@ -176,9 +177,9 @@ export function matrix(site: Site): void {
       (state) => `net.netfilter.nf_conntrack_tcp_timeout_${state}`,
     );
     for (const place of [...hosts.nodes, ...(await Promise.all(tasks))]) {
-      const before = (await place.runOk("sysctl", ...names)).replaceAll(" ", "").split("\n");
-      onTestFinished(async () => void (await place.runOk("sysctl", "-w", ...before)));
-      await place.runOk("sysctl", "-w", ...names.map((name) => `${name}=1`));
+      const before = (await runIn(place, "sysctl", ...names)).replaceAll(" ", "").split("\n");
+      onTestFinished(async () => void (await runIn(place, "sysctl", "-w", ...before)));
+      await runIn(place, "sysctl", "-w", ...names.map((name) => `${name}=1`));
     }
     const lastsFiveDays = async (): Promise<void> => {
       const table = (): Promise<string> => worker.runOk("cat", "/proc/net/nf_conntrack");

@@ -1,5 +1,7 @@
 /** The server and the clients of these scenarios. They are the hosts' own Node.js. */
+import { runCommand } from "../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
+import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Host, Station } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type Site, WAIT_MS } from "../site.ts";
@@ -64,11 +66,20 @@ interface Question {
 }
 
 /** A network namespace to run commands in. */
-export type Place = Pick<Host | Station, "runOk">;
+export type Place = Pick<Host | Station, "enter">;
+
+/** Longer than a connection rests. */
+const RUN_BOUND_MS = 200_000;
+
+export async function runIn({ enter }: Place, ...words: readonly string[]): Promise<string> {
+  const [nsenter = "", ...rest] = [...enter, ...words];
+  const result = await runCommand(nsenter, rest, { timeoutMs: RUN_BOUND_MS });
+  return outputOf(enter.join(" "), words.slice(0, 1), result);
+}
 
 export async function inside(host: Host, container: string): Promise<Place> {
   const pid = await host.engine("inspect", "--format", "{{.State.Pid}}", container);
-  return { runOk: (...words) => host.runOk("nsenter", "--target", pid, "--net", ...words) };
+  return { enter: [...host.enter, "nsenter", "--target", pid, "--net"] };
 }
 
 export async function taskOf(site: Site, host: Host, service: string): Promise<Place> {
@@ -82,7 +93,7 @@ async function ask(
   boundMs = 8_000,
 ): Promise<readonly string[]> {
   const words = ["-e", CLIENT, JSON.stringify(questions), String(boundMs)];
-  return JSON.parse(await from.runOk(process.execPath, ...words)) as readonly string[];
+  return JSON.parse(await runIn(from, process.execPath, ...words)) as readonly string[];
 }
 
 export interface Cell extends Question {
