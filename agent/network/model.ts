@@ -66,6 +66,14 @@ export interface NetworkMember {
   readonly aliases: readonly string[];
   /** SERVICE.SLOT.TASK_ID */
   readonly taskName: string;
+  /** Empty unless the task's spec sets one. */
+  readonly hostname: string;
+  /** The host name contains what the task's node says of itself. */
+  readonly hostnameFromNode: boolean;
+  /** The short form. Empty until the task runs. */
+  readonly containerId: string;
+  /** About to stop. A member that is neither ready nor leaving is starting. */
+  readonly leaving: boolean;
   /** Running, healthy and not stopping: gets new connections. */
   readonly ready: boolean;
   /** The node's address, for a task on its host's network. */
@@ -220,9 +228,12 @@ export class NetworkModel {
     return this.#membersByTask.get(taskId);
   }
 
+  tasksOf(serviceId: ServiceId, networkId: NetworkId): readonly NetworkMember[] {
+    return [...this.#membersByService.get(`${serviceId}/${networkId}`)];
+  }
+
   backends(serviceId: ServiceId, networkId: NetworkId): readonly NetworkMember[] {
-    const members = this.#membersByService.get(`${serviceId}/${networkId}`);
-    return [...members].filter(({ ready }) => ready);
+    return this.tasksOf(serviceId, networkId).filter(({ ready }) => ready);
   }
 
   services(): Iterable<NetworkService> {

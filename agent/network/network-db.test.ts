@@ -43,6 +43,10 @@ function member(n: number, ready = true): NetworkMember {
     aliases: [],
     taskName: `web.${n}.t${n}`,
     ready,
+    hostname: "",
+    hostnameFromNode: false,
+    containerId: "",
+    leaving: false,
     hostAddr: "",
     hostPorts: [],
   };

@@ -61,7 +61,11 @@ export const RULES: Rules = {
   },
   // Pieces of 256 KB. The handler accepts only the node of the task.
   taskStreamsService: { open: node(1 * MB) },
-  resourceAllocatorService: { attachNetwork: node(16 * KB), detachNetwork: node(1 * KB) },
+  resourceAllocatorService: {
+    attachNetwork: node(16 * KB),
+    detachNetwork: node(1 * KB),
+    nameAttachment: node(16 * KB),
+  },
   // The names of 100 objects that differ, or of some thousand ranges of ids.
   consistencyService: { examine: manager(2 * MB), repair: manager(16 * KB) },
   raftService: { join: manager(4 * KB) },

@@ -4,6 +4,7 @@ import type { Network, Task } from "../../shared/domain/objects.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { contains, parseCidr, parseIp } from "../../shared/ip.ts";
+import { isSame } from "../is-same.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
@@ -91,10 +92,25 @@ function attachable(tx: ReadTx, { network: target, addresses }: AttachRequest): 
 }
 
 export function detachContainer(tx: WriteTx, id: TaskId, nodeId: NodeId): void {
+  if (attachmentOf(tx, id, nodeId) !== undefined) tx.remove("task", id);
+}
+
+/** Replaces the names that lead to an attached container. */
+export function nameContainer(
+  tx: WriteTx,
+  id: TaskId,
+  nodeId: NodeId,
+  aliases: readonly string[],
+): void {
+  const task = attachmentOf(tx, id, nodeId);
+  if (task === undefined || task.networks.every((one) => isSame(one.aliases, aliases))) return;
+  tx.update("task", { ...task, networks: task.networks.map((one) => ({ ...one, aliases })) });
+}
+
+function attachmentOf(tx: ReadTx, id: TaskId, nodeId: NodeId): Task | undefined {
   const task = tx.get("task", id);
-  if (task === undefined) return;
-  if (!isNetworkAttachment(task) || task.nodeId !== nodeId) {
+  if (task !== undefined && (!isNetworkAttachment(task) || task.nodeId !== nodeId)) {
     refuse("", `task ${id} is not an attachment of node ${nodeId}`, "PERMISSION_DENIED");
   }
-  tx.remove("task", id);
+  return task;
 }

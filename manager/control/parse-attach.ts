@@ -43,7 +43,7 @@ function parseAddresses(texts: readonly string[]): readonly string[] {
 }
 
 /** Drops names that DNS can't resolve. */
-function parseAliases(texts: readonly string[]): readonly string[] {
+export function parseAliases(texts: readonly string[]): readonly string[] {
   const length = texts.reduce((sum, text) => sum + text.length, 0);
   if (texts.length > MAX_ALIASES || length > MAX_ALIAS_TEXT) {
     refuse(

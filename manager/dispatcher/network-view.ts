@@ -19,6 +19,7 @@ import { isSame } from "../is-same.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
+import { MemberNames } from "./member-names.ts";
 import { NetworkCursor, type NetworkRows } from "./network-cursor.ts";
 import { attachmentsOf, networkHostOf, sameNode, samePlace } from "./network-nodes.ts";
 import {
@@ -74,6 +75,7 @@ export class NetworkView {
   /** Only placed tasks with networks. */
   readonly #tasks = new Map<TaskId, Task>();
   readonly #tasksByNode = new SetMap<NodeId, TaskId>();
+  readonly #names = new MemberNames();
   readonly #serving = new ServingTasks();
   /** Of tasks that are about to stop. */
   readonly #drains = new Map<TaskId, Confirmation>();
@@ -91,6 +93,7 @@ export class NetworkView {
     tx.each("network", (network) => this.#putNetwork(network.id, network));
     tx.each("node", (node) => this.#putNode(node.id, node));
     tx.each("service", (service) => this.#putService(service.id, service));
+    tx.each("specRevision", (revision) => this.#names.put(revision.id, revision));
     tx.each("task", (task) => this.#putTask(task.id, task));
     this.#loading = false;
   }
@@ -108,6 +111,9 @@ export class NetworkView {
         return;
       case "network":
         this.#putNetwork((change.after ?? change.before).id, change.after);
+        return;
+      case "specRevision":
+        this.#names.put((change.after ?? change.before).id, change.after);
         return;
       case "cluster":
         if (change.after !== undefined) this.#putCluster(change.after);
@@ -247,12 +253,13 @@ export class NetworkView {
     }
     if (after === undefined) return;
     const ready = this.#serving.isReady(after);
+    const names = node && this.#names.of(after, node);
     for (const attachment of after.networks) {
       // A node without a network host is unreachable.
       const row =
         node === undefined || networkHostOf(node) === ""
           ? undefined
-          : memberRow(after, attachment, node, this.#addresses.of(node), ready);
+          : { ...memberRow(after, attachment, node, this.#addresses.of(node), ready), ...names };
       this.#setMember(attachment.networkId, memberIdOf(id, attachment.networkId), row);
     }
   }

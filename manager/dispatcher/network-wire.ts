@@ -41,9 +41,12 @@ export function isPlaced(task: Task): boolean {
   );
 }
 
-export function isLeaving({ status, desiredState }: Task): boolean {
-  const unwanted = desiredState === "shutdown" || desiredState === "remove";
-  return status.state === "running" && (unwanted || status.withdrawn === true);
+export function isUnwanted({ status, desiredState }: Task): boolean {
+  return desiredState === "shutdown" || desiredState === "remove" || status.withdrawn === true;
+}
+
+export function isLeaving(task: Task): boolean {
+  return task.status.state === "running" && isUnwanted(task);
 }
 
 /** @param ready whether the task may get new connections */

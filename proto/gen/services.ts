@@ -68,9 +68,11 @@ export const raftService: {
 export const resourceAllocatorService: {
   readonly attachNetwork: Method<skep.v1.AttachNetworkRequest.$Properties, skep.v1.AttachNetworkResponse.$Properties>;
   readonly detachNetwork: Method<skep.v1.DetachNetworkRequest.$Properties, skep.v1.DetachNetworkResponse.$Properties>;
+  readonly nameAttachment: Method<skep.v1.NameAttachmentRequest.$Properties, skep.v1.NameAttachmentResponse.$Properties>;
 } = {
   attachNetwork: method("/skep.v1.ResourceAllocator/AttachNetwork", skep.v1.AttachNetworkRequest, skep.v1.AttachNetworkResponse, false, false),
   detachNetwork: method("/skep.v1.ResourceAllocator/DetachNetwork", skep.v1.DetachNetworkRequest, skep.v1.DetachNetworkResponse, false, false),
+  nameAttachment: method("/skep.v1.ResourceAllocator/NameAttachment", skep.v1.NameAttachmentRequest, skep.v1.NameAttachmentResponse, false, false),
 };
 
 export const taskStreamsService: {

@@ -169,6 +169,80 @@ export namespace skep {
             type $Shape = skep.v1.DetachNetworkResponse.$Properties;
         }
 
+        interface INameAttachmentRequest extends skep.v1.NameAttachmentRequest.$Properties {
+        }
+
+        class NameAttachmentRequest {
+
+            constructor(properties?: skep.v1.NameAttachmentRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            taskId: string;
+
+            nodeId: string;
+
+            aliases: string[];
+
+            static create(properties: skep.v1.NameAttachmentRequest.$Shape): skep.v1.NameAttachmentRequest & skep.v1.NameAttachmentRequest.$Shape;
+            static create(properties?: skep.v1.NameAttachmentRequest.$Properties): skep.v1.NameAttachmentRequest;
+
+            static encode(message: skep.v1.NameAttachmentRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NameAttachmentRequest & skep.v1.NameAttachmentRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace NameAttachmentRequest {
+
+            interface $Properties {
+
+                taskId?: (string|null);
+
+                nodeId?: (string|null);
+
+                aliases?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.NameAttachmentRequest.$Properties;
+        }
+
+        interface INameAttachmentResponse extends skep.v1.NameAttachmentResponse.$Properties {
+        }
+
+        class NameAttachmentResponse {
+
+            constructor(properties?: skep.v1.NameAttachmentResponse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            static create(properties: skep.v1.NameAttachmentResponse.$Shape): skep.v1.NameAttachmentResponse & skep.v1.NameAttachmentResponse.$Shape;
+            static create(properties?: skep.v1.NameAttachmentResponse.$Properties): skep.v1.NameAttachmentResponse;
+
+            static encode(message: skep.v1.NameAttachmentResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NameAttachmentResponse & skep.v1.NameAttachmentResponse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace NameAttachmentResponse {
+
+            interface $Properties {
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.NameAttachmentResponse.$Properties;
+        }
+
         interface IMeta extends skep.v1.Meta.$Properties {
         }
 
@@ -5513,6 +5587,14 @@ export namespace skep {
 
             hostPorts: skep.v1.PortConfig.$Properties[];
 
+            hostname: string;
+
+            hostnameFromNode: boolean;
+
+            containerId: string;
+
+            leaving: boolean;
+
             static create(properties: skep.v1.NetworkMember.$Shape): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
             static create(properties?: skep.v1.NetworkMember.$Properties): skep.v1.NetworkMember;
 
@@ -5552,6 +5634,14 @@ export namespace skep {
                 hostAddr?: (string|null);
 
                 hostPorts?: (skep.v1.PortConfig.$Properties[]|null);
+
+                hostname?: (string|null);
+
+                hostnameFromNode?: (boolean|null);
+
+                containerId?: (string|null);
+
+                leaving?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -58,6 +58,11 @@ export function expandSpec(spec: ServiceSpec, context: TemplateContext): Service
   });
 }
 
+/** @throws TemplateError */
+export function expandHostname(template: string, context: TemplateContext): string {
+  return expandTemplate(template, { dot: dotOf(context) });
+}
+
 /** Counts the `{{…}}` that `expandSpec` would expand. */
 export function countActions(spec: ServiceSpec): number {
   let actions = 0;

@@ -48,7 +48,7 @@ export class Tables {
   get tx(): ReadTx {
     const read = {
       all: (table: string) => this.rows[table as TableName]?.values() ?? [],
-      each: (table: TableName, visit: (row: Row) => void) => this.rows[table].forEach(visit),
+      each: (table: TableName, visit: (row: Row) => void) => this.rows[table]?.forEach(visit),
     };
     return read as unknown as ReadTx;
   }

@@ -110,6 +110,7 @@ const CALLS = [
   ["IssueNodeCertificateRequest", services.nodeCaService.issueNodeCertificate],
   ["AttachNetworkRequest", services.resourceAllocatorService.attachNetwork],
   ["DetachNetworkRequest", services.resourceAllocatorService.detachNetwork],
+  ["NameAttachmentRequest", services.resourceAllocatorService.nameAttachment],
   ["UpdateRequest", services.controlService.update],
 ] as const;
 

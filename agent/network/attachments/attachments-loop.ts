@@ -24,6 +24,7 @@ import { ReconcileLoop } from "../kernel/reconcile-loop.ts";
 import type { NetworkModel, OverlayNetwork } from "../model.ts";
 import type { Beside } from "../names/resolve.ts";
 import type { NodeNetwork } from "../network.ts";
+import { ContainerNames } from "./container-names-driver.ts";
 import { LocalNames } from "./local-names-driver.ts";
 import { type ListedContainer, matchAttachments } from "./plan-attachments.ts";
 
@@ -75,12 +76,16 @@ const LOOK_EVERY_MS = 30_000;
 /** An engine that dies during a request may still create the container. */
 const MISSING_MS = 5_000;
 const BACKOFF_MS = 1_000;
-const EVENTS = { container: ["start", "die", "destroy"], network: ["connect", "disconnect"] };
+const EVENTS = {
+  container: ["start", "die", "destroy", "rename"],
+  network: ["connect", "disconnect"],
+};
 
 export class Attachments {
   readonly #options: AttachmentsOptions;
   readonly #passes: ReconcileLoop;
   readonly #names: LocalNames;
+  readonly #ownNames: ContainerNames;
   readonly #known = new Map<TaskId, Known>();
   #timer: Timer | undefined;
   #lastError = "";
@@ -88,6 +93,10 @@ export class Attachments {
   constructor(options: AttachmentsOptions) {
     this.#options = options;
     this.#names = new LocalNames(options.client);
+    this.#ownNames = new ContainerNames({
+      ...options,
+      tell: (taskId, aliases, signal) => this.#name(taskId, aliases, signal),
+    });
     this.#passes = new ReconcileLoop({
       pass: async (_look, signal) => {
         await this.#pass(signal);
@@ -162,6 +171,14 @@ export class Attachments {
     const options = { signal, timeoutMs: DETACH_MS };
     return this.#atManager((channel) =>
       channel.call(resourceAllocatorService.detachNetwork, request, options),
+    );
+  }
+
+  #name(taskId: TaskId, aliases: readonly string[], signal: AbortSignal): Promise<unknown> {
+    const request = { taskId, nodeId: this.#options.membership.nodeId, aliases: [...aliases] };
+    const options = { signal, timeoutMs: DETACH_MS };
+    return this.#atManager((channel) =>
+      channel.call(resourceAllocatorService.nameAttachment, request, options),
     );
   }
 
@@ -241,6 +258,7 @@ export class Attachments {
       this.#besideIs(taskId, { tasks, local: await this.#names.of(container, all, signal) });
       await this.#started(taskId, container.Id, signal);
     }
+    this.#ownNames.keep(matches);
     this.#timer = clock.after(nextMs, () => this.look());
   }
 

@@ -15,6 +15,10 @@ const MEMBER: NetworkMember = {
   aliases: [],
   taskName: "box",
   ready: true,
+  hostname: "",
+  hostnameFromNode: false,
+  containerId: "",
+  leaving: false,
   hostAddr: "",
   hostPorts: [],
 };

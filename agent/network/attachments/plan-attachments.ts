@@ -20,6 +20,7 @@ export interface EngineEndpoint {
 
 export interface ListedContainer {
   readonly Id: string;
+  readonly Names?: readonly string[] | null;
   readonly State?: string;
   readonly NetworkSettings?: {
     readonly Networks?: Readonly<Record<string, EngineEndpoint | null>> | null;

@@ -7,6 +7,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { TaskProcess } from "../network.ts";
 import { namespaceInode } from "../network-namespace-driver.ts";
+import { withOwnTask } from "../own-service.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { cmd } from "./command-text.ts";
 import { enterProcess, NetCommands } from "./commands-driver.ts";
@@ -67,6 +68,8 @@ const WIDTH = 4;
 export class ContainerPlane {
   /** By the namespace's inode. */
   readonly #containers = new Map<number, Container>();
+  /** Tasks whose health check connects to their service's virtual address. */
+  readonly #selfChecking = new Set<string>();
   readonly #engine: Pick<EngineNetworks, "nameServersOf">;
   readonly #logger: Logger;
 
@@ -79,7 +82,7 @@ export class ContainerPlane {
     const namespace = namespaceInode(pid);
     const known = namespace === undefined ? undefined : this.#containers.get(namespace);
     if (known?.tasks.has(taskId) === true && known.pid === pid) return;
-    this.remove(taskId);
+    this.#leave(taskId);
     if (namespace === undefined) return;
     // The kernel reuses inodes.
     if (known !== undefined && this.#alive(known)) {
@@ -97,6 +100,10 @@ export class ContainerPlane {
     this.#containers.set(namespace, { pid, namespace, commands, tasks, stopping: false, ...fresh });
   }
 
+  checksItself(taskId: TaskId): void {
+    this.#selfChecking.add(taskId);
+  }
+
   stopping(taskId: TaskId): void {
     const container = this.#of(taskId);
     if (container !== undefined) container.stopping = true;
@@ -108,6 +115,11 @@ export class ContainerPlane {
 
   /** Returns true if `apply` must clean the container. */
   remove(taskId: TaskId): boolean {
+    this.#selfChecking.delete(taskId);
+    return this.#leave(taskId);
+  }
+
+  #leave(taskId: TaskId): boolean {
     let left = false;
     for (const [namespace, container] of this.#containers) {
       if (!container.tasks.delete(taskId) || container.tasks.size > 0) continue;
@@ -240,7 +252,11 @@ export class ContainerPlane {
       container.interfaces = { key, words };
     }
     const [salt = ""] = tasks;
-    const plan = planVirtual({ topology, networkIds, salt }, container.plan);
+    const members = withOwnTask(topology.members, places, this.#selfChecking.has(salt));
+    const plan = planVirtual(
+      { topology: { ...topology, members }, networkIds, salt },
+      container.plan,
+    );
     const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
     const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };

@@ -18,6 +18,7 @@ import { groupBy } from "../group-by.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
+import { checksVirtualAddress } from "../own-service.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { SegmentIndex } from "../segments.ts";
 import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
@@ -156,6 +157,7 @@ export class KernelNetwork implements NodeNetwork {
     const wanted = parseTaskAddresses(runnable.task.networks);
     if (wanted.length === 0) return { networks: [], nameServers: [], env: [], hostPorts: [] };
     for (const { networkId } of wanted) this.#refuse(networkId);
+    if (checksVirtualAddress(runnable.spec)) this.#containers.checksItself(runnable.task.id);
     const bound = withTimeout(signal, ATTACH_BOUND_MS);
     let plans: readonly OverlayPlan[] = [];
     let refusals = 0;

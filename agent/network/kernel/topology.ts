@@ -28,6 +28,7 @@ type Ids = "taskId" | "networkId" | "overlayId" | "serviceId" | "nodeId";
 
 export interface TopologyMember
   extends Pick<NetworkMember, "id" | "networkHost" | "addresses" | "ready" | "hostAddr">,
+    Partial<Pick<NetworkMember, "leaving">>,
     Readonly<Record<Ids, string>> {
   readonly hostPorts: readonly PublishedPort[];
 }

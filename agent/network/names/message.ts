@@ -179,6 +179,10 @@ export function isFailure(answer: Buffer): boolean {
   return code !== CODES.NOERROR && code !== CODES.NXDOMAIN;
 }
 
+export function nameExists(answer: Buffer): boolean {
+  return codeOf(answer) === CODES.NOERROR;
+}
+
 function codeOf(answer: Buffer): number {
   return answer.readUInt16BE(2) & 0xf;
 }

@@ -11,8 +11,10 @@ import {
 export class NameIndex {
   readonly model: NetworkModel = new NetworkModel();
   readonly #membersAt = new Index<NetworkMember>(({ addresses }) => addresses);
-  readonly #membersNamed = new Index<NetworkMember>(({ networkId, taskName, aliases }) =>
-    [taskName, ...aliases].filter((name) => name !== "").map((name) => keyOf(networkId, name)),
+  readonly #membersNamed = new Index<NetworkMember>((member) =>
+    [member.taskName, member.hostname, member.containerId, ...member.aliases]
+      .filter((name) => name !== "")
+      .map((name) => keyOf(member.networkId, name)),
   );
   readonly #servicesAt = new Index<NetworkService>(({ virtualIps }) =>
     virtualIps.map(({ addr }) => addr),

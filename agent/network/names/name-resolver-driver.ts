@@ -4,7 +4,7 @@ import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { NetworkUpdate } from "../model.ts";
 import type { DnsTransport, Resolver } from "./forward-driver.ts";
-import { type Query, readQuery, writeReply } from "./message.ts";
+import { nameExists, type Query, readQuery, writeReply } from "./message.ts";
 import { NameIndex, plainAddress } from "./name-index.ts";
 import type { TaskFacts } from "./name-server-protocol.ts";
 import { type Asker, askerOf, resolve, taskAsker } from "./resolve.ts";
@@ -112,8 +112,11 @@ export class NameResolver {
         return writeReply(query, "NOERROR", []);
       case "no-name":
         return writeReply(query, "NXDOMAIN", []);
-      case "forward":
-        return this.#forward(query, bytes, asker, place.transport);
+      case "forward": {
+        const answer = await this.#forward(query, bytes, asker, place.transport);
+        if (verdict.otherwise === undefined || nameExists(answer)) return answer;
+        return writeReply(query, "NOERROR", verdict.otherwise, limit);
+      }
     }
   }
 
@@ -121,8 +124,10 @@ export class NameResolver {
     const { nodeId } = this.#options;
     const asker = askerOf(this.#index, source, nodeId);
     if (asker.taskId === "") return asker;
-    const beside = this.#tasks.get(asker.taskId)?.beside;
-    return beside === undefined ? asker : taskAsker(this.#index, asker.taskId, nodeId, beside);
+    const { beside, checkedNames = [] } = this.#tasks.get(asker.taskId) ?? {};
+    const whole =
+      beside === undefined ? asker : taskAsker(this.#index, asker.taskId, nodeId, beside);
+    return { ...whole, checkedNames };
   }
 
   /** A container may query before the managers have reported its task. */
@@ -151,7 +156,7 @@ export class NameResolver {
     bytes: Buffer,
     asker: Asker,
     transport: DnsTransport,
-  ): Promise<Buffer | undefined> {
+  ): Promise<Buffer> {
     const resolvers = this.#resolversOf(asker);
     if (resolvers.length === 0 || this.#forwarded >= MAX_FORWARDED) {
       return writeReply(query, "SERVFAIL", []);

@@ -9,6 +9,8 @@ export interface TaskFacts {
   readonly addresses?: readonly string[];
   /** Empty: the host's resolvers. */
   readonly resolvers?: readonly string[];
+  /** Names of its own service that its health check connects to. */
+  readonly checkedNames?: readonly string[];
   /** The container's other networks. */
   readonly beside?: Beside;
   /** The task's virtual addresses work, so answers may contain them. */

@@ -2,15 +2,14 @@
  * Resolves a container's query on its own networks. Cluster names are never forwarded, even if they
  * have no address.
  */
-import type { NetworkId, NodeId, TaskId } from "../../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import { parseIp } from "../../../shared/ip.ts";
 import { isWithin } from "../../../shared/network/segments.ts";
-import type { NetworkMember, NetworkService, OverlayNetwork } from "../model.ts";
+import type { NetworkMember, OverlayNetwork } from "../model.ts";
+import { type Claim, claimOn, type Self, strongest, virtualIpsOf } from "./claims.ts";
 import { type NameIndex, plainName, sorted } from "./name-index.ts";
 
-export interface Asker {
-  /** Empty: a container that the managers have not reported. */
-  readonly taskId: TaskId | "";
+export interface Asker extends Self {
   readonly nodeId: NodeId | "";
   /** In search order. */
   readonly networks: readonly OverlayNetwork[];
@@ -43,14 +42,16 @@ export type Resolution =
   /** The name exists, but not with this type. */
   | { readonly kind: "no-data" }
   | { readonly kind: "no-name" }
-  | { readonly kind: "forward" };
+  /** `otherwise`: the cluster's records, for a name that does not exist outside. */
+  | { readonly kind: "forward"; readonly otherwise?: readonly NameRecord[] };
 
 const VIRTUAL_IP_TTL = 5;
 /** Tasks may end at any time. */
 const TASK_TTL = 1;
 const NO_DATA: Resolution = { kind: "no-data" };
 const NO_NAME: Resolution = { kind: "no-name" };
-const TASKS = "tasks.";
+/** Docker's resolver answers these types for its names, and forwards the others. */
+const OWN_TYPES: ReadonlySet<string> = new Set(["A", "AAAA", "MX", "ANY"]);
 
 /** @param here the node of this server, which decides if two networks use the same address */
 export function askerOf(index: NameIndex, source: string, here: NodeId): Asker {
@@ -106,16 +107,29 @@ function resolveName(
   type: string,
   turn: number,
 ): Resolution | undefined {
-  let known = false;
-  for (const { network, plain } of placesOf(asker, name)) {
-    const found =
-      "addresses" in network ? localRecords(network, plain) : recordsOf(index, network.id, plain);
-    if (found === undefined) continue;
-    known = true;
-    const records = found.filter((record) => type === "ANY" || record.type === type);
-    if (records.length > 0) return { kind: "answer", records: rotate(records, turn) };
+  const claims = placesOf(asker, name).flatMap(({ network, plain }) => {
+    const claim =
+      "addresses" in network
+        ? localClaim(network, plain)
+        : claimOn(index, network.id, plain, asker);
+    return claim === undefined ? [] : [{ ...claim, isQualified: plain !== name }];
+  });
+  const winners = strongest(claims);
+  if (winners.length === 0) return undefined;
+  const found = winners.map((claim) =>
+    recordsOf(claim).filter((record) => type === "ANY" || record.type === type),
+  );
+  const records = rotate(found.find(({ length }) => length > 0) ?? [], turn);
+  const mayBeOutside =
+    name.includes(".") &&
+    !asker.confined &&
+    winners.every(({ isQualified, kind }) => !isQualified && kind !== "tasks" && kind !== "task");
+  // A node that calls itself example.com must not get the connections to that site.
+  const isFromNode = winners.every(({ kind }) => kind === "node's host name");
+  if (mayBeOutside && (isFromNode || !OWN_TYPES.has(type))) {
+    return { kind: "forward", otherwise: records };
   }
-  return known ? NO_DATA : undefined;
+  return records.length > 0 ? { kind: "answer", records } : NO_DATA;
 }
 
 /** NAME on each network, in order of the networks' names, then `NAME.NETWORK`. */
@@ -132,39 +146,17 @@ function placesOf(
   return [...plain, ...qualified];
 }
 
-function localRecords(network: LocalNetwork, name: string): readonly NameRecord[] | undefined {
-  return network.addresses.get(name)?.map((address) => addressRecord(address, TASK_TTL));
+function localClaim(network: LocalNetwork, name: string): Claim | undefined {
+  const local = network.addresses.get(name);
+  return local === undefined ? undefined : { kind: "local", local };
 }
 
-function recordsOf(
-  index: NameIndex,
-  networkId: NetworkId,
-  name: string,
-): readonly NameRecord[] | undefined {
-  const tasksOf = name.startsWith(TASKS)
-    ? index.servicesNamed(networkId, name.slice(TASKS.length))
-    : [];
-  const services = index.servicesNamed(networkId, name);
-  // Any node may attach a container under any name; that must not take a service's connections.
-  const taken = tasksOf.length + services.length > 0;
-  const members = taken ? [] : index.membersNamed(networkId, name);
-  if (!taken && members.length === 0) return undefined;
-  const virtualIps = services.flatMap((service) => virtualIpsOf(service, networkId));
-  // Without a virtual address (dnsrr), the name leads to the tasks.
-  const spread = services.filter((service) => virtualIpsOf(service, networkId).length === 0);
-  const tasks = [...tasksOf, ...spread].flatMap(({ id }) =>
-    sorted(index.model.backends(id, networkId)),
-  );
-  const ready = [...tasks, ...members.filter((member) => member.ready)];
-  const addresses = new Set(ready.flatMap(addressesOf));
+function recordsOf({ virtualIps = [], members = [], local = [] }: Claim): readonly NameRecord[] {
+  const addresses = new Set([...members.flatMap(addressesOf), ...local]);
   return [
     ...virtualIps.map((address) => addressRecord(address, VIRTUAL_IP_TTL)),
     ...[...addresses].map((address) => addressRecord(address, TASK_TTL)),
   ];
-}
-
-function virtualIpsOf({ virtualIps }: NetworkService, networkId: NetworkId): readonly string[] {
-  return virtualIps.filter((one) => one.networkId === networkId).map(({ addr }) => addr);
 }
 
 /** Its host's address, for a task on its host's network. */
@@ -177,7 +169,7 @@ function addressRecord(address: string, ttl: number): NameRecord {
 }
 
 function rotate<T>(items: readonly T[], turn: number): readonly T[] {
-  const at = turn % items.length;
+  const at = turn % Math.max(items.length, 1);
   return [...items.slice(at), ...items.slice(0, at)];
 }
 
@@ -198,8 +190,9 @@ function resolveAddress(
       .map((service) => ({ data: `${service.name}.${network.name}`, ttl: VIRTUAL_IP_TTL })),
     ...index
       .membersAt(address)
-      .filter((member) => member.ready && member.networkId === network.id)
-      .map((member) => ({ data: `${ownName(member)}.${network.name}`, ttl: TASK_TTL })),
+      .filter((member) => !member.leaving && member.networkId === network.id)
+      .flatMap(ownName)
+      .map((name) => ({ data: `${name}.${network.name}`, ttl: TASK_TTL })),
   ]);
   if (names.length === 0) return NO_NAME;
   if (type !== "PTR" && type !== "ANY") return NO_DATA;
@@ -209,8 +202,9 @@ function resolveAddress(
   };
 }
 
-function ownName({ taskName, aliases, taskId }: NetworkMember): string {
-  return taskName || aliases[0] || taskId;
+/** Empty for an attached container that does not run. */
+function ownName({ serviceId, taskName, aliases }: NetworkMember): readonly string[] {
+  return serviceId === "" ? aliases.slice(0, 1) : [taskName];
 }
 
 /** `4.3.2.1.in-addr.arpa` → 1.2.3.4, and `ip6.arpa` likewise. */

@@ -5,6 +5,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import type { Changed, NetworkChange, NetworkModel, NetworkUpdate } from "../model.ts";
 import type { NodeNetwork } from "../network.ts";
 import type { NetworkNamespace } from "../network-namespace-driver.ts";
+import { checkedNames } from "../own-service.ts";
 import { plainAddress } from "./name-index.ts";
 import { NameServer, type QueryPath } from "./name-server-driver.ts";
 
@@ -51,7 +52,11 @@ export function withNames(options: WithNamesOptions, inner: NodeNetwork & QueryP
         .map(plainAddress);
       if (networking.networks.length > 0) {
         const dns = runnable.spec.TaskTemplate?.ContainerSpec?.DNSConfig;
-        server.tell(runnable.task.id, { addresses, resolvers: dns?.Nameservers ?? [] });
+        server.tell(runnable.task.id, {
+          addresses,
+          resolvers: dns?.Nameservers ?? [],
+          checkedNames: checkedNames(runnable.spec),
+        });
       }
       return networking;
     },

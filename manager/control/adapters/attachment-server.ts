@@ -15,8 +15,13 @@ import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { Rng } from "../../../shared/rng.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
-import { type AttachRequest, attachContainer, detachContainer } from "../attachment-writes.ts";
-import { parseAttach } from "../parse-attach.ts";
+import {
+  type AttachRequest,
+  attachContainer,
+  detachContainer,
+  nameContainer,
+} from "../attachment-writes.ts";
+import { parseAliases, parseAttach } from "../parse-attach.ts";
 import { nodeOf } from "./remote-control-server.ts";
 
 export interface AttachmentPorts {
@@ -77,6 +82,16 @@ export function serveAttachments(
     const id = (message.taskId ?? "") as TaskId;
     const signal = withTimeout(context.signal, WRITE_TIMEOUT_MS);
     await store.update((tx) => detachContainer(tx, id, nodeId), signal);
+    return {};
+  });
+  server.unary(resourceAllocatorService.nameAttachment, async (message, context) => {
+    requireLead();
+    const nodeId = nodeOf(message, context);
+    await takeTurn(nodeId, context.signal);
+    const id = (message.taskId ?? "") as TaskId;
+    const aliases = parseAliases(message.aliases ?? []);
+    const signal = withTimeout(context.signal, WRITE_TIMEOUT_MS);
+    await store.update((tx) => nameContainer(tx, id, nodeId, aliases), signal);
     return {};
   });
 }

@@ -1,6 +1,6 @@
 /** Names behind host firewalls, and what the doctor finds out. */
 import { expect, test } from "vitest";
-import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
+import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../lib/engine.ts";
 import { closeFirewall, FIREWALLS, openFirewall } from "../../lib/hosts/firewall.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -58,10 +58,13 @@ export function behindFirewalls(site: Site, askers: Askers): void {
   });
 
   test.runIf(LONG && !ON_SWARM)("the doctor finds a closed port and a closed way", async () => {
+    await site.create("open", "--publish=8053:8080", "--mode=global", WEB_IMAGE);
+    await site.running("open", site.hosts.nodes.length);
     const closed = await doctorBehind(site.worker, "input", "udp dport 4789 reject");
     expect(closed).toContain("network ingress: no answer through VXLAN: 4789/udp");
     expect(closed).toContain(`network ${NETWORK}: no answer through VXLAN: 4789/udp`);
     expect(await doctorBehind(site.worker, "forward", "reject")).toContain("drops forwarded");
+    await site.manager.dockerOk("service", "rm", "open");
   });
 }
 

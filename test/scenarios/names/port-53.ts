@@ -101,10 +101,12 @@ export function port53(site: Site, askers: Askers): void {
   });
 }
 
-/** Such as `tcp 2377`. */
+/** Such as `tcp 2377`. Leaves out the engine's own. */
 async function listening(host: Host): Promise<readonly string[]> {
-  const table = await host.runOk("ss", "--no-header", "--listening", "--numeric", "--tcp", "--udp");
-  const rows = table.split("\n").map((line) => line.trim().split(/\s+/));
+  const flags = ["--no-header", "--listening", "--numeric", "--tcp", "--udp", "--processes"];
+  const lines = (await host.runOk("ss", ...flags)).split("\n");
+  const ours = lines.filter((line) => !line.includes('"containerd"'));
+  const rows = ours.map((line) => line.trim().split(/\s+/));
   const ports = rows.map(
     ([protocol, , , , local = ""]) => `${protocol} ${local.split(":").at(-1)}`,
   );

@@ -1,0 +1,60 @@
+/** Gives a task's member rows the names of its container: its host name and its short id. */
+import { expandHostname, type TemplateContext } from "../../shared/domain/expand-spec.ts";
+import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { TemplateError } from "../../shared/domain/template.ts";
+import { type SpecRevisionId, specRevisionId } from "../../shared/ids.ts";
+import { parseDnsName } from "../../shared/network/values.ts";
+import { isUnwanted, type MemberRow } from "./network-wire.ts";
+
+type Names = Pick<MemberRow, "hostname" | "hostnameFromNode" | "containerId" | "leaving">;
+
+const SHORT_ID = /^[0-9a-f]{12}/;
+const UNDESCRIBED = { hostname: "", os: "", architecture: "" };
+
+export class MemberNames {
+  /** Only specs that set a host name. */
+  readonly #specs = new Map<SpecRevisionId, ServiceSpec>();
+
+  put(id: SpecRevisionId, revision: SpecRevision | undefined): void {
+    if (revision?.spec.TaskTemplate?.ContainerSpec?.Hostname) this.#specs.set(id, revision.spec);
+    else this.#specs.delete(id);
+  }
+
+  /** The id and `leaving` change when `ready` does, so they cost the agents no further message. */
+  of(task: Task, node: Node): Names {
+    const { state, container } = task.status;
+    const [containerId] =
+      (state === "running" && SHORT_ID.exec(container?.containerId ?? "")) || [];
+    const spec = this.#specs.get(specRevisionId(task.serviceId, task.specVersion));
+    return {
+      ...(spec !== undefined && hostnameOf(spec, task, node)),
+      ...(containerId !== undefined && { containerId }),
+      ...(isUnwanted(task) && { leaving: true }),
+    };
+  }
+}
+
+/** The managers expand the template, so that a node can't choose more of it than the spec says. */
+function hostnameOf(spec: ServiceSpec, task: Task, { description }: Node): Names {
+  const template = spec.TaskTemplate?.ContainerSpec?.Hostname ?? "";
+  const service = { id: task.serviceId, name: task.serviceName, labels: spec.Labels ?? {} };
+  const on = ({ hostname, os, architecture }: typeof UNDESCRIBED): string => {
+    const node = { id: task.nodeId, hostname, os, architecture };
+    return expanded(template, { service, node, task });
+  };
+  const text = on(description ?? UNDESCRIBED);
+  const hostname = parseDnsName(text.replace(/\.$/, ""));
+  if (hostname === undefined || hostname === "localhost") return {};
+  return { hostname, ...(text !== on(UNDESCRIBED) && { hostnameFromNode: true }) };
+}
+
+/** Empty if the template fails. The agent then rejects the task, and says why. */
+function expanded(template: string, context: TemplateContext): string {
+  try {
+    return template.includes("{{") ? expandHostname(template, context) : template;
+  } catch (error) {
+    if (error instanceof TemplateError) return "";
+    throw error;
+  }
+}
