@@ -80,6 +80,18 @@ it("gives a container an address; a repeated request returns the same one", asyn
   expect(gateway.store.view((tx) => tx.count("task"))).toBe(0);
 });
 
+it("replaces a container's names, only for its own node", async () => {
+  const request = { network: "open", containerId: "c1", aliases: ["db"] };
+  const { taskId } = (await attach(request, as("w1"))) as { taskId: string };
+  const name = (node: string): Promise<unknown> | undefined => {
+    const names = { taskId, aliases: ["Store", "no name"] };
+    return calls.get(resourceAllocatorService.nameAttachment.path)?.(names as never, as(node));
+  };
+  await expect(name("w2")).rejects.toThrow(/not an attachment of node w2/);
+  await name("w1");
+  expect(await attach(request, as("w1"))).toMatchObject({ attachment: { aliases: ["store"] } });
+});
+
 it.each([
   ["an unknown network", { network: "none" }, "NOT_FOUND", /network none not found/],
   ["a network for services", { network: "shut" }, "PERMISSION_DENIED", /not manually attachable/],

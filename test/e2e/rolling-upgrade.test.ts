@@ -1,6 +1,7 @@
 /** Upgrades and downgrades a cluster under load. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { SKEPD } from "../lib/cluster.ts";
+import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../lib/http-image/image.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -13,6 +14,8 @@ const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
 const LONGEST_MS = 1_000;
+
+const ASKING = "while sleep 0.2; do nslookup -type=a asker > /dev/null; echo $?; done";
 
 const skipped = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
 
@@ -28,6 +31,12 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     const create = ["service", "create", "--quiet", "--no-resolve-image", "--name", "web"];
     const rest = ["--replicas", String(REPLICAS), "-p", "8000:8080", "--update-monitor", "500ms"];
     await hosts.first.dockerOk(...create, ...rest, ...HTTP_HEALTH, HTTP_IMAGE);
+    hosts.image();
+    await hosts.first.dockerOk("network", "create", "--driver", "overlay", "named");
+    const asker = ["--name=asker", "--network=named", "--constraint=node.role==worker", "--detach"];
+    const command = [BUSYBOX_IMAGE, "sh", "-c", ASKING];
+    await hosts.first.dockerOk("service", "create", "--no-resolve-image", ...asker, ...command);
+    await eventually("the asker resolves", READY_MS, async () => (await lookups()).includes("0"));
   }, 600_000);
   afterAll(() => hosts?.stop());
 
@@ -51,6 +60,13 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
 
   const containers = async (): Promise<readonly string[]> =>
     await Promise.all(hosts.nodes.map((host) => host.engine("ps", "--no-trunc", "-q")));
+
+  /** The exit status of each lookup so far. */
+  async function lookups(): Promise<readonly string[]> {
+    const worker = hosts.node(3);
+    const asker = await worker.engine("ps", "--quiet", "--filter", "name=asker");
+    return (await worker.engine("logs", asker)).split("\n");
+  }
 
   /** Writes at each manager; returns the longest time without any accepted write. */
   async function longestWithoutWrite(over: () => boolean): Promise<number> {
@@ -80,6 +96,7 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     { name: `and back to ${RELEASE}`, to: () => release },
   ])("$name", async ({ to }) => {
     const before = await containers();
+    const asked = (await lookups()).length;
     const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
     let over = false;
     const writing = longestWithoutWrite(() => over);
@@ -89,5 +106,11 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     expect(requests).toBeGreaterThan(1_000);
     expect(await writing).toBeLessThan(LONGEST_MS);
     expect(await containers()).toEqual(before);
+    const { length } = await lookups();
+    await eventually("names resolve", READY_MS, async () =>
+      (await lookups()).includes("0", length),
+    );
+    // The release ends the last name server before it starts its own.
+    if (to() === SKEPD) expect(new Set((await lookups()).slice(asked))).toEqual(new Set(["0"]));
   });
 });

@@ -5,7 +5,7 @@ import type { LinkView } from "./links.ts";
 import { wholeScript } from "./live-tables.ts";
 import { NAMES_TABLE } from "./names.ts";
 import { removeTable } from "./nft-table.ts";
-import { planNamePath } from "./plan-name-path.ts";
+import { ANSWERS, planNamePath } from "./plan-name-path.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 
 export interface NameServerLink {
@@ -54,9 +54,8 @@ export class NamePath {
   /** The next `apply` looks at the devices, and restores what is missing. */
   async verify(signal: AbortSignal): Promise<void> {
     this.#complete = cmd``;
-    const device = (await this.#link?.device) ?? "";
-    if (device === "" || !this.#written.includes("fwd")) return;
-    const rules = await this.#commands.rulesOf(NAMES_TABLE, device, signal);
+    if (!this.#written.includes("fwd")) return;
+    const rules = await this.#commands.rulesOf(NAMES_TABLE, ANSWERS, signal);
     if (!rules.includes("fwd")) this.forget();
   }
 

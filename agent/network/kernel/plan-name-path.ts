@@ -11,6 +11,8 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 
 type NamedOverlay = Pick<OverlayPlan, "bridge" | "ingress" | "subnets" | "ways">;
 
+export const ANSWERS: CommandText = cmd`answers`;
+
 const DNS = cmd`meta l4proto { tcp, udp } th dport 53`;
 /** The flags of the doctor's probe (../doctor/main.ts). The ingress network has no names. */
 const PROBE = cmd`udp dport 53 @th,80,16 0x1000`;
@@ -21,7 +23,11 @@ const servedOn = ({ ingress }: NamedOverlay): CommandText => (ingress ? PROBE : 
 export function planNamePath(overlays: readonly NamedOverlay[], device: CommandText): NftTable {
   if (overlays.length === 0 || device === "") return emptyTable(NAMES_TABLE);
   const queries = overlays.map(
-    (overlay) => [overlay.bridge, arrivingAt(overlay.bridge, queryRules(overlay, device))] as const,
+    (overlay) =>
+      [
+        cmd`from_${overlay.bridge}`,
+        arrivingAt(overlay.bridge, queryRules(overlay, device)),
+      ] as const,
   );
   const answers = overlays.flatMap(({ bridge, subnets }) =>
     subnets.map(({ subnet }) => {
@@ -29,7 +35,7 @@ export function planNamePath(overlays: readonly NamedOverlay[], device: CommandT
       return cmd`${nft} daddr ${subnet} fwd ${nft} to ${nft} daddr device "${bridge}"`;
     }),
   );
-  const chains = new Map([...queries, [device, arrivingAt(device, [...answers, cmd`drop`])]]);
+  const chains = new Map([...queries, [ANSWERS, arrivingAt(device, [...answers, cmd`drop`])]]);
   return { name: NAMES_TABLE, sets: new Map(), chains };
 }
 

@@ -1,13 +1,17 @@
 /**
  * The network host's name server: a process in the engine's network namespace. It keeps answering
- * for a while when its agent restarts, since tasks continue.
+ * while its agent is down, since tasks continue.
  */
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { messageOf } from "../../../shared/errors.ts";
 import type { NodeId } from "../../../shared/ids.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import { sourceStack } from "../../../shared/node/source-stack.ts";
+import { NetCommands } from "../kernel/commands-driver.ts";
+import type { LinkView } from "../kernel/links.ts";
+import { isOverlayDevice, isVxlan } from "../kernel/names.ts";
 import { forwardQuestion } from "./forward-driver.ts";
 import { dnsListeners } from "./listeners-driver.ts";
 import { NameResolver } from "./name-resolver-driver.ts";
@@ -15,7 +19,8 @@ import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
 import { nameServersOf } from "./resolv-conf.ts";
 import { openSockets } from "./sockets/sockets-driver.ts";
 
-const ORPHAN_LIFE_MS = 120_000;
+/** How often a server without an agent looks whether any container still needs it. */
+const ORPHAN_LOOK_MS = 120_000;
 const OPEN_BOUND_MS = 20_000;
 const LAST_WORDS_MS = 100;
 const RESOLV_CONF = "/etc/resolv.conf";
@@ -61,6 +66,18 @@ function hear(message: ToNameServer): void {
   else service.gone(message.taskId);
 }
 
+async function endAfterLastContainer(): Promise<void> {
+  const { signal } = new AbortController();
+  for (;;) {
+    await sleep(systemClock, ORPHAN_LOOK_MS);
+    const links = await new NetCommands([]).list<LinkView>("ip", ["link", "show"], signal);
+    const isUsed = links.some(
+      ({ ifname, master = "" }) => isOverlayDevice(master) && !isVxlan(ifname),
+    );
+    if (!isUsed) process.exit(0);
+  }
+}
+
 for (const event of ["uncaughtException", "unhandledRejection"] as const) {
   process.on(event, (error: unknown) => {
     const message = sourceStack(error) ?? String(error);
@@ -69,9 +86,7 @@ for (const event of ["uncaughtException", "unhandledRejection"] as const) {
   });
 }
 process.on("message", hear);
-process.on("disconnect", () => {
-  systemClock.after(ORPHAN_LIFE_MS, () => process.exit(0));
-});
+process.on("disconnect", () => void endAfterLastContainer());
 // Ctrl-C reaches all processes of a terminal.
 process.on("SIGINT", () => {});
 process.on("SIGTERM", () => process.exit(0));

@@ -180,6 +180,19 @@ test("answers SERVFAIL when no other resolver answers", async () => {
   expect(read(await service.answer(question("example.com"), UDP)).rcode).toBe("SERVFAIL");
 });
 
+test.each([
+  ["outside if it exists there", 0, "192.0.2.80"],
+  ["to the task otherwise", 3, "10.0.1.12"],
+])("a node's name with dots leads %s", async (_name, rcode, expected) => {
+  const answers = [{ type: "A", name: "node.example", data: "192.0.2.80" } as const];
+  const { service } = serviceFor(encode({ type: "response", flags: rcode, answers }));
+  const place = { id: "v/n1", taskId: "v", networkId: "n1", serviceId: "s", ready: true };
+  const named = { hostname: "node.example", hostnameFromNode: true };
+  service.apply(networkUpdate({ members: [{ ...place, ...named, addresses: ["10.0.1.12/24"] }] }));
+  service.know(T, { programmed: true });
+  expect(addresses(await service.answer(question("node.example"), UDP))).toEqual([expected]);
+});
+
 /** A name server that always answers `rcode`, or never. */
 async function resolver(rcode: number | undefined): Promise<Resolver> {
   const socket: Socket = createSocket("udp4");

@@ -90,7 +90,7 @@ export class NameServer {
     this.#child = undefined;
   }
 
-  /** The server runs on for a while, for an agent that restarts. */
+  /** The server runs on, for the containers that do. */
   close(): void {
     this.#wanted = false;
     this.#restart?.cancel();

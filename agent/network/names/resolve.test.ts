@@ -109,7 +109,7 @@ test.each<[string, string, string, string, string]>([
   ["a cluster name without an IPv6 address has no data", WEB, "db", "AAAA", "no-data"],
   ["a cluster name has no data of another type", WEB, "web", "MX", "no-data"],
   ["a task's own name", WEB, "web.1.t1", "A", "10.0.1.10"],
-  ["a task that is not ready", WEB, "web.1.t2", "A", "no-data"],
+  ["a task that is starting", WEB, "web.1.t2", "A", "10.0.1.11"],
   ["an alias of one member", WEB, "first", "A", "10.0.1.10"],
   ["forwards an unknown name", WEB, "example.com", "A", "forward"],
   ["a service of a network that the asker is not on", BOX, "web", "A", "no-name"],
@@ -193,7 +193,9 @@ test("a process resolves names of its task's networks", () => {
 
 test("applies removed tasks, removed names and complete updates", () => {
   const index = indexOf(STATE, {
-    members: [member("t1", "n1", "10.0.1.10/24", { ready: false, aliases: ["first"] })],
+    members: [
+      member("t1", "n1", "10.0.1.10/24", { ready: false, leaving: true, aliases: ["first"] }),
+    ],
     removedMembers: ["t4/n1"],
     services: [{ id: "web", name: "web", networkIds: ["n1"] }],
   });

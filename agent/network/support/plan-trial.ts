@@ -9,6 +9,7 @@ import { type NftSet, type NftTable, renderTable } from "../kernel/nft-table.ts"
 import { planEntryZones } from "../kernel/plan-entry-zones.ts";
 import { planGuard } from "../kernel/plan-guard.ts";
 import { NO_MESH, planMesh } from "../kernel/plan-mesh.ts";
+import { planNamePath } from "../kernel/plan-name-path.ts";
 import { planOverlay } from "../kernel/plan-overlay.ts";
 import { resolverChains, resolverOf } from "../kernel/plan-resolver.ts";
 import { NO_VIRTUAL, planVirtual, STICKY_LABEL } from "../kernel/plan-virtual.ts";
@@ -52,7 +53,11 @@ function trialTables(topology: Topology): readonly NftTable[] {
   const networkIds = new Set(["front"]);
   const { table: virtual } = planVirtual({ topology, networkIds, salt: HERE }, NO_VIRTUAL);
   const asking = resolverChains(resolverOf(overlays, networkIds));
+  // These rules need devices that exist.
+  const device = cmd`lo`;
+  const onLoopback = overlays.map((overlay) => ({ ...overlay, bridge: device }));
   return [
+    planNamePath(onLoopback, device),
     planGuard(overlays, nodes),
     planEntryZones(overlays, topology, HERE),
     mesh.table,

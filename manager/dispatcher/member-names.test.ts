@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
+import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { MemberNames } from "./member-names.ts";
+
+const SERVICE = "s" as ServiceId;
+const CONTAINER = "0123456789abcdef";
+
+function namesOf(Hostname: string, nodeName: string, more: object = {}): object {
+  const names = new MemberNames();
+  const spec = { Labels: { zone: "eu" }, TaskTemplate: { ContainerSpec: { Hostname } } };
+  names.put(specRevisionId(SERVICE, 3), { spec } as unknown as SpecRevision);
+  const place = { id: "t", serviceId: SERVICE, serviceName: "db", nodeId: "n", slot: 2 };
+  const task = { ...place, specVersion: 3, status: { state: "starting" }, ...more };
+  const node = { description: { hostname: nodeName, os: "linux", architecture: "x86_64" } };
+  return names.of(task as unknown as Task, node as Node);
+}
+
+test.each<[string, string, object]>([
+  ["", "a", {}],
+  ["Peer{{.Task.Slot}}", "a", { hostname: "peer2" }],
+  ["{{.Service.Name}}.{{.Service.Labels.zone}}.", "a", { hostname: "db.eu" }],
+  ["db-{{.Node.ID}}", "a", { hostname: "db-n" }],
+  ["db-{{.Node.Hostname}}", "a", { hostname: "db-a", hostnameFromNode: true }],
+  ["{{.Node.Platform.OS}}", "a", { hostname: "linux", hostnameFromNode: true }],
+  ["{{.Node.Hostname}}", "no?name", {}],
+  ["{{.Node.Hostname}}", "localhost", {}],
+  ["{{.Missing", "a", {}],
+])("the host name %j on node %s", (template, nodeName, expected) => {
+  expect(namesOf(template, nodeName)).toEqual(expected);
+});
+
+test("a task has the host name of its own spec version", () => {
+  expect(namesOf("db", "a", { specVersion: 2 })).toEqual({});
+});
+
+test.each<[string, string, object]>([
+  ["running", CONTAINER, { containerId: "0123456789ab" }],
+  ["starting", CONTAINER, {}],
+  ["running", "db.example.org", {}],
+])("a %s task with the container %s", (state, containerId, expected) => {
+  expect(namesOf("", "a", { status: { state, container: { containerId } } })).toEqual(expected);
+});
