@@ -273,6 +273,7 @@ function memberRows(
       aliases: serviceId === "" ? [...aliases] : [],
       taskName: `${task.serviceName}.${task.slot}.${task.id}`,
       ready: serves(task) && (isHeard(task) || isLast),
+      leaving: ["shutdown", "remove"].includes(task.desiredState) || task.status.withdrawn === true,
       hostAddr: onHost ? reachedAt(node, networks) : "",
     }));
 }
