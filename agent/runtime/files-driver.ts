@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { ClusterError } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
-import type { PlacedFile } from "./docker/container-plan.ts";
+import type { PlacedFile } from "./docker/file-mounts.ts";
 import type { RunnableFile, RunnableTask } from "./runtime.ts";
 
 const TMPFS_MAGIC = 0x01021994;

@@ -237,6 +237,20 @@ describe("accepted service specs", () => {
   });
 });
 
+describe("swap", () => {
+  const Limits = { MemoryBytes: 64 * 2 ** 20 };
+
+  it.each([
+    [{ SwapBytes: 5 }, "SwapBytes: 5: memory swap provided, but no memory-limit was set"],
+    [{ Limits, SwapBytes: -2 }, "SwapBytes: -2: expected bytes, or -1 for no limit"],
+    [{ MemorySwappiness: 101 }, "MemorySwappiness: 101: expected 0 to 100"],
+  ])("refuses %j, unless the service has it already", (Resources, message) => {
+    const spec = withTask({ Resources });
+    expect(refusal(spec)).toContain(message);
+    expect(parseServiceSpec(spec, spec)).toEqual(spec);
+  });
+});
+
 function host(Protocol: string): object {
   return { Protocol, TargetPort: 53, PublishedPort: 53, PublishMode: "host" };
 }

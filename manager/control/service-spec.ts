@@ -42,6 +42,7 @@ export function parseServiceSpec(document: unknown, stored: ServiceSpec = {}): S
   checkLabels(spec.Labels, "Labels");
   checkServiceLabels(spec, stored);
   checkTask(spec.TaskTemplate);
+  checkSwap(spec.TaskTemplate?.Resources ?? {}, stored.TaskTemplate?.Resources ?? {});
   checkMode(spec);
   checkUpdate(spec.UpdateConfig, "update", "UpdateConfig");
   checkUpdate(spec.RollbackConfig, "rollback", "RollbackConfig");
@@ -122,6 +123,20 @@ function checkResources(resources: ResourceRequirements | undefined): void {
     refuse("Limits", `invalid pids value ${resources?.Limits?.Pids}: Must be at least 0`);
   }
   checkGeneric(resources);
+}
+
+function checkSwap(wanted: ResourceRequirements, stored: ResourceRequirements): void {
+  const { SwapBytes: swap, MemorySwappiness: swappiness = -1 } = wanted;
+  const hasLimit = ({ Limits }: ResourceRequirements): boolean => (Limits?.MemoryBytes ?? 0) > 0;
+  if (swap !== undefined && swap !== stored.SwapBytes) {
+    if (swap < -1) refuse("Resources.SwapBytes", `${swap}: expected bytes, or -1 for no limit`);
+    if (!hasLimit(wanted)) {
+      refuse("Resources.SwapBytes", `${swap}: memory swap provided, but no memory-limit was set`);
+    }
+  }
+  if (swappiness !== stored.MemorySwappiness && (swappiness < -1 || swappiness > 100)) {
+    refuse("Resources.MemorySwappiness", `${swappiness}: expected 0 to 100, or -1 for the default`);
+  }
 }
 
 /** A resource is requested by count, or as single named ones. */

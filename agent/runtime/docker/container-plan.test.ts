@@ -160,20 +160,51 @@ describe("containerPlan", () => {
   test("translates resource limits and reservations", () => {
     const template: TaskSpec = {
       Resources: {
-        Limits: { NanoCPUs: 5e8, MemoryBytes: 100, Pids: 7 },
-        Reservations: { MemoryBytes: 50, NanoCPUs: 1e8 },
-        SwapBytes: 20,
+        Limits: { NanoCPUs: 5e8, MemoryBytes: 100e6, Pids: 7 },
+        Reservations: { MemoryBytes: 50e6, NanoCPUs: 1e8 },
+        SwapBytes: 20e6,
         MemorySwappiness: 0,
       },
     };
     expect(hostConfig(planOf({}, { template }))).toMatchObject({
       NanoCpus: 5e8,
-      Memory: 100,
+      Memory: 100e6,
       PidsLimit: 7,
-      MemoryReservation: 50,
-      MemorySwap: 120,
+      MemoryReservation: 50e6,
+      MemorySwap: 120e6,
       MemorySwappiness: 0,
     });
+  });
+
+  test.each<[string, NonNullable<TaskSpec["Resources"]>, string]>([
+    ["a reservation below 6 MiB", { Reservations: { MemoryBytes: 6e6 } }, "MemoryReservation"],
+    [
+      "a reservation above the limit",
+      { Reservations: { MemoryBytes: 20e6 }, Limits: { MemoryBytes: 10e6 } },
+      "MemoryReservation",
+    ],
+    ["swap without a limit", { SwapBytes: 20e6 }, "MemorySwap"],
+  ])("leaves out %s, which the engine refuses", (_name, Resources, field) => {
+    expect(hostConfig(planOf({}, { template: { Resources } }))).toHaveProperty(field, undefined);
+  });
+
+  test("leaves out what Swarm ignores in hosts, mounts and aliases", () => {
+    const plan = planOf(
+      {
+        Hosts: ["10.0.0.1 db alias no:name # a note"],
+        Mounts: [{ Type: "volume", Target: "/data", ImageOptions: {}, ClusterOptions: {} }],
+      },
+      { template: { Networks: [{ Target: "bridge", Aliases: ["web"] }] } },
+    );
+    expect(hostConfig(plan)).toHaveProperty("ExtraHosts", ["db:10.0.0.1", "alias:10.0.0.1"]);
+    expect(hostConfig(plan)).toHaveProperty("Mounts", [{ Type: "volume", Target: "/data" }]);
+    expect(plan.body["NetworkingConfig"]).toEqual({ EndpointsConfig: { bridge: {} } });
+  });
+
+  test("log options without a driver's name reach the engine", () => {
+    const template = { LogDriver: { Options: { "max-size": "1m" } } };
+    const LogConfig = { Type: "", Config: { "max-size": "1m" } };
+    expect(hostConfig(planOf({}, { template }))).toMatchObject({ LogConfig });
   });
 
   test("the task's log driver wins over the cluster's", () => {

@@ -13,6 +13,7 @@ import { taskName } from "../../../shared/domain/task-name.ts";
 import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-local.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { speaks } from "./address.ts";
+import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
 import { securityOptions } from "./security-options.ts";
 
 type Document = Readonly<Record<string, unknown>>;
@@ -23,15 +24,11 @@ interface JoinedNetwork {
   readonly endpoint: Document;
 }
 
-/** A secret or config on the host. */
-export interface PlacedFile {
-  readonly hostPath: string;
-  readonly target: string;
-}
-
 export interface ContainerContext {
   readonly apiVersion: string;
   readonly files: readonly PlacedFile[];
+  /** True if the engine confines containers with SELinux. */
+  readonly labelsFiles?: boolean;
   readonly logDriver?: Driver;
   /** The engine's name of the image, if it differs from the spec's. */
   readonly image?: string;
@@ -58,6 +55,7 @@ const ENDPOINTS_SINCE = "1.44";
 const RECURSIVE_READ_ONLY_SINCE = "1.44";
 const SUBPATH_SINCE = "1.45";
 const TMPFS_OPTIONS_SINCE = "1.46";
+const MIN_SOFT_LIMIT_BYTES = 6 * 1024 * 1024;
 
 export function containerPlan(runnable: RunnableTask, context: ContainerContext): ContainerPlan {
   const { task } = runnable;
@@ -194,7 +192,8 @@ function joinedNetworks(runnable: RunnableTask): readonly JoinedNetwork[] {
     .filter(({ Target }) => !isNodeLocal(Target ?? ""))
     .map(({ Target, Aliases, DriverOpts }) => ({
       network: Target ?? "default",
-      endpoint: { Aliases, DriverOpts },
+      // The engine refuses aliases on its default bridge. Swarm drops them.
+      endpoint: { Aliases: PREDEFINED.includes(Target ?? "") ? undefined : Aliases, DriverOpts },
     }));
   const own =
     networking === undefined ? named : named.filter(({ network }) => PREDEFINED.includes(network));
@@ -248,21 +247,15 @@ function hostConfig(
   const nameServers = runnable.networking?.nameServers ?? [];
   return {
     PortBindings: portBindings(ports),
-    Mounts: [
-      ...((mounts as readonly object[] | undefined) ?? []),
-      ...context.files.map(({ hostPath, target }) => ({
-        Type: "bind",
-        Source: hostPath,
-        Target: target,
-        ReadOnly: true,
-      })),
-    ],
+    ...withFileMounts(
+      (mounts as readonly object[] | undefined) ?? [],
+      context.files,
+      context.labelsFiles === true,
+    ),
     ...resources(template.Resources ?? {}),
     Dns: nameServers.length > 0 ? nameServers : dns,
-    LogConfig:
-      logDriver?.Name === undefined
-        ? undefined
-        : { Type: logDriver.Name, Config: logDriver.Options ?? {} },
+    // Without a name, the options are for the engine's default driver.
+    LogConfig: logDriver && { Type: logDriver.Name ?? "", Config: logDriver.Options ?? {} },
     // Swarm replaces failed tasks. If the engine restarted them too, they would run twice.
     RestartPolicy: { Name: "no" },
   };
@@ -271,11 +264,12 @@ function hostConfig(
 function resources(wanted: ResourceRequirements): object {
   const { Limits, Reservations, SwapBytes, MemorySwappiness } = wanted;
   const memory = Limits?.MemoryBytes;
-  const swap = SwapBytes ?? undefined;
+  // The engine refuses swap without a limit, which an earlier release may have stored.
+  const swap = memory ? (SwapBytes ?? undefined) : undefined;
   return {
     NanoCpus: Limits?.NanoCPUs,
     Memory: memory,
-    MemoryReservation: Reservations?.MemoryBytes,
+    MemoryReservation: softLimit(Reservations?.MemoryBytes ?? 0, memory ?? 0),
     PidsLimit: Limits?.Pids !== undefined && Limits.Pids > 0 ? Limits.Pids : undefined,
     // The engine expects the sum of memory and swap; -1 is unlimited.
     MemorySwap: swap === undefined || swap < 0 ? swap : (memory ?? 0) + swap,
@@ -284,9 +278,18 @@ function resources(wanted: ResourceRequirements): object {
   };
 }
 
+/** Swarm uses a reservation only to place the task, so one that the engine refuses is left out. */
+function softLimit(reservedBytes: number, limitBytes: number): number | undefined {
+  const isWithinLimit = limitBytes === 0 || reservedBytes <= limitBytes;
+  return reservedBytes >= MIN_SOFT_LIMIT_BYTES && isWithinLimit ? reservedBytes : undefined;
+}
+
+/** Swarm ignores what follows the first name, so an alias that the engine refuses is left out. */
 function extraHosts(line: string): readonly string[] {
-  const [address, ...names] = line.trim().split(/\s+/);
-  return names.map((name) => `${name}:${address}`);
+  const [address, ...names] = line.replace(/\s#.*/, "").trim().split(/\s+/);
+  return names
+    .filter((name, index) => index === 0 || !name.includes(":"))
+    .map((name) => `${name}:${address}`);
 }
 
 function engineMount(mount: Mount, index: number, apiVersion: string): object {
@@ -310,7 +313,9 @@ function engineMount(mount: Mount, index: number, apiVersion: string): object {
     const option = `${field}.BindOptions.ReadOnlyForceRecursive:`;
     requireApi(option, RECURSIVE_READ_ONLY_SINCE, apiVersion);
   }
-  return { ...mount, Type: type };
+  // Swarm drops these options. The engine refuses them on a mount of another type.
+  const { ImageOptions, ClusterOptions: _, ...known } = mount;
+  return { ...known, Type: type, ...(type === "image" && { ImageOptions }) };
 }
 
 function portKey(port: Port): string {

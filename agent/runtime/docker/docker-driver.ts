@@ -23,6 +23,7 @@ import {
 } from "../runtime.ts";
 import { asRejection, EngineClient, EngineError } from "./adapters/engine-client.ts";
 import { speaks } from "./address.ts";
+import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 import {
   type ContainerPlan,
   containerPlan,
@@ -37,6 +38,7 @@ import type {
   EngineInfo,
   EngineListItem,
   EngineNetwork,
+  EnginePlugin,
   EngineStats,
 } from "./engine-types.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
@@ -73,6 +75,8 @@ const PROBE_BOUND_MS = 2_000;
 const REMOVAL_POLL_MS = 50;
 const REMOVAL_BOUND_MS = 30_000;
 const NAME_BOUND_MS = 30_000;
+/** Podman has no such route, and an authorization plugin may forbid it. */
+const WITHOUT_PLUGINS = { expected: [403, 404, 501] };
 
 export class DockerRuntime implements Runtime {
   readonly name = "docker";
@@ -83,6 +87,7 @@ export class DockerRuntime implements Runtime {
   readonly #life: EngineLife;
   readonly #slots = new Slots(MAX_CALLS);
   readonly #networks: NodeLocalNetworks;
+  readonly #files: ContainerFiles;
   readonly #containerIds = new Map<TaskId, string>();
   /** Whether `#containerIds` has all of this node's: a search costs the engine a pass over all. */
   #knownIds: "some" | "all" | "never all" = "some";
@@ -99,6 +104,7 @@ export class DockerRuntime implements Runtime {
     this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
     this.#life = new EngineLife(this.#client, options.clock);
     this.#networks = new NodeLocalNetworks(this.#client);
+    this.#files = new ContainerFiles(this.#client, options.files);
   }
 
   close(): void {
@@ -107,12 +113,13 @@ export class DockerRuntime implements Runtime {
   }
 
   async describe(signal: AbortSignal): ReturnType<Runtime["describe"]> {
-    const [info, networks] = await Promise.all([
+    const [info, networks, plugins] = await Promise.all([
       this.#client.call<EngineInfo>("GET", "/info", {}, signal),
       this.#client.call<readonly EngineNetwork[]>("GET", "/networks", {}, signal),
+      this.#client.call<EnginePlugin[] | null>("GET", "/plugins", WITHOUT_PLUGINS, signal),
     ]);
     const hostNetworks = [...subnetsFrom(networks), ...poolsFrom(info)];
-    return { ...descriptionFrom(info), hostNetworks };
+    return { ...descriptionFrom(info, plugins ?? []), hostNetworks };
   }
 
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
@@ -138,14 +145,16 @@ export class DockerRuntime implements Runtime {
     const plan = containerPlan(runnable, {
       apiVersion: await this.#client.version(signal),
       image: known,
-      files: await this.#options.files.place(runnable),
+      ...(await this.#files.place(runnable, signal)),
       ...(logDriver !== undefined && { logDriver }),
     });
     return this.#slots.run(signal, async () => {
       await runnable.beforeCreate?.();
       // Can't be aborted: the engine would create the container anyway.
-      this.#containerIds.set(id, await this.#createOrAdopt(id, plan, new AbortController().signal));
+      const containerId = await this.#createOrAdopt(id, plan, new AbortController().signal);
+      this.#containerIds.set(id, containerId);
       signal.throwIfAborted();
+      await this.#files.handOver(runnable, containerId, signal);
       for (const { network, endpoint } of plan.connect) {
         await this.#connect(id, network, endpoint, signal);
       }
@@ -197,9 +206,12 @@ export class DockerRuntime implements Runtime {
   }
 
   async start(taskId: TaskId, signal: AbortSignal): Promise<Observed> {
-    const before = await this.#observe(taskId, signal);
+    const container = await this.#containerOf(taskId, signal);
+    if (container === undefined) throw noContainer(taskId);
+    const before = await this.#see(taskId, container, signal);
     // A task never runs twice.
     if (before.state !== "created") return before;
+    requireBoundFiles(container);
     return this.#slots.run(signal, async () => {
       this.#starting.add(taskId);
       try {
@@ -216,13 +228,19 @@ export class DockerRuntime implements Runtime {
   }
 
   async inspect(taskId: TaskId, signal: AbortSignal): Promise<Observed | undefined> {
+    const container = await this.#containerOf(taskId, signal);
+    return container && this.#see(taskId, container, signal);
+  }
+
+  async #containerOf(taskId: TaskId, signal: AbortSignal): Promise<EngineContainer | undefined> {
     const containerId = await this.#find(taskId, signal);
     if (containerId === undefined) return undefined;
     const container = await this.#fetch(containerId, signal);
-    if (container === undefined) {
-      this.#forget(taskId);
-      return undefined;
-    }
+    if (container === undefined) this.#forget(taskId);
+    return container;
+  }
+
+  async #see(taskId: TaskId, container: EngineContainer, signal: AbortSignal): Promise<Observed> {
     const observed = observedFrom(taskId, container);
     this.#checks.see(observed);
     await this.#processes.see(observed);
@@ -305,7 +323,10 @@ export class DockerRuntime implements Runtime {
       // A late event must not leave a removed container behind.
       onKill: (id, signal) =>
         this.#containerIds.has(id) ? this.#kills.note(id, signal) : undefined,
-      onBreak: () => this.#life.disconnected(),
+      onBreak: () => {
+        this.#life.disconnected();
+        this.#files.forgetEngine();
+      },
       haveContainersEnded: () => this.#processes.haveAllEnded(),
     };
     return watchEvents(options, (event) => {

@@ -19,6 +19,7 @@ export interface EngineContainer {
   };
   readonly Config?: { readonly Labels?: Readonly<Record<string, string>> | null; Tty?: boolean };
   readonly HostConfig?: {
+    readonly Binds?: readonly string[] | null;
     readonly LogConfig?: { readonly Config?: Readonly<Record<string, string>> | null };
   };
   readonly NetworkSettings?: {
@@ -55,6 +56,9 @@ export interface EngineInfo {
   readonly ServerVersion?: string;
   readonly Labels?: readonly string[] | null;
   readonly Plugins?: Readonly<Record<string, readonly string[] | null>>;
+  /** Such as `name=seccomp,profile=builtin`. */
+  readonly SecurityOptions?: readonly string[] | null;
+  readonly DockerRootDir?: string;
   /** The engine lists only pools that the operator configured. */
   readonly DefaultAddressPools?: readonly { readonly Base?: string }[] | null;
   readonly GenericResources?:
@@ -63,6 +67,15 @@ export interface EngineInfo {
         readonly DiscreteResourceSpec?: { readonly Kind?: string; readonly Value?: number };
       }[]
     | null;
+}
+
+/** A plugin that the engine manages: `docker plugin ls`. */
+export interface EnginePlugin {
+  /** With its tag. */
+  readonly Name: string;
+  readonly Enabled?: boolean;
+  /** The types are like `docker.volumedriver/1.0`. */
+  readonly Config?: { readonly Interface?: { readonly Types?: readonly string[] | null } };
 }
 
 export interface EngineNetwork {

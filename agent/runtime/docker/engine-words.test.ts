@@ -1,7 +1,9 @@
 /** Tests the parsers of the engine's answers. */
+
 import { describe, expect, test } from "vitest";
 import type { TaskId } from "../../../shared/ids.ts";
 import { negotiateApi, parseEngineAddress } from "./address.ts";
+import type { EnginePlugin } from "./engine-types.ts";
 import { localName, parseImageReference, pullQuery } from "./image-reference.ts";
 import { frameDecoder, hasAttributes, lineDecoder, parseTimestamp } from "./log-frames.ts";
 import { descriptionFrom, observedFrom } from "./observed.ts";
@@ -167,6 +169,27 @@ describe("container states", () => {
       "Network/bridge",
       "Network/overlay",
       "Volume/local",
+    ]);
+  });
+
+  test("the node's description has each driver of the enabled managed plugins once", () => {
+    const plugin = (Name: string, Enabled: boolean, ...Types: readonly string[]): EnginePlugin => ({
+      Name,
+      Enabled,
+      Config: { Interface: { Types } },
+    });
+    const { plugins } = descriptionFrom({ Plugins: { Log: ["loki:latest"] } }, [
+      plugin("loki:latest", true, "docker.logdriver/1.0", "other.logdriver/1.0"),
+      plugin("team/net:v1", true, "docker.networkdriver/1.0", "docker.ipamdriver/1.0"),
+      plugin("sshfs:latest", true, "docker.volumedriver/1.0"),
+      plugin("off:latest", false, "docker.volumedriver/1.0"),
+    ]);
+    expect(plugins.map(({ type, name }) => `${type}/${name}`)).toEqual([
+      "Log/loki:latest",
+      "Network/overlay",
+      "Network/team/net:v1",
+      "Volume/sshfs:latest",
+      "ipamdriver/team/net:v1",
     ]);
   });
 });

@@ -7,7 +7,13 @@ import { parseSubnet } from "../../../shared/network/subnet.ts";
 import { splitKeyValue } from "../../key-value.ts";
 import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";
-import type { EngineContainer, EngineInfo, EngineNetwork, EngineStats } from "./engine-types.ts";
+import type {
+  EngineContainer,
+  EngineInfo,
+  EngineNetwork,
+  EnginePlugin,
+  EngineStats,
+} from "./engine-types.ts";
 
 export function taskOfLabels(
   labels: Readonly<Record<string, string>> | null | undefined,
@@ -77,7 +83,10 @@ function portsFrom(container: EngineContainer): readonly Port[] {
   return [...ports.values()];
 }
 
-export function descriptionFrom(info: EngineInfo): Awaited<ReturnType<Runtime["describe"]>> {
+export function descriptionFrom(
+  info: EngineInfo,
+  managed: readonly EnginePlugin[] = [],
+): Awaited<ReturnType<Runtime["describe"]>> {
   return {
     hostname: info.Name ?? "",
     os: info.OSType ?? "linux",
@@ -89,7 +98,7 @@ export function descriptionFrom(info: EngineInfo): Awaited<ReturnType<Runtime["d
     },
     engineVersion: info.ServerVersion ?? "",
     engineLabels: Object.fromEntries((info.Labels ?? []).map(splitKeyValue)),
-    plugins: pluginsFrom(info),
+    plugins: pluginsFrom(info, managed),
     runtime: "docker",
     engineId: info.ID ?? "",
   };
@@ -117,16 +126,35 @@ function genericFrom(
   return discrete?.Kind === undefined ? [] : [{ kind: discrete.Kind, count: discrete.Value ?? 0 }];
 }
 
-/** Adds "overlay", which Skep provides on every node. */
-function pluginsFrom(info: EngineInfo): NodeDescription["plugins"] {
-  const pairs = Object.entries(info.Plugins ?? {}).flatMap(([type, names]) =>
-    (names ?? []).map((name) => ({ type, name })),
-  );
-  const overlay = { type: "Network", name: "overlay" };
-  const known = pairs.some(({ type, name }) => type === overlay.type && name === overlay.name);
-  const all = known ? pairs : [...pairs, overlay];
-  const key = (plugin: { type: string; name: string }): string => `${plugin.type}/${plugin.name}`;
-  return all.toSorted((a, b) => (key(a) < key(b) ? -1 : 1));
+/** Swarm shows other capabilities, such as `authz`, under their own names. */
+const PLUGIN_TYPES: ReadonlyMap<string, string> = new Map([
+  ["volumedriver", "Volume"],
+  ["networkdriver", "Network"],
+  ["logdriver", "Log"],
+]);
+
+/** `/info` lacks the managed plugins, and "overlay", which Skep provides on every node. */
+function pluginsFrom(
+  info: EngineInfo,
+  managed: readonly EnginePlugin[],
+): NodeDescription["plugins"] {
+  const all = [
+    ...Object.entries(info.Plugins ?? {}).flatMap(([type, names]) =>
+      (names ?? []).map((name) => ({ type, name })),
+    ),
+    ...managed.filter(({ Enabled }) => Enabled === true).flatMap(driversOf),
+    { type: "Network", name: "overlay" },
+  ];
+  const byKey = new Map(all.map((plugin) => [`${plugin.type}/${plugin.name}`, plugin]));
+  return [...byKey].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, plugin]) => plugin);
+}
+
+function driversOf({ Name: name, Config }: EnginePlugin): NodeDescription["plugins"] {
+  return (Config?.Interface?.Types ?? []).flatMap((text) => {
+    const capability = /^docker\.([^./]+)\//.exec(text)?.[1];
+    if (capability === undefined) return [];
+    return [{ type: PLUGIN_TYPES.get(capability) ?? capability, name }];
+  });
 }
 
 /** For containers whose cgroup can't be read. */

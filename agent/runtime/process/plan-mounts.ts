@@ -1,6 +1,6 @@
 /** Plans a process task's mounts. */
 import { type ContainerSpec, DEFAULTS, type Mount } from "../../../shared/domain/spec.ts";
-import type { PlacedFile } from "../docker/container-plan.ts";
+import type { PlacedFile } from "../docker/file-mounts.ts";
 import { TaskRejected } from "../runtime.ts";
 import { isSet, unexpected } from "./container-fields.ts";
 import type { LaunchMount, LaunchUser } from "./launch.ts";

@@ -1,7 +1,9 @@
 /** Plans how a task runs as a process. Refuses what the runtime can't do. */
+
 import type { ContainerSpec, Labels } from "../../../shared/domain/spec.ts";
 import { planHealth } from "../../health/health.ts";
-import { genericResourceEnv, type PlacedFile, taskTemplate } from "../docker/container-plan.ts";
+import { genericResourceEnv, taskTemplate } from "../docker/container-plan.ts";
+import type { PlacedFile } from "../docker/file-mounts.ts";
 import { type RunnableFile, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type Confinement, refusalOf, unexpected } from "./container-fields.ts";
 import {

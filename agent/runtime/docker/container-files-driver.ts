@@ -1,0 +1,85 @@
+/** Places a task's secrets and configs so that its container can read them, however it is confined. */
+import { existsSync } from "node:fs";
+import type { TaskFiles } from "../files-driver.ts";
+import { type RunnableTask, TaskRejected } from "../runtime.ts";
+import type { EngineClient } from "./adapters/engine-client.ts";
+import {
+  type Confinement,
+  confinementFrom,
+  type IdMap,
+  idsOfPodman,
+  ownedOnHost,
+  type PodmanContainer,
+} from "./confinement.ts";
+import type { EngineContainer, EngineInfo } from "./engine-types.ts";
+import type { PlacedFile } from "./file-mounts.ts";
+
+type Client = Pick<EngineClient, "call" | "isPodman">;
+
+export class ContainerFiles {
+  readonly #client: Client;
+  readonly #files: Pick<TaskFiles, "place">;
+  /** A cache, because the engine starts several programs to answer `/info`. */
+  #confinement: Confinement | undefined;
+
+  constructor(client: Client, files: Pick<TaskFiles, "place">) {
+    this.#client = client;
+    this.#files = files;
+  }
+
+  /** The engine may come back with other settings. */
+  forgetEngine(): void {
+    this.#confinement = undefined;
+  }
+
+  async #confinementOf(signal: AbortSignal): Promise<Confinement> {
+    this.#confinement ??= confinementFrom(
+      await this.#client.call<EngineInfo>("GET", "/info", {}, signal),
+    );
+    return this.#confinement;
+  }
+
+  /** Comes before the container's creation. */
+  async place(
+    runnable: RunnableTask,
+    signal: AbortSignal,
+  ): Promise<{ readonly files: readonly PlacedFile[]; readonly labelsFiles: boolean }> {
+    if (!hasFiles(runnable)) return { files: [], labelsFiles: false };
+    const { ids, labelsFiles } = await this.#confinementOf(signal);
+    return { files: await this.#files.place(withOwners(runnable, ids)), labelsFiles };
+  }
+
+  /** Comes after the creation, because Podman then chooses the ids for `userns = "auto"`. */
+  async handOver(runnable: RunnableTask, containerId: string, signal: AbortSignal): Promise<void> {
+    if (!hasFiles(runnable) || !(await this.#client.isPodman(signal))) return;
+    const path = `/libpod/containers/${containerId}/json`;
+    const ids = idsOfPodman(await this.#client.call<PodmanContainer>("GET", path, {}, signal));
+    if (ids !== undefined) await this.#files.place(withOwners(runnable, ids));
+  }
+}
+
+/**
+ * The files are lost when the machine reboots between a container's creation and its start. For one
+ * of `Binds`, the engine would then mount an empty folder.
+ * @throws TaskRejected
+ */
+export function requireBoundFiles({ HostConfig }: EngineContainer): void {
+  for (const bind of HostConfig?.Binds ?? []) {
+    const [source = "", target, options = ""] = bind.split(":");
+    if (!options.split(",").includes("Z") || existsSync(source)) continue;
+    throw new TaskRejected(`starting container failed: the file for ${target} is gone`);
+  }
+}
+
+function hasFiles({ secrets, configs }: RunnableTask): boolean {
+  return secrets.length + configs.length > 0;
+}
+
+function withOwners(runnable: RunnableTask, ids: IdMap | undefined): RunnableTask {
+  if (ids === undefined) return runnable;
+  return {
+    ...runnable,
+    secrets: runnable.secrets.map((file) => ownedOnHost(file, ids)),
+    configs: runnable.configs.map((file) => ownedOnHost(file, ids)),
+  };
+}

@@ -1,0 +1,69 @@
+/** Adds a task's secrets and configs to the mounts of its create request. */
+import { TaskRejected } from "../runtime.ts";
+
+/** A secret or config on the host. */
+export interface PlacedFile {
+  readonly hostPath: string;
+  readonly target: string;
+}
+
+interface EngineMount {
+  readonly Type?: string;
+  readonly Target?: string;
+}
+
+export interface FileMounts {
+  readonly Mounts: readonly object[];
+  readonly Binds?: readonly string[];
+}
+
+/** The container's /dev is in memory, so a mount point there changes no layer and no volume. */
+const LABELLED_FOLDER = "/dev/.skep-files";
+
+/**
+ * Only an entry of `Binds` can ask the engine for the container's SELinux label. `Z` gives the
+ * label that no other container has, which is right because each task has its own copy of a file.
+ *
+ * @param mounts the spec's own
+ */
+export function withFileMounts(
+  mounts: readonly EngineMount[],
+  files: readonly PlacedFile[],
+  labelsFiles: boolean,
+): FileMounts {
+  // The engine refuses two mounts at one path. Swarm mounts a file over what came before it.
+  const byTarget = new Map(files.map((file) => [cleanPath(file.target), file]));
+  const shown = [...byTarget.values()];
+  const own = mounts.filter(({ Type, Target = "" }) => {
+    return Type !== "bind" || !byTarget.has(cleanPath(Target));
+  });
+  if (!labelsFiles) return { Mounts: [...own, ...shown.map(mountOf)] };
+  // `Binds` can't name a path with a colon. Such a file gets its label at a second path.
+  const hasColon = ({ target }: PlacedFile): boolean => target.includes(":");
+  return {
+    Mounts: [...own, ...shown.filter(hasColon).map(mountOf)],
+    Binds: shown.map((file, index) =>
+      labelledBind(file.hostPath, hasColon(file) ? `${LABELLED_FOLDER}/${index}` : file.target),
+    ),
+  };
+}
+
+function mountOf({ hostPath, target }: PlacedFile): object {
+  return { Type: "bind", Source: hostPath, Target: target, ReadOnly: true };
+}
+
+function labelledBind(hostPath: string, target: string): string {
+  if (!hostPath.includes(":")) return `${hostPath}:${target}:ro,Z`;
+  throw new TaskRejected(
+    `the engine cannot give "${hostPath}" an SELinux label; expected an --exec-root without a colon`,
+  );
+}
+
+function cleanPath(path: string): string {
+  const names: string[] = [];
+  for (const name of path.split("/")) {
+    if (name === "..") names.pop();
+    else if (name !== "" && name !== ".") names.push(name);
+  }
+  return names.join("/");
+}
