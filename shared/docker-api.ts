@@ -7,7 +7,7 @@ export interface ApiVersion {
 }
 
 /** The newest version of the swarm routes. The proxy lowers it for an older engine. */
-export const MAX_API_VERSION: ApiVersion = { major: 1, minor: 51 };
+export const MAX_API_VERSION: ApiVersion = { major: 1, minor: 55 };
 export const MIN_API_VERSION: ApiVersion = { major: 1, minor: 24 };
 
 /** From skepd's proxy to the gateway: who asks. Replaces what the client sent. */

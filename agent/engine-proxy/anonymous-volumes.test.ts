@@ -13,18 +13,19 @@ const USAGE = {
   ],
 };
 
-test.each([
-  [
-    { labels: [], notLabels: [] },
-    [
-      { name: A, bytes: 5 },
-      { name: B, bytes: 0 },
-    ],
-  ],
-  [{ labels: ["keep"], notLabels: [] }, [{ name: B, bytes: 0 }]],
-  [{ labels: ["keep=no"], notLabels: [] }, []],
-  [{ labels: [], notLabels: ["keep=yes"] }, [{ name: A, bytes: 5 }]],
-])("finds unused anonymous volumes with the filters %j", (filters, expected) => {
+const BOTH = [
+  { name: A, bytes: 5 },
+  { name: B, bytes: 0 },
+];
+
+test.each<[Record<string, readonly string[]>, readonly object[]]>([
+  [{}, BOTH],
+  [{ label: ["keep"] }, [{ name: B, bytes: 0 }]],
+  [{ label: ["keep=no"] }, []],
+  [{ "label!": ["keep=yes"] }, [{ name: A, bytes: 5 }]],
+  [{ "label!": ["keep=yes", "other"] }, BOTH],
+])("finds unused anonymous volumes with the filters %j", (given, expected) => {
+  const filters = new Map(Object.entries(given));
   expect(anonymousVolumes(USAGE, filters)).toEqual(expected);
   expect(anonymousVolumes(undefined, filters)).toEqual([]);
 });

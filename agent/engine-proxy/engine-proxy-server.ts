@@ -38,17 +38,14 @@ import {
   sendRefusal,
 } from "./adapters/http.ts";
 import { answerImageCall, writeService } from "./adapters/image-calls.ts";
-import {
-  forwardContainerCreate,
-  mergeEvents,
-  mergeNetworks,
-  pruneNetworks,
-} from "./adapters/joint-calls.ts";
+import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/joint-calls.ts";
 import { toLiveState } from "./adapters/live-state.ts";
 import { managerToStart } from "./adapters/manager-wait.ts";
 import { ownerOfNetwork, refuseTakenName } from "./adapters/network-owner.ts";
+import { pruneNetworks } from "./adapters/network-prune.ts";
 import { answerNodeCall } from "./adapters/node-calls.ts";
 import { createPageGuard } from "./adapters/page-guard.ts";
+import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { type Narrow, narrowTo } from "./adapters/task-container.ts";
 import { describeFailure, forwardUpgrade } from "./adapters/upgrade.ts";
@@ -63,6 +60,7 @@ import {
   takesJson,
 } from "./destination.ts";
 import { needBody, optionsUnknownTo, refuseUnknown } from "./newer-options.ts";
+import { raisingOf } from "./raising.ts";
 import { refusalOfSwarmRoute } from "./swarm-info.ts";
 
 export interface EngineProxy {
@@ -253,8 +251,14 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   if (incoming.method === "POST" && target.path === "/volumes/prune") {
     return pruneVolumes(exchange, engine, ping.version);
   }
-  const options = { ...(body !== undefined && { body }), signal };
-  return forward(incoming, response, engine, engineTarget(exchange, ping), options);
+  const to = engineTarget(exchange, ping);
+  const raising = raisingOf(target.version, ping.version, target.path, exchange.query);
+  if (incoming.method === "GET" && raising) return answerRaised(exchange, engine, to, raising);
+  await forward(incoming, response, engine, to, { ...(body !== undefined && { body }), signal });
+  // A service may wait for this plugin. A change at the engine's own socket shows within 20 s.
+  if (incoming.method !== "GET" && target.path.startsWith("/plugins/")) {
+    parts.networks?.()?.redescribe();
+  }
 }
 
 /** An engine outside a swarm would blame that for refusing a multi-host plugin. */
@@ -284,7 +288,7 @@ async function createLocalNetwork(
 
 async function refuseNewerOptions(exchange: Exchange, engine: ApiVersion): Promise<void> {
   const { incoming, target, query } = exchange;
-  const unknown = optionsUnknownTo(engine, incoming.method ?? "", target.path);
+  const unknown = optionsUnknownTo(engine, incoming.method ?? "", target.path, target.version);
   if (unknown.length === 0) return;
   const { document } = needBody(unknown) ? await readDocument(incoming) : { document: undefined };
   refuseUnknown(unknown, engine, { query, document });

@@ -177,7 +177,7 @@ describe("requests that the node answers", () => {
     const { head, body } = await ask(proxy.socket, "GET", "/_ping");
     expect(body).toBe("OK");
     expect(head).toContain(`\r\nSwarm: ${header}\r\n`);
-    expect(head).toContain("\r\nApi-Version: 1.51\r\n");
+    expect(head).toContain("\r\nApi-Version: 1.55\r\n");
     expect(head).toContain("\r\nBuilder-Version: 2\r\n");
   });
 
@@ -210,7 +210,7 @@ describe("requests that the node answers", () => {
     const info = JSON.parse((await ask(proxy.socket, "GET", "/info")).body);
     expect(info).toMatchObject({ Name: "host1", NCPU: 2, Swarm: { LocalNodeState: "inactive" } });
     const version = JSON.parse((await ask(proxy.socket, "GET", "/version")).body);
-    expect(version).toMatchObject({ ApiVersion: "1.51", MinAPIVersion: "1.24", Arch: "amd64" });
+    expect(version).toMatchObject({ ApiVersion: "1.55", MinAPIVersion: "1.24", Arch: "amd64" });
   });
 
   it("/swarm/init fills in defaults and refuses invalid options", async () => {
@@ -340,11 +340,11 @@ describe("requests to the swarm", () => {
 
   it("prune the engine's networks too, except the overlays' bridges", async () => {
     await start({ manager }, MANAGER);
-    const filters = encodeURIComponent('{"label!":{"keep":true},"until":["1h"]}');
+    const filters = encodeURIComponent('{"label":{"old":true},"until":{"1h":true}}');
     const { body } = await ask(proxy.socket, "POST", `/v1.50/networks/prune?filters=${filters}`);
     const [local, swarm] = JSON.parse(body).NetworksDeleted;
     expect(new URL(local, "http://engine").searchParams.get("filters")).toBe(
-      '{"until":["1h"],"label!":["keep","skep.network.id"]}',
+      '{"label":["old"],"until":["1h"],"label!":["skep.network.id"]}',
     );
     expect(swarm).toBe(`/v1.50/networks/prune?filters=${filters}`);
   });

@@ -24,13 +24,24 @@ describe("volume prune", () => {
     new URLSearchParams({ filters: JSON.stringify(filters) });
 
   it("never deletes named volumes that the client wants to keep", () => {
-    const anonymous = (filters: object): object => ({ kind: "anonymous", filters });
+    const anonymous = (filters: object): object => ({
+      kind: "anonymous",
+      filters: new Map(Object.entries(filters)),
+    });
     expect(planVolumePrune(NEW, OLD, query({ label: ["a"], "label!": { b: true } }))).toEqual(
-      anonymous({ labels: ["a"], notLabels: ["b"] }),
+      anonymous({ label: ["a"], "label!": ["b"] }),
     );
-    const none = anonymous({ labels: [], notLabels: [] });
+    const none = anonymous({});
     expect(planVolumePrune(NEW, OLD, new URLSearchParams())).toEqual(none);
     expect(planVolumePrune(NEW, OLD, query({ all: ["false"] }))).toEqual(none);
+  });
+
+  it.each([
+    [{ until: ["24h"] }, "invalid filter 'until'"],
+    [{ all: ["maybe"] }, 'all: "maybe": expected true or false'],
+    [{ all: ["true", "false"] }, "expected one value"],
+  ])("refuses %j instead of deleting without it", (filters, message) => {
+    expect(() => planVolumePrune(NEW, OLD, query(filters))).toThrow(message);
   });
 
   it("drops the filter that the old engine does not know", () => {

@@ -5,7 +5,15 @@ import {
   formatApiVersion,
   isBefore,
 } from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import {
+  type Filters,
+  givenFiltersOf,
+  refuse,
+  strictBooleanOf,
+} from "../../shared/node/docker-query.ts";
+import { withFilters, without } from "./engine-filters.ts";
+
+const VOLUME_PRUNE_FILTERS = ["label", "label!", "all"] as const;
 
 export function loweredVersion(asked: ApiVersion, engine: ApiVersion): ApiVersion {
   return compareApiVersions(asked, engine) <= 0 ? asked : engine;
@@ -22,14 +30,9 @@ export function loweredTarget(
   return `/v${formatApiVersion(loweredVersion(asked, engine))}${path}${query}`;
 }
 
-export interface VolumeFilters {
-  readonly labels: readonly string[];
-  readonly notLabels: readonly string[];
-}
-
 export type VolumePrune =
   /** For engines that can't spare named volumes. */
-  | { readonly kind: "anonymous"; readonly filters: VolumeFilters }
+  | { readonly kind: "anonymous"; readonly filters: Filters }
   /** @param query replaces the client's own */
   | { readonly kind: "engine"; readonly query: string | undefined };
 
@@ -45,14 +48,16 @@ export function planVolumePrune(
   if (asked === undefined || isBefore(asked, "1.42") || !isBefore(engine, "1.42")) {
     return { kind: "engine", query: undefined };
   }
-  const { all, ...rest } = parseFilters(query.get("filters"));
-  if (!valuesOf(all).some((v) => v === "1" || v.toLowerCase() === "true")) {
-    const filters = { labels: valuesOf(rest["label"]), notLabels: valuesOf(rest["label!"]) };
-    return { kind: "anonymous", filters };
-  }
-  const lowered = new URLSearchParams(query);
-  lowered.set("filters", JSON.stringify(rest));
-  return { kind: "engine", query: `?${lowered.toString()}` };
+  const given = givenFiltersOf(query, VOLUME_PRUNE_FILTERS);
+  const filters = without(given, "all");
+  if (!prunesAll(given.get("all") ?? ["false"])) return { kind: "anonymous", filters };
+  return { kind: "engine", query: `?${withFilters(query, filters)}` };
+}
+
+function prunesAll(values: readonly string[]): boolean {
+  const [value = "", ...others] = values;
+  if (others.length > 0) refuse("filters", `all: ${values.join(", ")}: expected one value`);
+  return strictBooleanOf(new URLSearchParams({ all: value }), "all");
 }
 
 /** Since 1.48 `--keep-storage` has a new name. Without it the engine deletes the whole cache. */
@@ -63,24 +68,6 @@ export function buildPruneQuery(engine: ApiVersion, query: URLSearchParams): str
   lowered.delete("reserved-space");
   lowered.set("keep-storage", reserved);
   return `?${lowered.toString()}`;
-}
-
-function parseFilters(text: string | null): Record<string, unknown> {
-  if (text === null || text === "") return {};
-  try {
-    const parsed: unknown = JSON.parse(text);
-    if (typeof parsed === "object" && parsed !== null && !Array.isArray(parsed)) {
-      return { ...parsed };
-    }
-  } catch {
-    // The throw below reports it.
-  }
-  throw new ClusterError("INVALID_ARGUMENT", "filters: expected a JSON object");
-}
-
-function valuesOf(filter: unknown): readonly string[] {
-  if (Array.isArray(filter)) return filter.map(String);
-  return typeof filter === "object" && filter !== null ? Object.keys(filter) : [];
 }
 
 /** Before 1.44 a container had one network, and one MAC address outside of it. */

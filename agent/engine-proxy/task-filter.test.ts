@@ -15,6 +15,11 @@ test("is-task=true becomes a label filter for the engine", () => {
   });
 });
 
+test("the engine gets all filters in one form, because it refuses a mix", () => {
+  const found = taskFilterOf(query({ "is-task": { true: true }, name: { web: true } }));
+  expect(found?.query.get("filters")).toBe(JSON.stringify({ name: ["web"], label: [TASK_LABEL] }));
+});
+
 test("is-task=false lists all containers, then drops tasks and applies the limit", () => {
   const found = taskFilterOf(query({ "is-task": ["false"], name: ["x"] }, { limit: "2" }));
   expect(Object.fromEntries(found?.query ?? [])).toEqual({ filters: '{"name":["x"]}', all: "1" });

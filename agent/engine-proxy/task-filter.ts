@@ -3,6 +3,8 @@
  * absence, so that is done here.
  */
 import { ClusterError } from "../../shared/errors.ts";
+import { givenFiltersOf } from "../../shared/node/docker-query.ts";
+import { adding, withFilters, without } from "./engine-filters.ts";
 
 export const TASK_LABEL = "com.docker.swarm.task.id";
 
@@ -14,14 +16,16 @@ export interface TaskFilter {
 
 /** Undefined without such a filter. */
 export function taskFilterOf(query: URLSearchParams): TaskFilter | undefined {
-  const filters = parseFilters(query.get("filters"));
-  if (filters === undefined || !("is-task" in filters)) return undefined;
-  const { "is-task": asked, ...rest } = filters;
-  const isTask = parseBoolean(valuesOf(asked));
-  const forEngine = new URLSearchParams(query);
-  const labels = isTask ? { label: [...valuesOf(rest["label"]), TASK_LABEL] } : {};
-  forEngine.set("filters", JSON.stringify({ ...rest, ...labels }));
-  if (isTask) return { query: forEngine, choose: undefined };
+  // The engine explains what is wrong with other filters.
+  if (!query.get("filters")?.includes('"is-task"')) return undefined;
+  const filters = givenFiltersOf(query, undefined);
+  const asked = filters.get("is-task");
+  if (asked === undefined) return undefined;
+  const rest = without(filters, "is-task");
+  if (parseBoolean(asked)) {
+    return { query: withFilters(query, adding(rest, "label", [TASK_LABEL])), choose: undefined };
+  }
+  const forEngine = withFilters(query, rest);
   const limit = Number(query.get("limit") ?? 0);
   // The limit applies after our filter.
   forEngine.delete("limit");
@@ -33,26 +37,11 @@ export function taskFilterOf(query: URLSearchParams): TaskFilter | undefined {
   return { query: forEngine, choose };
 }
 
-function parseFilters(text: string | null): Record<string, unknown> | undefined {
-  try {
-    const parsed: unknown = JSON.parse(text || "{}");
-    return isObject(parsed) ? parsed : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 function parseBoolean(values: readonly string[]): boolean {
   const isTrue = values.some((value) => value === "1" || value === "true");
   const isFalse = values.some((value) => value === "0" || value === "false");
   if (isTrue !== isFalse) return isTrue;
   throw new ClusterError("INVALID_ARGUMENT", `invalid filter 'is-task=[${values.join(" ")}]'`);
-}
-
-/** Clients write `["a"]`, or `{"a":true}` as Go's do. */
-function valuesOf(filter: unknown): readonly string[] {
-  if (Array.isArray(filter)) return filter.map(String);
-  return isObject(filter) ? Object.keys(filter) : [];
 }
 
 function hasTaskLabel(container: unknown): boolean {

@@ -41,7 +41,7 @@ function labelsMatch(filters: Filters, event: SwarmEvent): boolean {
 }
 
 /** Nanoseconds are text, because they exceed a number's precision. */
-export function encodeEvent(event: SwarmEvent): Uint8Array {
+export function encodeEvent(event: SwarmEvent, prefix: string): Uint8Array {
   const nanos = `${event.timeMs}${String(event.timeNanos).padStart(6, "0")}`;
   const rest = JSON.stringify({
     Type: event.type,
@@ -50,5 +50,5 @@ export function encodeEvent(event: SwarmEvent): Uint8Array {
     scope: "swarm",
     time: Math.floor(event.timeMs / 1000),
   });
-  return Buffer.from(`${rest.slice(0, -1)},"timeNano":${nanos}}\n`);
+  return Buffer.from(`${prefix}${rest.slice(0, -1)},"timeNano":${nanos}}\n`);
 }

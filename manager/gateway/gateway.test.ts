@@ -411,6 +411,10 @@ describe("streams", () => {
     expect(text).toContain('"timeNano":1700000000020000045}');
     const local = await client.ask("GET", `/events?${filters({ container: ["c"] })}`);
     expect(local.text).toBe("");
+    const accept = { accept: "application/json-seq" };
+    const sequence = await client.ask("GET", "/v1.52/events", undefined, accept);
+    expect(sequence.headers["content-type"]).toBe("application/json-seq");
+    expect(sequence.text.split("\x1e")).toHaveLength(3);
   });
 });
 

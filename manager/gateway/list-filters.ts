@@ -5,6 +5,7 @@ import { taskName } from "../../shared/domain/task-name.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import { type Filters, refuse } from "../../shared/node/docker-query.ts";
+import { hasAllLabels } from "../../shared/node/prune-filter.ts";
 
 export const NODE_FILTERS = ["id", "name", "label", "node.label", "membership", "role"] as const;
 export const SERVICE_FILTERS = ["id", "name", "label", "mode", "runtime"] as const;
@@ -34,12 +35,7 @@ export function anyExact(filters: Filters, name: string, value: string): boolean
 
 /** All values must match, each as KEY or KEY=VALUE. */
 export function allLabels(filters: Filters, name: string, labels: Labels | undefined): boolean {
-  return (filters.get(name) ?? []).every((wanted) => {
-    const equals = wanted.indexOf("=");
-    const key = equals < 0 ? wanted : wanted.slice(0, equals);
-    if (labels === undefined || !Object.hasOwn(labels, key)) return false;
-    return equals < 0 || labels[key] === wanted.slice(equals + 1);
-  });
+  return hasAllLabels(labels, filters.get(name) ?? []);
 }
 
 function anyWord(filters: Filters, name: string, value: string): boolean {

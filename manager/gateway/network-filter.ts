@@ -1,8 +1,6 @@
 /** Filters networks as Docker does: names and ids match in part. */
-import type { Instant } from "../../shared/clock.ts";
 import type { Network } from "../../shared/domain/objects.ts";
-import { parseDuration } from "../../shared/duration.ts";
-import { type Filters, instantOf, refuse } from "../../shared/node/docker-query.ts";
+import { type Filters, refuse } from "../../shared/node/docker-query.ts";
 import type { ReadTx } from "../store/types.ts";
 import { allLabels, anyExact } from "./list-filters.ts";
 import { isOn } from "./render-network.ts";
@@ -16,8 +14,6 @@ export const NETWORK_FILTERS = [
   "scope",
   "type",
 ] as const;
-
-export const PRUNE_FILTERS = ["label", "label!", "until"] as const;
 
 const WORDS: ReadonlyMap<string, readonly string[]> = new Map([
   ["scope", ["swarm", "global", "local"]],
@@ -84,23 +80,4 @@ function isUsed(tx: ReadTx, network: Network): boolean {
     used ||= status.state === "running" && networks.some((on) => on.networkId === network.id);
   });
   return used;
-}
-
-export function pruneMatches(filters: Filters, { spec }: Network): boolean {
-  const excluded = filters.get("label!") ?? [];
-  return (
-    allLabels(filters, "label", spec.Labels) &&
-    !excluded.some((label) => allLabels(new Map([["label", [label]]]), "label", spec.Labels))
-  );
-}
-
-/** A date, seconds since the epoch, or an age as `1h30m`. */
-export function untilOf(filters: Filters, now: Instant): Instant {
-  const values = filters.get("until") ?? [];
-  if (values.length === 0) return Number.POSITIVE_INFINITY;
-  const [text = ""] = values;
-  if (values.length > 1) refuse("filters", "until: expected one value");
-  const age = parseDuration(text);
-  if (age !== undefined) return now - age;
-  return instantOf(new URLSearchParams({ until: text }), "until") ?? now;
 }

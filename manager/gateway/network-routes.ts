@@ -1,21 +1,20 @@
 /** The swarm's part of /networks. Lists hide the predefined networks, as in Docker. */
+import { isBefore } from "../../shared/docker-api.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
-import { booleanOf, filtersOf } from "../../shared/node/docker-query.ts";
+import { booleanOf, filtersOf, givenFiltersOf } from "../../shared/node/docker-query.ts";
+import {
+  labelsAllowPrune,
+  NETWORK_PRUNE_FILTERS,
+  untilOf,
+} from "../../shared/node/prune-filter.ts";
 import { PREDEFINED_NETWORKS } from "../allocator/needs.ts";
 import { NO_BYTES } from "../control/requests.ts";
 import { lookUp } from "./lookup.ts";
-import {
-  checkNetworkFilters,
-  NETWORK_FILTERS,
-  networkMatches,
-  PRUNE_FILTERS,
-  pruneMatches,
-  untilOf,
-} from "./network-filter.ts";
+import { checkNetworkFilters, NETWORK_FILTERS, networkMatches } from "./network-filter.ts";
 import type { GatewayPorts } from "./ports.ts";
 import { asRpcError } from "./refusal.ts";
-import { renderInspected, renderNetwork } from "./render-network.ts";
+import { renderInspected, renderNetwork, renderStatus } from "./render-network.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "./route.ts";
 
 const listNetworks: Handler = (request, ports) => {
@@ -40,7 +39,11 @@ const inspectNetwork: Handler = (request, ports) => {
     if (scope !== "" && scope !== "swarm" && scope !== "global") {
       throw new ClusterError("NOT_FOUND", `network ${input} not found`);
     }
-    return json(renderInspected(tx, lookUp(tx, "network", input), selfOf(ports), verbose));
+    const network = lookUp(tx, "network", input);
+    return json({
+      ...renderInspected(tx, network, selfOf(ports), verbose),
+      ...(!isBefore(request.version, "1.52") && { Status: renderStatus(tx, network) }),
+    });
   });
 };
 
@@ -99,14 +102,14 @@ const removeNetwork: Handler = async (request, ports) => {
 const STAYS: ReadonlySet<string> = new Set(["FAILED_PRECONDITION", "NOT_FOUND"]);
 
 const pruneNetworks: Handler = async (request, ports) => {
-  const filters = filtersOf(request.query, PRUNE_FILTERS);
+  const filters = givenFiltersOf(request.query, NETWORK_PRUNE_FILTERS);
   const before = untilOf(filters, request.now);
   const candidates = await read(ports, request.signal, (tx) =>
     [...tx.all("network")].filter(
       (network) =>
         network.spec.Ingress !== true &&
         network.meta.createdMs < before &&
-        pruneMatches(filters, network),
+        labelsAllowPrune(filters, network.spec.Labels),
     ),
   );
   const removed: string[] = [];

@@ -153,6 +153,13 @@ it("a node-local network gets no subnet from the swarm", async () => {
   expect((await client.ask("DELETE", "/networks/lan")).json.message).toContain("in use by service");
 });
 
+it("a client of API 1.52 sees how many addresses are free", async () => {
+  const { IPAM, Status } = (await client.ask("GET", "/v1.52/networks/front")).json;
+  const counts = { IPsInUse: 3, DynamicIPsAvailable: 253 };
+  expect(Status).toEqual({ IPAM: { Subnets: { [IPAM.Config[0].Subnet]: counts } } });
+  expect((await client.ask("GET", "/v1.51/networks/front")).json).not.toHaveProperty("Status");
+});
+
 it("prune keeps networks that the filters exclude", async () => {
   const prune = async (filters: object): Promise<readonly string[]> => {
     const query = encodeURIComponent(JSON.stringify(filters));

@@ -11,6 +11,7 @@ import { taskName } from "../../shared/domain/task-name.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { macOfIpv4, macOfIpv6 } from "../../shared/network/mac.ts";
+import { type IpamConfig, networkStatus } from "../../shared/network/network-status.ts";
 import { vnisOf } from "../../shared/network/segments.ts";
 import { networksOf, publishesIngress } from "../allocator/needs.ts";
 import { dataAddressOf } from "../dispatcher/data-addresses.ts";
@@ -37,12 +38,7 @@ export function renderNetwork(network: Network): Record<string, unknown> {
     IPAM: {
       Driver: "default",
       Options: ipamOptionsOf(spec),
-      Config: (network.ipam?.pools ?? []).map(({ subnet, gateway, ipRange }) => ({
-        Subnet: subnet,
-        ...(ipRange !== undefined && { IPRange: ipRange }),
-        Gateway: gateway,
-        ...auxOf(network, subnet),
-      })),
+      Config: ipamConfigsOf(network),
     },
     Internal: spec.Internal === true,
     Attachable: spec.Attachable === true,
@@ -56,6 +52,32 @@ export function renderNetwork(network: Network): Record<string, unknown> {
     },
     Labels: spec.Labels ?? {},
   };
+}
+
+function ipamConfigsOf(network: Network): readonly IpamConfig[] {
+  return (network.ipam?.pools ?? []).map(({ subnet, gateway, ipRange }) => ({
+    Subnet: subnet,
+    ...(ipRange !== undefined && { IPRange: ipRange }),
+    Gateway: gateway,
+    ...auxOf(network, subnet),
+  }));
+}
+
+/** Counts the addresses of the whole cluster: those of nodes, services and tasks. */
+export function renderStatus(tx: ReadTx, network: Network): object {
+  const isHere = ({ networkId }: { readonly networkId: string }): boolean =>
+    networkId === network.id;
+  const held: string[] = [];
+  tx.each("node", ({ attachments = [] }) => {
+    held.push(...attachments.filter(isHere).flatMap(({ addresses }) => addresses));
+  });
+  tx.each("service", ({ endpoint }) => {
+    held.push(...(endpoint?.virtualIps ?? []).filter(isHere).map(({ addr }) => addr));
+  });
+  tx.each("task", (task) => {
+    if (holdsAddresses(task)) held.push(...addressesOn(task, network));
+  });
+  return networkStatus(ipamConfigsOf(network), held);
 }
 
 /** Swarm adds this to other options. */

@@ -1,5 +1,6 @@
 /** Streams logs and events. */
 import { isBefore } from "../../shared/docker-api.ts";
+import { eventFormatOf } from "../../shared/event-stream.ts";
 import { encodeLine, encodeWarning, type LineFormat } from "../../shared/node/docker-frames.ts";
 import {
   booleanOf,
@@ -108,12 +109,13 @@ const events: Handler = async (request, ports) => {
     untilMs: instantOf(request.query, "until"),
   };
   const found = ports.events.events(range, request.signal);
+  const { contentType, prefix } = eventFormatOf(request.version, request.header("accept"));
   async function* chunks(): AsyncGenerator<Uint8Array> {
     for await (const event of found) {
-      if (eventMatches(filters, event)) yield encodeEvent(event);
+      if (eventMatches(filters, event)) yield encodeEvent(event, prefix);
     }
   }
-  return { kind: "stream", contentType: "application/json", chunks: chunks() };
+  return { kind: "stream", contentType, chunks: chunks() };
 };
 
 export const STREAM_ROUTES: readonly Route[] = [

@@ -78,10 +78,30 @@ function tailOf(query: URLSearchParams): number {
 
 export type Filters = ReadonlyMap<string, readonly string[]>;
 
-/** `{"name":["a"]}` or, from old clients, `{"name":{"a":true}}`. */
+/** `{"name":["a"]}` or `{"name":{"a":true}}`. Leaves out a filter without values. */
 export function filtersOf(
   query: URLSearchParams,
   accepted: readonly string[] | undefined,
+): Filters {
+  const given = parsedFilters(query, accepted, (isOn) => isOn);
+  return new Map([...given].filter(([, values]) => values.length > 0));
+}
+
+/**
+ * Leaves nothing out, for filters that are passed on or that delete. To Docker's prune,
+ * `{"label!":{"a":false}}` spares the label, and `{"label!":[]}` spares everything.
+ */
+export function givenFiltersOf(
+  query: URLSearchParams,
+  accepted: readonly string[] | undefined,
+): Filters {
+  return parsedFilters(query, accepted, () => true);
+}
+
+function parsedFilters(
+  query: URLSearchParams,
+  accepted: readonly string[] | undefined,
+  counts: (isOn: boolean) => boolean,
 ): Filters {
   const text = query.get("filters") ?? "";
   const filters = new Map<string, readonly string[]>();
@@ -90,11 +110,11 @@ export function filtersOf(
     if (accepted !== undefined && !accepted.includes(name)) {
       refuse("filters", `invalid filter '${name.slice(0, 40)}': expected ${accepted.join(", ")}`);
     }
-    const values = valuesOf(given);
+    const values = valuesOf(given, counts);
     if (values === undefined) {
       refuse("filters", `${name.slice(0, 40)}: expected a list of strings`);
     }
-    if (values.length > 0) filters.set(name, values);
+    filters.set(name, values);
   }
   return filters;
 }
@@ -114,12 +134,15 @@ function parseFilters(text: string): object {
   return parsed;
 }
 
-function valuesOf(given: unknown): readonly string[] | undefined {
+function valuesOf(
+  given: unknown,
+  counts: (isOn: boolean) => boolean,
+): readonly string[] | undefined {
   if (Array.isArray(given)) {
     return given.every((value) => typeof value === "string") ? given : undefined;
   }
   if (typeof given !== "object" || given === null) return undefined;
   const entries = Object.entries(given);
   if (!entries.every(([, on]) => typeof on === "boolean")) return undefined;
-  return entries.filter(([, on]) => on).map(([value]) => value);
+  return entries.filter(([, on]) => counts(on)).map(([value]) => value);
 }

@@ -140,7 +140,7 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox", "curl"))(
         " ",
       );
       expect(components).toEqual(expect.arrayContaining(["Skep", "Engine"]));
-      expect(version).toBe("1.51");
+      expect(version).toBe("1.55");
       const info = await world.docker("info", "-f", "{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}");
       expect(info).toBe("active 2");
     });

@@ -8,6 +8,7 @@ import {
   overlayOfEngineNetwork,
 } from "../../../shared/network/engine-names.ts";
 import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
+import { givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import {
   addressesAsked,
   aliasesAsked,
@@ -20,6 +21,7 @@ import {
   resolversAsked,
   withOverlayNames,
 } from "../attachable.ts";
+import { adding, withFilters } from "../engine-filters.ts";
 import { loweredTarget } from "../lowering.ts";
 import { decodedName, isNamed } from "../network-name.ts";
 import { taskFilterOf } from "../task-filter.ts";
@@ -33,7 +35,7 @@ import {
 } from "./exchange.ts";
 import { forward } from "./forward.ts";
 import { readDocument, sendJson } from "./http.ts";
-import { createContainer, forwardContainerCreate, isOurs } from "./joint-calls.ts";
+import { createContainer, forwardContainerCreate, isOurs, listOf } from "./joint-calls.ts";
 import type { EnginePing, Upstream } from "./upstream.ts";
 
 type Attached = Awaited<ReturnType<ContainerAttachments["attach"]>>;
@@ -278,22 +280,50 @@ async function describe(
   attachments: ContainerAttachments,
 ): Promise<void> {
   const { response, signal } = exchange;
-  const tasks = taskFilterOf(exchange.query);
-  const query = tasks === undefined ? exchange.target.query : `?${tasks.query.toString()}`;
-  const asked = { ...exchange, target: { ...exchange.target, query } };
-  const target = engineTarget(asked, ping);
-  const { status, value } = await engine.json({ method: "GET", target, signal });
-  const overlayOf = (name: string): { name: string; id: string } | undefined => {
+  const overlayOf: OverlayOf = (name) => {
     const id = overlayOfEngineNetwork(name);
     if (id === undefined) return parseNodeLocalEngineName(name);
     return attachments.overlay(id as NetworkId);
   };
+  const given = await withEngineNetworks(exchange, { engine, ping }, overlayOf);
+  const tasks = taskFilterOf(given ?? exchange.query);
+  const changed = tasks?.query ?? given;
+  const query = changed === undefined ? exchange.target.query : `?${changed}`;
+  const asked = { ...exchange, target: { ...exchange.target, query } };
+  const target = engineTarget(asked, ping);
+  const { status, value } = await engine.json({ method: "GET", target, signal });
   const renamed = Array.isArray(value)
     ? (tasks?.choose?.(value) ?? value).map((one: unknown) => withOverlayNames(one, overlayOf))
     : status === 200
       ? withOverlayNames(value, overlayOf)
       : value;
   sendJson(response, renamed, status);
+}
+
+type OverlayOf = Parameters<typeof withOverlayNames>[1];
+
+/**
+ * Adds the engine's names of the swarm's networks to `docker ps --filter network=…`.
+ * @returns undefined without such a filter
+ */
+async function withEngineNetworks(
+  { target, query, signal }: Exchange,
+  { engine, ping }: Engine,
+  overlayOf: OverlayOf,
+): Promise<URLSearchParams | undefined> {
+  if (!query.get("filters")?.includes('"network"')) return undefined;
+  const filters = givenFiltersOf(query, undefined);
+  const wanted = filters.get("network");
+  if (wanted === undefined) return undefined;
+  const to = loweredTarget(target.version, "/networks", "", ping.version);
+  const networks = (await listOf(engine, to, signal)) as readonly { readonly Name: string }[];
+  const names = networks.flatMap(({ Name }) => {
+    const overlay = overlayOf(Name);
+    const isWanted = (one: string): boolean =>
+      overlay?.name === one || !!overlay?.id.startsWith(one);
+    return wanted.some(isWanted) ? [Name] : [];
+  });
+  return withFilters(query, adding(filters, "network", names));
 }
 
 function notFound(network: string): ClusterError {

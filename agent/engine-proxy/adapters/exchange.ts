@@ -54,7 +54,7 @@ export async function attachmentsSettled(
 export interface NetworkAccess {
   /** Absent where containers can't join the cluster's networks. */
   readonly attachments?: ContainerAttachments;
-  /** Tells the managers this node's subnets now. */
+  /** Tells the managers this node's subnets and plugins now. */
   readonly redescribe: () => void;
   readonly doctor: () => Promise<readonly Finding[]>;
 }

@@ -1,8 +1,8 @@
 /** Answers calls that need both the engine and the manager, or several steps. */
-import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { type ApiVersion, isBefore } from "../../../shared/docker-api.ts";
+import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
+import { eventFormatOf } from "../../../shared/event-stream.ts";
 import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
 import {
   type LoweredCreate,
@@ -10,9 +10,9 @@ import {
   loweredTarget,
   loweredVersion,
 } from "../lowering.ts";
+import { needsRaising, raisedEvent } from "../raising.ts";
 import {
   announce,
-  attachmentsSettled,
   type Exchange,
   engineOf,
   engineTarget,
@@ -21,7 +21,7 @@ import {
 } from "./exchange.ts";
 import { endToEnd, forward } from "./forward.ts";
 import { readDocument, sendJson } from "./http.ts";
-import { mergeLines } from "./merge-lines.ts";
+import { headersOfRead, sendLines } from "./raised-answers.ts";
 import type { Upstream } from "./upstream.ts";
 
 /** Leaves out the local bridges of overlays, since the manager lists the overlays. */
@@ -43,7 +43,7 @@ export async function mergeNetworks(parts: ProxyParts, exchange: Exchange): Prom
   ]);
 }
 
-async function listOf(
+export async function listOf(
   upstream: Upstream,
   target: string,
   signal: AbortSignal,
@@ -53,57 +53,13 @@ async function listOf(
   throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", textOf(value));
 }
 
-function textOf(value: unknown): string {
+export function textOf(value: unknown): string {
   return typeof value === "object" && value !== null && "message" in value
     ? String(value.message)
     : "cannot parse the response";
 }
 
-/** Spares the bridges of overlays, because only the swarm knows whether it needs them. */
-export async function pruneNetworks(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { incoming, response, target, query, signal } = exchange;
-  incoming.resume();
-  const removed: unknown[] = [];
-  const ask = async (upstream: Upstream, to: string): Promise<void> => {
-    const headers = { "content-length": 0 };
-    const { status, value } = await upstream.json({ method: "POST", target: to, headers, signal });
-    if (status !== 200) {
-      throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", textOf(value));
-    }
-    const found =
-      typeof value === "object" && value !== null && "NetworksDeleted" in value
-        ? value.NetworksDeleted
-        : [];
-    if (Array.isArray(found)) removed.push(...found);
-  };
-  if (parts.engineUpstream !== undefined) {
-    const { engine, ping } = await engineOf(parts);
-    announce(response, parts, ping);
-    const sparing = `?filters=${encodeURIComponent(sparingOurs(query.get("filters")))}`;
-    await ask(engine, loweredTarget(target.version, target.path, sparing, ping.version));
-  }
-  if (parts.life.status().controlAvailable) {
-    await attachmentsSettled(parts.networks?.()?.attachments, signal);
-    await ask(parts.manager(), incoming.url ?? "/");
-  }
-  sendJson(response, { NetworksDeleted: removed });
-}
-
-/** Adds a filter that spares our networks. The engine reports invalid JSON. */
-function sparingOurs(filters: string | null): string {
-  let given: unknown = {};
-  try {
-    given = JSON.parse(filters || "{}") ?? {};
-  } catch {
-    return filters ?? "";
-  }
-  if (typeof given !== "object" || Array.isArray(given)) return filters ?? "";
-  const { "label!": not, ...rest } = given as Record<string, unknown>;
-  const others = Array.isArray(not) ? not : Object.keys(typeof not === "object" && not ? not : {});
-  return JSON.stringify({ ...rest, "label!": [...others, NETWORK_LABEL] });
-}
-
-const NETWORK_LABEL = "skep.network.id";
+export const NETWORK_LABEL = "skep.network.id";
 
 /** Whether this node created the network for the swarm. */
 export function isOurs(network: unknown): boolean {
@@ -119,7 +75,7 @@ export function idOf(network: unknown): unknown {
 }
 
 export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { incoming, response, signal } = exchange;
+  const { incoming, response, target, signal } = exchange;
   const manager = parts.life.status().controlAvailable ? parts.manager() : undefined;
   if (parts.engineUpstream === undefined) {
     if (manager === undefined) await engineOf(parts);
@@ -127,29 +83,24 @@ export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promis
   }
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);
-  if (manager === undefined) {
-    return forward(incoming, response, engine, engineTarget(exchange, ping), { signal });
+  const headers = headersOfRead(incoming);
+  const asked = [
+    // The manager comes first, because it explains what is wrong with a filter.
+    ...(manager === undefined ? [] : [{ upstream: manager, to: incoming.url ?? "/" }]),
+    { upstream: engine, to: engineTarget(exchange, ping) },
+  ];
+  const sources: IncomingMessage[] = [];
+  for (const { upstream, to } of asked) {
+    const answer = await upstream.ask({ method: "GET", target: to, headers, signal });
+    // The end of the response aborts the signal, which closes the other source.
+    if (answer.statusCode !== 200) return relayRefusal(answer, exchange);
+    sources.push(answer);
   }
-  const headers = endToEnd(incoming);
-  // The manager comes first, because it explains what is wrong with a filter.
-  const swarm = await manager.ask({ method: "GET", target: incoming.url ?? "/", headers, signal });
-  if (swarm.statusCode !== 200) return relayRefusal(swarm, exchange);
-  const local = await engine.ask({
-    method: "GET",
-    target: engineTarget(exchange, ping),
-    headers,
-    signal,
-  });
-  if (local.statusCode !== 200) {
-    swarm.destroy();
-    return relayRefusal(local, exchange);
-  }
-  response.writeHead(200, { "Content-Type": "application/json" });
-  response.flushHeaders();
-  await mergeLines([local, swarm], async (lines) => {
-    if (!response.write(lines)) await once(response, "drain", { signal });
-  });
-  response.end();
+  const format = eventFormatOf(target.version ?? MAX_API_VERSION, incoming.headers.accept);
+  // A script that names no version keeps the fields that it has from this engine.
+  const raises = target.version !== undefined && needsRaising(target.version, ping.version);
+  const edit = (line: string): string => format.prefix + (raises ? raisedEvent(line) : line);
+  return sendLines(exchange, format.contentType, sources, edit);
 }
 
 async function relayRefusal(answer: IncomingMessage, exchange: Exchange): Promise<void> {

@@ -1,5 +1,13 @@
 /** Answers calls about the node itself. */
-import { formatApiVersion, MAX_API_VERSION, MIN_API_VERSION } from "../../../shared/docker-api.ts";
+import {
+  type ApiVersion,
+  compareApiVersions,
+  formatApiVersion,
+  isBefore,
+  MAX_API_VERSION,
+  MIN_API_VERSION,
+  parseApiVersion,
+} from "../../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { NodeCall } from "../destination.ts";
@@ -110,26 +118,47 @@ async function ping(parts: ProxyParts, { incoming, response }: Exchange): Promis
   response.end(incoming.method === "HEAD" ? undefined : "OK");
 }
 
-async function engineDocument(
-  parts: ProxyParts,
-  exchange: Exchange,
+type Document = Record<string, unknown>;
+
+/** The engine's answer to a call that skepd completes. */
+interface EngineAnswer {
+  readonly status: number;
+  readonly document: Document;
+}
+
+/**
+ * Undefined without an engine. A client that is too old for the engine gets the engine's oldest
+ * format, because `/info` and `/version` also tell about the swarm, whose routes serve that client.
+ */
+async function engineAnswer(
+  { engineUpstream: engine }: ProxyParts,
+  { target, signal }: Exchange,
   ping: EnginePing | undefined,
-): Promise<Record<string, unknown> | undefined> {
-  const { target, signal } = exchange;
-  if (parts.engineUpstream === undefined || ping === undefined) return undefined;
-  const { status, value } = await parts.engineUpstream.json({
-    method: "GET",
-    target: loweredTarget(target.version, target.path, target.query, ping.version),
-    signal,
-  });
-  if (status !== 200 || typeof value !== "object" || value === null) return undefined;
-  return { ...value };
+): Promise<EngineAnswer | undefined> {
+  if (engine === undefined || ping === undefined) return undefined;
+  const ask = async (version: ApiVersion | undefined, path: string): Promise<EngineAnswer> => {
+    const to = loweredTarget(version, path, target.query, ping.version);
+    const { status, value } = await engine.json({ method: "GET", target: to, signal });
+    return { status, document: { ...Object(value) } };
+  };
+  const answer = await ask(target.version, target.path);
+  if (answer.status !== 400 || target.version === undefined) return answer;
+  const oldest = oldestVersionOf((await ask(undefined, "/version")).document);
+  return compareApiVersions(target.version, oldest) < 0 ? ask(oldest, target.path) : answer;
+}
+
+/** The oldest version at which all routes work: the swarm's and the engine's. */
+function oldestVersionOf(engineVersion: Document | undefined): ApiVersion {
+  const oldest = parseApiVersion(String(engineVersion?.["MinAPIVersion"])) ?? MIN_API_VERSION;
+  return compareApiVersions(oldest, MIN_API_VERSION) > 0 ? oldest : MIN_API_VERSION;
 }
 
 async function version(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const ping = await engineIfUp(parts);
   announce(exchange.response, parts, ping);
-  const engine = await engineDocument(parts, exchange, ping);
+  const answer = await engineAnswer(parts, exchange, ping);
+  const engine = answer?.document;
+  if (answer && answer.status !== 200) return sendJson(exchange.response, engine, answer.status);
   const component = {
     Name: "Skep",
     Version: parts.version,
@@ -151,7 +180,7 @@ async function version(parts: ProxyParts, exchange: Exchange): Promise<void> {
     ...engine,
     Components: [component, ...components],
     ApiVersion: formatApiVersion(MAX_API_VERSION),
-    MinAPIVersion: formatApiVersion(MIN_API_VERSION),
+    MinAPIVersion: formatApiVersion(oldestVersionOf(engine)),
   });
 }
 
@@ -165,10 +194,14 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   announce(exchange.response, parts, ping);
   const status = parts.life.status();
   const [engine, cluster] = await Promise.all([
-    engineDocument(parts, exchange, ping),
+    engineAnswer(parts, exchange, ping),
     clusterInfo(parts, exchange),
   ]);
-  const document = engine ?? hostInfo(parts.host, parts.version, status.nodeId);
+  if (engine && engine.status !== 200) {
+    return sendJson(exchange.response, engine.document, engine.status);
+  }
+  const document = engine?.document ?? hostInfo(parts.host, parts.version, status.nodeId);
+  const { version: asked } = exchange.target;
   const known = Array.isArray(document["Warnings"]) ? document["Warnings"] : [];
   // As in dockerd, because the docker CLI does not print the swarm's own list.
   const ofSwarm = cluster !== undefined && "Warnings" in cluster ? cluster.Warnings : [];
@@ -179,6 +212,7 @@ async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   ];
   sendJson(exchange.response, {
     ...document,
+    ...(asked !== undefined && !isBefore(asked, "1.52") && { KernelMemoryTCP: undefined }),
     Warnings: warnings.length === 0 ? null : warnings,
     // Nodes that share an engine differ by this name.
     Name: parts.host.hostname,
