@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import type { EngineClient } from "../runtime/docker/adapters/engine-client.ts";
 import { EngineImages } from "./engine-images-driver.ts";
@@ -67,3 +68,20 @@ test("a push leaves the names that tasks use", async () => {
   );
   expect([...classic.names]).toEqual(names);
 });
+
+test.each([{ errorDetail: { message: "no space left" } }, { error: "no space left" }])(
+  "a push fails with the engine's reason in %j",
+  async (line) => {
+    const client = Object.assign(new ClassicEngine("shop:7"), {
+      stream: async () =>
+        Object.assign(Readable.from([Buffer.from(JSON.stringify(line))]), {
+          socket: { setTimeout: () => {} },
+        }),
+    });
+    const engine = new EngineImages(client as unknown as EngineClient);
+    const registry = { discardUploads: async () => {} } as unknown as Registry;
+    const image = { name: "shop:7", id: digestOf("1") };
+    const pushed = engine.push(image, registry, 5000, new AbortController().signal);
+    await expect(pushed).rejects.toThrow("shop:7: no space left");
+  },
+);
