@@ -1,12 +1,11 @@
-import { expect, test } from "vitest";
-import { WEB_IMAGE } from "../lib/engine.ts";
-import { on, type Site } from "./site.ts";
+/** Hosts as people have them: plugins, filters, the API's versions, and engines of other kinds. */
+import { api } from "./engines/api.ts";
+import { filters } from "./engines/filters.ts";
+import { otherEngines } from "./engines/other-engines.ts";
+import { plugins } from "./engines/plugins.ts";
+import { requests } from "./engines/requests.ts";
+import type { Site } from "./site.ts";
 
 export function engines(site: Site): void {
-  test("a task runs behind the firewall", async () => {
-    await site.create("web", ...on(site.guarded), WEB_IMAGE);
-    await site.running("web", 1);
-    const container = await site.container(site.guarded, "web");
-    expect((await site.exec(site.guarded, container, "echo up")).stdout).toBe("up\n");
-  });
+  for (const declare of [plugins, requests, filters, api, otherEngines]) declare(site);
 }
