@@ -34,8 +34,9 @@ test("with SELinux, a colon in skepd's folder rejects the task", () => {
   expect(() => withFileMounts([], files, true)).toThrow("expected an --exec-root without a colon");
 });
 
-test("of several files at one path the last is mounted, however the path is written", () => {
+test("at one path a bind or else the last file is mounted, however the path is written", () => {
   const bind = { Type: "bind", Target: "/etc/a/" };
   const files = [file(0, "/run/secrets/../../etc/a"), file(1, "/etc//a")];
-  expect(withFileMounts([bind], files, false)).toEqual({ Mounts: [mount(1, "/etc//a")] });
+  expect(withFileMounts([], files, false)).toEqual({ Mounts: [mount(1, "/etc//a")] });
+  expect(withFileMounts([bind], files, false)).toEqual({ Mounts: [bind] });
 });

@@ -31,17 +31,17 @@ export function withFileMounts(
   files: readonly PlacedFile[],
   labelsFiles: boolean,
 ): FileMounts {
-  // The engine refuses two mounts at one path. Swarm mounts a file over what came before it.
+  // The engine refuses two mounts at one path. In Swarm a config hides a secret, and a bind both.
   const byTarget = new Map(files.map((file) => [cleanPath(file.target), file]));
+  for (const { Type, Target = "" } of mounts) {
+    if (Type === "bind") byTarget.delete(cleanPath(Target));
+  }
   const shown = [...byTarget.values()];
-  const own = mounts.filter(({ Type, Target = "" }) => {
-    return Type !== "bind" || !byTarget.has(cleanPath(Target));
-  });
-  if (!labelsFiles) return { Mounts: [...own, ...shown.map(mountOf)] };
+  if (!labelsFiles) return { Mounts: [...mounts, ...shown.map(mountOf)] };
   // `Binds` can't name a path with a colon. Such a file gets its label at a second path.
   const hasColon = ({ target }: PlacedFile): boolean => target.includes(":");
   return {
-    Mounts: [...own, ...shown.filter(hasColon).map(mountOf)],
+    Mounts: [...mounts, ...shown.filter(hasColon).map(mountOf)],
     Binds: shown.map((file, index) =>
       labelledBind(file.hostPath, hasColon(file) ? `${LABELLED_FOLDER}/${index}` : file.target),
     ),

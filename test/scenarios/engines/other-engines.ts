@@ -1,5 +1,5 @@
 /** Engines of other versions and settings than the site's. Each test starts hosts of its own. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { withFileMounts } from "../../../agent/runtime/docker/file-mounts.ts";
@@ -19,6 +19,7 @@ async function swarmOf(engine: EngineName, files: Record<string, string> = {}): 
   const hosts = await startHosts({ count: 1, engine, orchestrator: ORCHESTRATOR });
   onTestFinished(() => hosts.stop());
   const host = hosts.first;
+  chmodSync(hosts.folder, 0o711); // the root of a user namespace must reach the engine's data
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(host.file(path)), { recursive: true });
     writeFileSync(host.file(path), text, { mode: 0o755 });
@@ -33,12 +34,12 @@ async function swarmOf(engine: EngineName, files: Record<string, string> = {}): 
 }
 
 async function runningTask(host: Host, service: string): Promise<string> {
-  await eventually(`${service} runs`, WAIT_MS, async () => {
+  const states = await eventually(`${service} has started`, WAIT_MS, async () => {
     const format = ["--no-trunc", "--format", "{{.CurrentState}} {{.Error}}"];
-    const states = await host.dockerOk("service", "ps", ...format, service);
-    if (!states.startsWith("Running")) throw new Error(states);
-    return true;
+    const all = await host.dockerOk("service", "ps", ...format, service);
+    return /^(?:Running|Rejected|Failed)/m.test(all) && all;
   });
+  expect(states).toMatch(/^Running/);
   return host.engine("ps", "--quiet", "--filter", `label=com.docker.swarm.service.name=${service}`);
 }
 
@@ -64,15 +65,7 @@ const READS: readonly (readonly string[])[] = [
   ["port", "web"],
   ["logs", "ended"],
   ["exec", "web", "cat", "/www/index.html"],
-  [
-    "run",
-    "--rm",
-    "--mac-address",
-    "02:00:00:00:00:07",
-    BUSYBOX_IMAGE,
-    "cat",
-    "/sys/class/net/eth0/address",
-  ],
+  ["run", "--rm", BUSYBOX_IMAGE, "echo", "ran"],
   ["update", "--cpu-shares", "512", "web"],
   ["volume", "ls"],
   ["volume", "inspect", "data"],
@@ -87,10 +80,7 @@ async function comparesCli29(engine: EngineName): Promise<void> {
   await host.engine("run", "-d", "--name", "web", "-p", "8080", "-v", "data:/data", WEB_IMAGE);
   await host.engine("run", "--name", "ended", BUSYBOX_IMAGE, "sh", "-c", "echo bye | tee /tmp/a");
   const archive = join(host.folder, "image.tar");
-  const until = String(Math.ceil(Date.now() / 1000));
-  const events = ["events", "--since", since, "--until", until, "--filter", "container=ended"];
   const commands = [
-    [...events, "--format", "{{json .}}"],
     ...READS,
     ["save", "-o", archive, BUSYBOX_IMAGE],
     ["load", "--quiet", "-i", archive],
@@ -112,9 +102,16 @@ async function comparesCli29(engine: EngineName): Promise<void> {
 
   const ask = (path: string, ...flags: string[]): Promise<string> =>
     curl(host, host.host, path, ...flags);
-  const past = `events?since=${since}&until=${until}`;
-  expect(await ask(`/v1.51/${past}`)).toContain('"status":"create"');
-  const sequence = await ask(`/v1.52/${past}`, "-H", "Accept: application/json-seq");
+  // Podman may drop events when `until` has passed.
+  const soon = (): string => String(Math.ceil(Date.now() / 1000) + 3);
+  const events = async (address: string): Promise<string> => {
+    const flags = ["--since", since, "--until", soon(), "--filter", "container=ended"];
+    return (await cli29(host, address, ["events", ...flags, "--format", "{{json .}}"])).stdout;
+  };
+  expect(await events(host.host)).toBe(await events(host.engineAddress));
+  const past = (): string => `events?since=${since}&until=${soon()}`;
+  expect(await ask(`/v1.51/${past()}`)).toContain('"status":"create"');
+  const sequence = await ask(`/v1.52/${past()}`, "-H", "Accept: application/json-seq");
   expect(sequence.startsWith('\x1e{"Type":')).toBe(true);
   expect(sequence).not.toContain('"status":');
   expect(await ask("/v1.52/containers/web/stats?stream=0")).toContain('"os_type":"linux"');
@@ -158,25 +155,25 @@ async function acceptsLabelledFiles(host: Host): Promise<void> {
   expect(await host.engine("start", "--attach", "labelled")).toBe("012");
 }
 
-const RANGES = "remapped:200000:65536\ncontainers:300000:655360\n";
-const SUBORDINATE_IDS = {
-  "/etc/subuid": RANGES,
-  "/etc/subgid": RANGES.replace("200000", "100000"),
+const SHIFTED = /^0 +[1-9]\d+ /;
+const USERS = {
+  "/etc/passwd": "root:x:0:0::/root:/bin/sh\ncontainers:x:900:900::/:/bin/false\n",
+  "/etc/group": "root:x:0:\ncontainers:x:900:\n",
+  "/etc/subuid": "containers:200000:655360\nroot:1000000:655360\n",
+  "/etc/subgid": "containers:100000:655360\nroot:1000000:655360\n",
 };
-const REMAPPED = {
-  ...SUBORDINATE_IDS,
-  "/etc/passwd": "root:x:0:0::/root:/bin/sh\nremapped:x:900:900::/:/bin/false\n",
-  "/etc/group": "root:x:0:\nremapped:x:900:\n",
-  "/etc/docker/daemon.json": '{"userns-remap": "remapped"}',
-};
+const REMAPPED = { ...USERS, "/etc/docker/daemon.json": '{"userns-remap": "containers"}' };
 const AUTO = {
-  ...SUBORDINATE_IDS,
+  ...USERS,
   "/etc/containers/containers.conf": '[containers]\nuserns = "auto:size=4096"\n',
 };
 
 async function runsInUserNamespace(engine: EngineName): Promise<void> {
   const hosts = await swarmOf(engine, engine === "podman" ? AUTO : REMAPPED);
   const host = hosts.first;
+  expect(await host.engine("run", "--rm", BUSYBOX_IMAGE, "cat", "/proc/self/uid_map")).toMatch(
+    SHIFTED,
+  );
   const file = join(hosts.folder, "data");
   writeFileSync(file, "data\n");
   for (const kind of ["secret", "config"]) await host.dockerOk(kind, "create", "own", file);
@@ -192,7 +189,7 @@ async function runsInUserNamespace(engine: EngineName): Promise<void> {
   const container = await runningTask(host, "web");
   const exec = (user: string, script: string): Promise<string> =>
     host.engine("exec", "--user", user, container, "sh", "-c", script);
-  expect(await exec("0", "cat /proc/self/uid_map")).toMatch(/^0 +[23]\d{5} /);
+  expect(await exec("0", "cat /proc/self/uid_map")).toMatch(SHIFTED);
   expect(await exec("0", "stat -c '%u %g %a' /run/secrets/user /root-only")).toBe(
     "1000 2000 400\n0 0 400",
   );

@@ -8,16 +8,20 @@ import { on, type Site } from "../site.ts";
 export function requests(site: Site): void {
   test("tasks run whatever their reservations, aliases and overlapping files", async () => {
     const { manager, worker } = site;
+    const fileOf = (text: string): string => {
+      const file = join(site.hosts.folder, `overlap-${text}`);
+      writeFileSync(file, text);
+      return file;
+    };
     for (const kind of ["secret", "config"]) {
-      const file = join(site.hosts.folder, kind);
-      writeFileSync(file, kind);
-      await manager.dockerOk(kind, "create", "overlap", file);
+      await manager.dockerOk(kind, "create", "overlap", fileOf(kind));
     }
     const services: Readonly<Record<string, readonly string[]>> = {
       small: ["--reserve-memory", "5M", "--network", "name=bridge,alias=other"],
       beyond: ["--reserve-memory", "128M", "--limit-memory", "64M"],
       files: [
-        ...["--mount", "type=bind,src=/etc/passwd,dst=/run/secrets/overlap,readonly"],
+        ...["--mount", `type=bind,src=${fileOf("bind")},dst=/bound`],
+        ...["--config", "src=overlap,target=/bound"],
         ...["--secret", "overlap", "--config", "src=overlap,target=/run/secrets/overlap"],
       ],
     };
@@ -26,7 +30,8 @@ export function requests(site: Site): void {
     }
     for (const name of Object.keys(services)) await site.running(name, 1);
     const container = await site.container(worker, "files");
-    expect((await site.exec(worker, container, "cat /run/secrets/overlap")).stdout).toBe("config");
+    const { stdout } = await site.exec(worker, container, "cat /run/secrets/overlap /bound");
+    expect(stdout).toBe("configbind");
     await site.removeServices();
     for (const kind of ["secret", "config"]) await manager.dockerOk(kind, "rm", "overlap");
   });
