@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { exchange, MANAGER, type ProxyForTest, proxyForTest } from "./testing/fakes.ts";
+import { ask, exchange, MANAGER, type ProxyForTest, proxyForTest } from "./testing/fakes.ts";
 
 let proxy: ProxyForTest;
 afterEach(() => proxy.close());
@@ -43,4 +43,21 @@ test("a command that has ended leaves no connection to a client that still types
   await once(client.resume(), "end");
   client.end("too late");
   await expect.poll(() => proxy.connections).toBe(0);
+});
+
+test("a newer client reaches a node that speaks only API 1.51", async () => {
+  let asked = "";
+  proxy = await proxyForTest({
+    onTaskStream: (_request, socket) => {
+      socket.write(`HTTP/1.1 101 Switching Protocols\r\n${UPGRADE}Skep-Task: t\r\n\r\n`);
+      socket.once("data", (head) => {
+        asked = String(head);
+        socket.end('HTTP/1.1 200 OK\r\nContent-Length: 11\r\n\r\n{"pids":1}\n');
+      });
+    },
+  });
+  proxy.status = MANAGER;
+  const { body } = await ask(proxy.socket, "GET", "/v1.55/containers/web.1/stats");
+  expect(asked).toMatch(/^GET \/v1\.51\/containers\/t\/stats /);
+  expect(body).toContain('{"os_type":"linux","pids":1}');
 });

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { formatApiVersion } from "../../../shared/docker-api.ts";
+import type { ApiVersion } from "../../../shared/docker-api.ts";
 import {
   type ContainerCall,
   containerCallOf,
@@ -12,12 +12,18 @@ import {
   pathAtEngine,
   taskMeantBy,
 } from "../container-calls.ts";
+import { loweredTarget } from "../lowering.ts";
+import { raisingOf } from "../raising.ts";
 import { clientOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { endToEnd, forward } from "./forward.ts";
 import { readDocument, sendJson } from "./http.ts";
 import { openNodeStream } from "./node-stream.ts";
+import { answerRaised } from "./raised-answers.ts";
 import { forwardUpgrade } from "./upgrade.ts";
 import { Upstream } from "./upstream.ts";
+
+/** The task's node may run the previous release, which refuses a newer version. */
+const NODE_API_VERSION: ApiVersion = { major: 1, minor: 51 };
 
 interface RemoteTask {
   readonly call: ContainerCall;
@@ -42,7 +48,11 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   endWith(response, task);
   if (call.action !== "exec") {
     logCall(parts, incoming, task);
-    await forward(incoming, response, upstream, target, { signal });
+    const { version, path } = exchange.target;
+    const raising = raisingOf(version, NODE_API_VERSION, path, exchange.query);
+    if (incoming.method === "GET" && raising)
+      await answerRaised(exchange, upstream, target, raising);
+    else await forward(incoming, response, upstream, target, { signal });
     return true;
   }
   const { bytes: body, document } = await readDocument(incoming);
@@ -92,9 +102,9 @@ async function findRemoteTask(parts: ProxyParts, asked: Asked): Promise<RemoteTa
   if (found === undefined) return undefined;
   const { socket, taskId } = found;
   const upstream = new Upstream({ kind: "open", socket }, `the node of ${name}`);
-  const version = target.version === undefined ? "" : `/v${formatApiVersion(target.version)}`;
   const path = pathAtEngine(target.path, call, taskId);
-  return { call, name, taskId, upstream, socket, target: `${version}${path}${target.query}` };
+  const atNode = loweredTarget(target.version, path, target.query, NODE_API_VERSION);
+  return { call, name, taskId, upstream, socket, target: atNode };
 }
 
 async function isLocal(parts: ProxyParts, name: string, signal: AbortSignal): Promise<boolean> {

@@ -90,6 +90,28 @@ export function plugins(site: Site): void {
     });
   }, 180_000);
 
+  test.runIf(LONG)("the swarm's default log driver may be a plugin", async () => {
+    const { manager, worker } = site;
+    const setDefaults = async (TaskDefaults: object): Promise<void> => {
+      const curl = ["-fsS", "--unix-socket", manager.host.replace("unix://", "")];
+      const { Spec, Version } = JSON.parse(await manager.runOk("curl", ...curl, "http://d/swarm"));
+      const body = ["--json", JSON.stringify({ ...Spec, TaskDefaults })];
+      const update = `http://d/swarm/update?version=${Version.Index}`;
+      await manager.runOk("curl", ...curl, ...body, update);
+    };
+    await createPlugin(worker, "usual");
+    await worker.dockerOk("plugin", "enable", "usual");
+    await setDefaults({ LogDriver: { Name: "usual" } });
+    await site.create("plain", ...on(worker), ...TALKER);
+    const container = await site.container(worker, "plain");
+    const format = "{{.HostConfig.LogConfig.Type}}";
+    expect(await worker.engine("inspect", "-f", format, container)).toBe("usual");
+    await logs("plain", /^hello$/m);
+    await setDefaults({});
+    await site.removeServices();
+    await worker.dockerOk("plugin", "rm", "--force", "usual");
+  });
+
   test.runIf(LONG)(
     "a plugin's volume follows its task, and a tag must match",
     async () => {
