@@ -43,6 +43,22 @@ export interface SkepdConfig {
 export type OptionKey = keyof SkepdConfig;
 export type OptionValue = SkepdConfig[OptionKey];
 
+/** What a string must look like: see config-values.ts. */
+export type TextForm =
+  | "text"
+  | "folder"
+  | "name"
+  | "pair"
+  | "pool"
+  | "port"
+  /** The next port is used too. */
+  | "two ports"
+  | "listen"
+  | "api"
+  | "engine"
+  | "advertise"
+  | "redis";
+
 export interface OptionSchema {
   /** Without dashes. The environment variable is SKEPD_NAME_IN_CAPITALS. */
   readonly name: string;
@@ -51,6 +67,8 @@ export interface OptionSchema {
   readonly key: string;
   /** A duration is written like 1m30s and kept in milliseconds, a size like 64m and kept in bytes. */
   readonly kind: "string" | "strings" | "boolean" | "duration" | "size";
+  /** "text" by default. */
+  readonly form?: TextForm;
   readonly placeholder?: string;
   readonly default: OptionValue;
   /** 1 by default. */
@@ -69,8 +87,8 @@ const flag = (name: string, help: string, more: Partial<OptionSchema> = {}): Opt
   ...more,
 });
 
-const list = (name: string, key: string, placeholder: string, help: string): OptionSchema =>
-  flag(name, help, { kind: "strings", key, placeholder, default: [] });
+const list = (name: string, form: TextForm, placeholder: string, help: string): OptionSchema =>
+  flag(name, help, { kind: "strings", key: `${name}s`, form, placeholder, default: [] });
 
 const toggle = (name: string, help: string, short?: string): OptionSchema => ({
   name,
@@ -89,7 +107,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   hosts: {
     ...list(
       "host",
-      "hosts",
+      "api",
       "address",
       "Docker API socket to listen on: unix://PATH or tcp://IP:PORT",
     ),
@@ -98,6 +116,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   },
   engine: flag("engine", "Container engine to drive: unix://PATH, tcp://HOST:PORT or none", {
     default: "unix:///var/run/docker.sock",
+    form: "engine",
     placeholder: "address",
   }),
   runtime: flag("runtime", "Task runtime; auto: the engine if it answers, else processes", {
@@ -106,20 +125,26 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   }),
   dataRoot: flag("data-root", "Directory for persistent state", {
     default: "/var/lib/skep",
+    form: "folder",
     placeholder: "directory",
   }),
   execRoot: flag("exec-root", "Directory for state that need not survive a reboot", {
     default: "/run/skep",
+    form: "folder",
     placeholder: "directory",
   }),
   pidfile: flag("pidfile", "File for the process id", { short: "p", placeholder: "file" }),
   group: flag("group", "Group that may use the unix sockets", { short: "G", placeholder: "name" }),
-  hostname: flag("hostname", "This node's name in the cluster (default: the machine's)"),
+  hostname: flag("hostname", "This node's name in the cluster (default: the machine's)", {
+    form: "name",
+  }),
   metricsAddr: flag("metrics-addr", "Address of /metrics and of health checks; empty: off", {
     default: "127.0.0.1:9323",
+    form: "listen",
     placeholder: "ip:port",
   }),
   uiAddr: flag("ui-addr", "Address of the web page on managers, over TLS; empty: off", {
+    form: "listen",
     placeholder: "ip:port",
   }),
   uiTlsCert: flag("ui-tls-cert", "The web page's certificate (default: skepd makes its own)", {
@@ -127,6 +152,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
   }),
   uiTlsKey: flag("ui-tls-key", "Key of --ui-tls-cert", { placeholder: "file" }),
   redis: flag("redis", "Telemetry store that managers share: redis://[:PASSWORD@]HOST:PORT[/DB]", {
+    form: "redis",
     placeholder: "url",
   }),
   usageInterval: {
@@ -142,13 +168,14 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     default: 256 * 2 ** 20,
   },
   raftPort: flag("raft-port", "TCP port for Raft between managers, at the listen address", {
+    form: "port",
     placeholder: "port",
     default: "7946",
   }),
   wireguardPort: flag(
     "wireguard-port",
     "UDP port of encrypted networks; key rotation also uses the next port",
-    { placeholder: "port", default: "7946" },
+    { form: "two ports", placeholder: "port", default: "7946" },
   ),
   wireguardKeyPeriod: {
     ...flag("wireguard-key-period", "Time after which this node's WireGuard key is replaced"),
@@ -157,23 +184,23 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     default: 12 * 3_600_000,
     mostHours: 720,
   },
-  labels: list("label", "labels", "key=value", "Engine label of this node"),
+  labels: list("label", "pair", "key=value", "Engine label of this node"),
   genericResources: list(
     "node-generic-resource",
-    "node-generic-resources",
+    "pair",
     "kind=value",
     "User-defined resource of this node: gpu=2, or gpu=UUID1 for a named one",
   ),
   defaultAddressPools: list(
     "default-address-pool",
-    "default-address-pools",
+    "pool",
     "pool",
     "Address pool for the networks of a cluster founded here: base=CIDR,size=BITS",
   ),
   defaultAdvertiseAddr: flag(
     "swarm-default-advertise-addr",
     "Default address or interface to advertise to other nodes",
-    { placeholder: "address" },
+    { form: "advertise", placeholder: "address" },
   ),
   tls: toggle("tls", "Use TLS on tcp:// sockets; implied by --tlsverify"),
   tlsVerify: toggle("tlsverify", "Use TLS on tcp:// sockets and demand a client certificate"),

@@ -58,7 +58,7 @@ describe("refusals name the option, the value and what was expected", () => {
     ["file is no JSON", { readFile: () => "{" }, /skepd\.json: not JSON/],
     ["file is no object", { readFile: () => "[]" }, /expected a JSON object/],
     ["unknown key", { readFile: file({ datadir: "/" }) }, /unknown option "datadir"; known: /],
-    ["wrong type", { readFile: file({ labels: "a=1" }) }, /labels.*"a=1".*list of strings/],
+    ["wrong type", { readFile: file({ labels: [true] }) }, /labels.*true.*key=value/],
     ["named file missing", { argv: ["--config-file", "/none"] }, /no such file "\/none"/],
     ["bad pool", { argv: ["--default-address-pool", "10.0.0.0/8"] }, /"10.0.0.0\/8".*base=CIDR/],
     [

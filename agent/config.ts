@@ -1,8 +1,9 @@
 /** Merges skepd's configuration. Precedence: flag, environment, file, default. */
 import { Command, CommanderError, Option } from "commander";
-import { parseDuration } from "../shared/duration.ts";
-import { parseSize } from "../shared/size.ts";
-import { findPoolProblem } from "./address-pools.ts";
+import { messageOf } from "../shared/errors.ts";
+import { parseHostname } from "../shared/plain-text.ts";
+import { lettersOf, nearestTo } from "../shared/spelling.ts";
+import { parseConfigJson } from "./config-json.ts";
 import {
   OPTIONS,
   type OptionKey,
@@ -10,26 +11,43 @@ import {
   type OptionValue,
   type SkepdConfig,
 } from "./config-schema.ts";
+import {
+  type AddressPools,
+  ConfigRefusal,
+  parsePools,
+  parseValue,
+  refusal,
+} from "./config-values.ts";
+import { decodeSavedText } from "./saved-text.ts";
 
 export type ConfigResult =
-  | { readonly kind: "config"; readonly config: SkepdConfig }
+  | { readonly kind: "config"; readonly config: SkepdConfig; readonly warnings: readonly string[] }
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "refused"; readonly message: string };
 
 export interface ConfigSources {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly readFile: (path: string) => string | undefined;
+  /** Undefined: there is no such file. */
+  readonly readFile: (path: string) => Uint8Array | string | undefined;
   readonly version: string;
 }
 
 type Partials = { [K in OptionKey]?: OptionValue };
 const KEYS = Object.keys(OPTIONS) as OptionKey[];
 
-class Refusal extends Error {}
+interface Source {
+  readonly values: Partials;
+  /** Of what skepd can start with, but the writer may not have meant. */
+  readonly warnings: readonly string[];
+}
+
+const PREFIX = "SKEPD_";
+/** dockerd's, for an address without a port. */
+const API_PORTS = { plain: 2375, tls: 2376 };
 
 function environmentName(option: OptionSchema): string {
-  return `SKEPD_${option.name.toUpperCase().replaceAll("-", "_")}`;
+  return `${PREFIX}${option.name.toUpperCase().replaceAll("-", "_")}`;
 }
 
 export function parseConfig(sources: ConfigSources): ConfigResult {
@@ -37,23 +55,26 @@ export function parseConfig(sources: ConfigSources): ConfigResult {
     const flags = parseFlags(sources);
     if ("text" in flags) return { kind: "text", text: flags.text };
     const env = parseEnvironment(sources.env);
-    const path = flags.values.configFile ?? env.configFile;
+    const path = flags.values.configFile ?? env.values.configFile;
     const file = parseFile(String(path ?? OPTIONS.configFile.default), path !== undefined, sources);
     const merged: Record<string, OptionValue> = {};
     for (const key of KEYS) {
-      merged[key] = flags.values[key] ?? env[key] ?? file[key] ?? OPTIONS[key].default;
+      merged[key] =
+        flags.values[key] ?? env.values[key] ?? file.values[key] ?? OPTIONS[key].default;
     }
     const config = merged as unknown as SkepdConfig;
     checkTogether(config);
-    return { kind: "config", config };
+    const warnings = [...env.warnings, ...file.warnings, ...warnOfHostname(config)];
+    return { kind: "config", config: { ...config, hosts: hostsOf(config) }, warnings };
   } catch (error) {
-    if (error instanceof Refusal) return { kind: "refused", message: error.message };
+    if (error instanceof ConfigRefusal) return { kind: "refused", message: error.message };
     throw error;
   }
 }
 
 function parseFlags(sources: ConfigSources): { values: Partials } | { text: string } {
   const command = commandFor(sources.version);
+  const { argv, values } = takeToggles(sources.argv);
   let text = "";
   command.exitOverride().configureOutput({
     writeOut: (chunk) => {
@@ -62,23 +83,35 @@ function parseFlags(sources: ConfigSources): { values: Partials } | { text: stri
     writeErr: () => {},
   });
   try {
-    command.parse([...sources.argv], { from: "user" });
+    command.parse(argv, { from: "user" });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { text };
-    throw new Refusal(`${error.message.replace(/^error: /, "")}\nSee 'skepd --help'.`);
+    throw new ConfigRefusal(`${error.message.replace(/^error: /, "")}\nSee 'skepd --help'.`);
   }
   const extra = command.args[0];
   if (extra !== undefined) {
-    throw new Refusal(`skepd takes no arguments, got "${extra}"\nSee 'skepd --help'.`);
+    throw new ConfigRefusal(`skepd takes no arguments, got "${extra}"\nSee 'skepd --help'.`);
   }
   const given = command.opts<Record<string, unknown>>();
-  const values: Partials = {};
   for (const key of KEYS) {
     const value = given[optionFor(OPTIONS[key]).attributeName()];
-    if (value !== undefined) values[key] = fromText(OPTIONS[key], value, `--${OPTIONS[key].name}`);
+    if (value !== undefined)
+      values[key] = parseValue(OPTIONS[key], value, `--${OPTIONS[key].name}`);
   }
   return { values };
+}
+
+/** Reads `--debug=false`, which dockerd takes and commander does not. */
+function takeToggles(words: readonly string[]): { argv: readonly string[]; values: Partials } {
+  const values: Partials = {};
+  const argv = words.filter((word) => {
+    const [, name, value] = /^--([^=]+)=(.*)$/.exec(word) ?? [];
+    const key = KEYS.find((one) => OPTIONS[one].kind === "boolean" && OPTIONS[one].name === name);
+    if (key !== undefined) values[key] = parseValue(OPTIONS[key], value, `--${name}`);
+    return key === undefined;
+  });
+  return { argv, values };
 }
 
 function commandFor(version: string): Command {
@@ -119,159 +152,104 @@ function shown(schema: OptionSchema): string {
   return schema.kind === "boolean" || text === "" ? "" : ` (default "${text}")`;
 }
 
-function parseEnvironment(env: ConfigSources["env"]): Partials {
+/** The option that a key or a variable's name misspells. */
+function optionMeantBy(name: string): OptionSchema | undefined {
+  const spellings = Object.values(OPTIONS).flatMap((option) =>
+    [option.key, option.name].map((one) => ({ option, name: lettersOf(one) })),
+  );
+  return nearestTo(lettersOf(name), spellings)?.option;
+}
+
+function parseEnvironment(env: ConfigSources["env"]): Source {
   const values: Partials = {};
   for (const key of KEYS) {
     const schema = OPTIONS[key];
     const text = env[environmentName(schema)];
     if (text === undefined || text === "") continue;
-    const value = schema.kind === "strings" ? text.split(",").map((part) => part.trim()) : text;
-    values[key] = fromText(schema, value, environmentName(schema));
+    const value = schema.kind === "strings" ? splitList(schema, text) : text;
+    values[key] = parseValue(schema, value, environmentName(schema));
   }
-  return values;
+  const warnings = Object.keys(env).flatMap((name) => {
+    const meant = name.startsWith(PREFIX) ? optionMeantBy(name.slice(PREFIX.length)) : undefined;
+    if (meant === undefined || environmentName(meant) === name) return [];
+    return `${name} is no option and has no effect: did you mean ${environmentName(meant)}?`;
+  });
+  return { values, warnings };
 }
 
-function parseFile(path: string, named: boolean, sources: ConfigSources): Partials {
-  const text = sources.readFile(path);
-  if (text === undefined) {
-    if (named) throw new Refusal(`config-file: no such file "${path}"`);
-    return {};
-  }
-  let document: unknown;
-  try {
-    document = JSON.parse(text);
-  } catch (error) {
-    throw new Refusal(`${path}: not JSON: ${error instanceof Error ? error.message : error}`);
-  }
+/** A pool has a comma of its own. */
+function splitList({ form }: OptionSchema, text: string): readonly string[] {
+  const parts = form === "pool" ? (text.match(/[^,]+(,[^,]+)?/g) ?? [text]) : text.split(",");
+  return parts.map((part) => part.trim());
+}
+
+function parseFile(path: string, named: boolean, sources: ConfigSources): Source {
+  const saved = readFile(path, sources);
+  if (saved === undefined && named) throw new ConfigRefusal(`config-file: no such file "${path}"`);
+  const { text, isGuessed } =
+    saved instanceof Uint8Array ? decodeSavedText(saved) : { text: saved ?? "", isGuessed: false };
+  const parsed = parseConfigJson(text);
+  if (parsed.kind === "error") throw new ConfigRefusal(`${path}: not JSON: ${parsed.message}`);
+  const { value: document = {}, repeated } = parsed;
   if (typeof document !== "object" || document === null || Array.isArray(document)) {
-    throw new Refusal(`${path}: expected a JSON object of options`);
+    throw new ConfigRefusal(`${path}: expected a JSON object of options`);
   }
-  const byKey = new Map(KEYS.map((key) => [OPTIONS[key].key, key]));
   const values: Partials = {};
   for (const [name, value] of Object.entries(document)) {
-    const key = byKey.get(name);
-    if (key === undefined) {
-      throw new Refusal(
-        `${path}: unknown option "${name}"; known: ${[...byKey.keys()].join(", ")}`,
-      );
-    }
-    values[key] = fromText(OPTIONS[key], value, `${path}: ${name}`);
+    const key = KEYS.find((one) => OPTIONS[one].key === name);
+    if (key === undefined) throw unknownKey(path, name);
+    if (value !== null) values[key] = parseValue(OPTIONS[key], value, `${path}: ${name}`);
   }
-  return values;
+  const warnings = [
+    ...repeated.map((name) => `${path}: "${name}" is there more than once: the last value counts`),
+    ...(isGuessed ? [`${path} is not UTF-8: skepd reads it as Latin-1`] : []),
+  ];
+  return { values, warnings };
 }
 
-function fromText(schema: OptionSchema, value: unknown, where: string): OptionValue {
-  switch (schema.kind) {
-    case "boolean": {
-      if (typeof value === "boolean") return value;
-      if (value === "true" || value === "1") return true;
-      if (value === "false" || value === "0") return false;
-      throw refusal(where, value, "true or false");
-    }
-    case "strings": {
-      if (Array.isArray(value) && value.every((item) => typeof item === "string")) return value;
-      throw refusal(where, value, "a list of strings");
-    }
-    case "duration":
-      return durationMs(value, where, schema.mostHours ?? 1);
-    case "size": {
-      const bytes = typeof value === "string" ? parseSize(value) : undefined;
-      if (bytes === undefined) throw refusal(where, value, "a size, like 64m or 1g");
-      return bytes;
-    }
-    case "string": {
-      if (typeof value !== "string") throw refusal(where, value, "a string");
-      if (schema.choices !== undefined && !schema.choices.includes(value)) {
-        throw refusal(where, value, `one of ${schema.choices.join(", ")}`);
-      }
-      return value;
-    }
+function readFile(path: string, sources: ConfigSources): Uint8Array | string | undefined {
+  try {
+    return sources.readFile(path);
+  } catch (error) {
+    throw refusal("config-file", path, `a file that skepd can read (${messageOf(error)})`);
   }
 }
 
-function durationMs(value: unknown, where: string, mostHours: number): number {
-  const ms = typeof value === "string" ? parseDuration(value) : undefined;
-  if (ms === undefined || ms < 100 || ms > mostHours * 3_600_000) {
-    throw refusal(where, value, `a duration of 100ms to ${mostHours}h, like 5s or 1m30s`);
-  }
-  return Math.round(ms);
+function unknownKey(path: string, name: string): ConfigRefusal {
+  const unknown = `${path}: unknown option ${JSON.stringify(name)}`;
+  const meant = optionMeantBy(name);
+  if (meant !== undefined) return new ConfigRefusal(`${unknown}: did you mean "${meant.key}"?`);
+  const known = KEYS.map((key) => OPTIONS[key].key).join(", ");
+  return new ConfigRefusal(
+    `${unknown}; known: ${known}. The engine's options belong in its own file.`,
+  );
 }
 
-function refusal(where: string, value: unknown, expected: string): Refusal {
-  return new Refusal(`${where}: invalid value ${JSON.stringify(value)}: expected ${expected}`);
+export function addressPools(config: Pick<SkepdConfig, "defaultAddressPools">): AddressPools {
+  return parsePools(config.defaultAddressPools, OPTIONS.defaultAddressPools.name);
 }
 
-export function addressPools(config: Pick<SkepdConfig, "defaultAddressPools">): {
-  readonly defaultAddrPool: readonly string[];
-  readonly subnetSize: number;
-} {
-  const pools = config.defaultAddressPools.map((text) => {
-    const match = /^base=([^,]+),size=(\d{1,2})$/.exec(text);
-    if (match === null) {
-      throw refusal("default-address-pool", text, "base=CIDR,size=BITS");
-    }
-    return { base: match[1] ?? "", size: Number(match[2]) };
-  });
-  const sizes = new Set(pools.map(({ size }) => size));
-  if (sizes.size > 1) {
-    throw new Refusal("default-address-pool: expected one size for all pools of a cluster");
-  }
-  const [subnetSize = 0] = sizes;
-  const defaultAddrPool = pools.map(({ base }) => base);
-  const problem = findPoolProblem(defaultAddrPool, subnetSize);
-  if (problem !== undefined) {
-    const text = config.defaultAddressPools[problem.at ?? 0];
-    const what = problem.at === undefined ? "a size of " : "";
-    throw refusal("default-address-pool", text, `${what}${problem.expected}`);
-  }
-  return { defaultAddrPool, subnetSize };
+function hostsOf({ hosts, tls, tlsVerify }: SkepdConfig): readonly string[] {
+  const port = tls || tlsVerify ? API_PORTS.tls : API_PORTS.plain;
+  return [...new Set(hosts.map((host) => (/^unix:|:\d+$/.test(host) ? host : `${host}:${port}`)))];
 }
 
-function checkPort(option: string, text: string, highest: number): void {
-  const port = Number(text);
-  if (/^\d{1,5}$/.test(text) && port >= 1 && port <= highest) return;
-  throw refusal(option, text, `a port from 1 to ${highest}`);
-}
-
-function checkAddr(option: string, text: string): void {
-  if (text === "" || /^(\[.+\]|[^:/]*):\d{1,5}$/.test(text)) return;
-  throw refusal(option, text, "IP:PORT, or nothing to turn it off");
+function warnOfHostname({ hostname }: SkepdConfig): readonly string[] {
+  const shown = parseHostname(hostname);
+  if (shown === hostname) return [];
+  return [`hostname: the cluster shows ${JSON.stringify(hostname)} as "${shown}"`];
 }
 
 function checkTogether(config: SkepdConfig): void {
-  const hostForm = /^(unix:\/\/\/.+|tcp:\/\/(\[[0-9a-fA-F:.]+\]|[^:/[\]]*):\d{1,5})$/;
-  for (const host of config.hosts) {
-    if (!hostForm.test(host)) throw refusal("host", host, "unix:///PATH or tcp://IP:PORT");
-  }
-  if (!/^(none|unix:\/\/\/.+|tcp:\/\/.+:\d{1,5})$/.test(config.engine)) {
-    throw refusal("engine", config.engine, "unix:///PATH, tcp://HOST:PORT or none");
-  }
-  checkAddr("metrics-addr", config.metricsAddr);
-  checkAddr("ui-addr", config.uiAddr);
   if ((config.uiTlsCert === "") !== (config.uiTlsKey === "")) {
-    throw new Refusal("ui-tls-cert: ui-tls-cert and ui-tls-key must be given together");
-  }
-  checkPort("raft-port", config.raftPort, 65_535);
-  // skepd also uses the next port.
-  checkPort("wireguard-port", config.wireguardPort, 65_534);
-  if (config.redis !== "" && !/^rediss?:\/\/\S+$/.test(config.redis)) {
-    throw refusal("redis", config.redis, "redis://HOST:PORT or rediss://HOST:PORT");
-  }
-  addressPools(config);
-  for (const [name, values] of [
-    ["label", config.labels],
-    ["node-generic-resource", config.genericResources],
-  ] as const) {
-    for (const value of values) {
-      if (!/^[^=]+=.*$/.test(value)) throw refusal(name, value, "key=value");
-    }
+    throw new ConfigRefusal("ui-tls-cert: ui-tls-cert and ui-tls-key must be given together");
   }
   if (config.tls || config.tlsVerify) {
     if (config.tlsCert === "" || config.tlsKey === "") {
-      throw new Refusal("tls: tlscert and tlskey must be given with --tls");
+      throw new ConfigRefusal("tls: tlscert and tlskey must be given with --tls");
     }
     if (config.tlsVerify && config.tlsCaCert === "") {
-      throw new Refusal("tlsverify: tlscacert must be given");
+      throw new ConfigRefusal("tlsverify: tlscacert must be given");
     }
   }
 }

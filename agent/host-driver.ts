@@ -16,6 +16,7 @@ import type { HostInfo } from "./engine-proxy/swarm-info.ts";
 import { listen } from "./listen-driver.ts";
 import type { InterfaceAddress } from "./node/addresses.ts";
 import { TASKS_SHARE_USER } from "./runtime/choose-driver.ts";
+import { pemOf } from "./saved-text.ts";
 
 const ROUTE_TIMEOUT_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_000;
@@ -106,8 +107,13 @@ export async function listenAll(
   return servers;
 }
 
+/** The group that may use skepd's sockets. */
+export function socketGroup(config: SkepdConfig): number {
+  return config.group === "" ? (process.getgid?.() ?? 0) : groupId(config.group);
+}
+
 async function listenUnix(config: SkepdConfig, path: string, server: Server): Promise<Server> {
-  const group = config.group === "" ? (process.getgid?.() ?? 0) : groupId(config.group);
+  const group = socketGroup(config);
   mkdirSync(dirname(path), { recursive: true });
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found !== undefined) {
@@ -146,9 +152,9 @@ async function listenTcp(config: SkepdConfig, host: string, server: Server): Pro
   }
   const secure = createTlsServer({
     ...HTTP_LIMITS,
-    cert: readFileSync(config.tlsCert),
-    key: readFileSync(config.tlsKey),
-    ...(config.tlsCaCert === "" ? {} : { ca: readFileSync(config.tlsCaCert) }),
+    cert: pemOf(readFileSync(config.tlsCert)),
+    key: pemOf(readFileSync(config.tlsKey)),
+    ...(config.tlsCaCert === "" ? {} : { ca: pemOf(readFileSync(config.tlsCaCert)) }),
     requestCert: config.tlsVerify,
     rejectUnauthorized: config.tlsVerify,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,

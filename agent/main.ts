@@ -1,5 +1,5 @@
 /** Starts skepd: the Docker API socket, and this node's part in a cluster. */
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { messageOf } from "../shared/errors.ts";
@@ -14,6 +14,7 @@ import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
 import { claimDataRoot } from "./claim-driver.ts";
 import { addressPools, parseConfig } from "./config.ts";
+import { checkOnMachine, readConfigFile } from "./config-driver.ts";
 import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { createEngineProxy } from "./engine-proxy/engine-proxy-server.ts";
@@ -49,23 +50,29 @@ const MANAGER_MODULE = packageFile("dist/manager/main.js");
 const PAGE_ASSETS = packageFile("dist/manager/page/assets/");
 const PAGE_MODULE = packageFile("dist/agent/page/main.js");
 
-function configure(): SkepdConfig {
+function configure(): { readonly config: SkepdConfig; readonly warnings: readonly string[] } {
   const result = parseConfig({
     argv: process.argv.slice(2),
     env: process.env,
-    readFile: (path) => (existsSync(path) ? readFileSync(path, "utf8") : undefined),
+    readFile: readConfigFile,
     version: SKEP_VERSION,
   });
   switch (result.kind) {
-    case "config":
-      return result.config;
+    case "config": {
+      const refusal = checkOnMachine(result.config);
+      return refusal === undefined ? result : refuse(refusal);
+    }
     case "text":
       process.stdout.write(result.text);
       return process.exit(0);
     case "refused":
-      process.stderr.write(`skepd: ${result.message}\n`);
-      return process.exit(2);
+      return refuse(result.message);
   }
+}
+
+function refuse(message: string): never {
+  process.stderr.write(`skepd: ${message}\n`);
+  return process.exit(2);
 }
 
 async function pickRuntime(config: SkepdConfig, logger: Logger, images: Images): Promise<Runtime> {
@@ -276,12 +283,13 @@ function stopOn(
 
 async function main(): Promise<void> {
   closeInheritedFiles();
-  const config = configure();
+  const { config, warnings } = configure();
   const logger = createLogger({
     name: "skepd",
     level: levelOf(config),
     format: formatOf(config),
   });
+  for (const warning of warnings) logger.warn({}, warning);
   for (const event of ["uncaughtException", "unhandledRejection"] as const) {
     process.on(event, (error: unknown) => {
       logger.error(

@@ -8,6 +8,7 @@ import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { createServerCertificate } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
+import { pemOf } from "../saved-text.ts";
 
 const DAY_MS = 86_400_000;
 const RENEW_BEFORE_MS = 30 * DAY_MS;
@@ -27,8 +28,8 @@ export async function loadCertificate(source: CertificateSource, now: Instant): 
   if (certFile === "") return ownCertificate(source, now);
   try {
     const [certPem, keyPem] = await Promise.all([
-      readFile(certFile, "utf8"),
-      readFile(keyFile, "utf8"),
+      readFile(certFile).then(pemOf),
+      readFile(keyFile).then(pemOf),
     ]);
     // Fails while another program has replaced only one of the two.
     createSecureContext({ cert: certPem, key: keyPem });

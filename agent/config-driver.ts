@@ -1,0 +1,70 @@
+/** Reads the files that skepd's options name, and checks them before skepd changes anything. */
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { messageOf } from "../shared/errors.ts";
+import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
+import { ConfigRefusal, refusal } from "./config-values.ts";
+import { socketGroup } from "./host-driver.ts";
+import { pemOf } from "./saved-text.ts";
+
+type TextKey = {
+  [K in keyof SkepdConfig]: SkepdConfig[K] extends string ? K : never;
+}[keyof SkepdConfig];
+
+/** Undefined: there is no such file. */
+export function readConfigFile(path: string): Uint8Array | undefined {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    // A user's skepd may not look into root's /etc/skep.
+    const isHidden = code === "EACCES" && !existsSync(path);
+    if (code === "ENOENT" || isHidden) return undefined;
+    throw error;
+  }
+}
+
+/** @returns the refusal of the first option that this machine can't follow */
+export function checkOnMachine(config: SkepdConfig): string | undefined {
+  const listensOn = (scheme: string): boolean => config.hosts.some((one) => one.startsWith(scheme));
+  const check = <T>(key: TextKey, expected: string, attempt: (value: string) => T): T => {
+    try {
+      return attempt(config[key]);
+    } catch (error) {
+      throw refusal(OPTIONS[key].name, config[key], `${expected} (${messageOf(error)})`);
+    }
+  };
+  const certificateIn = (key: TextKey): X509Certificate =>
+    check(key, "a certificate in PEM format", (path) => new X509Certificate(readPem(path)));
+  const checkPair = (certificateKey: TextKey, privateKey: TextKey): void => {
+    const certificate = certificateIn(certificateKey);
+    const expected = `the key of ${config[certificateKey]} in PEM format, without a passphrase`;
+    check(privateKey, expected, (path) => {
+      const key = createPrivateKey({ key: readPem(path), passphrase: "" });
+      if (!certificate.checkPrivateKey(key)) throw new Error("it is another certificate's key");
+    });
+  };
+  try {
+    for (const key of ["dataRoot", "execRoot"] as const) check(key, "a directory", refuseFile);
+    if (listensOn("unix:")) check("group", "a group's name or id", () => socketGroup(config));
+    if (listensOn("tcp:") && (config.tls || config.tlsVerify)) {
+      checkPair("tlsCert", "tlsKey");
+      if (config.tlsVerify) certificateIn("tlsCaCert");
+    }
+    if (config.uiAddr !== "" && config.uiTlsCert !== "") checkPair("uiTlsCert", "uiTlsKey");
+    return undefined;
+  } catch (error) {
+    if (error instanceof ConfigRefusal) return error.message;
+    throw error;
+  }
+}
+
+function readPem(path: string): string {
+  return pemOf(readFileSync(path));
+}
+
+function refuseFile(path: string): void {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === false) {
+    throw new Error("it is a file");
+  }
+}
