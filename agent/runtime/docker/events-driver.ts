@@ -6,6 +6,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
+import { abortWith } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import type { RuntimeEvent } from "../runtime.ts";
@@ -20,8 +21,12 @@ const FIRST_BACKOFF_MS = 100;
 const LONGEST_BACKOFF_MS = 1_000;
 /** An engine that is only slow or starting accepts connections. */
 const NO_LISTENER: readonly unknown[] = ["ENOENT", "ECONNREFUSED"];
-/** An engine whose machine died never closes the stream. */
+/**
+ * An engine whose machine died never closes the stream, and an idle one is just as silent. After
+ * this time a new stream tells them apart.
+ */
 const SILENCE_MS = 10 * 60_000;
+const ANSWER_MS = 60_000;
 
 const WELL = { output: "", exitCode: 0 } as const;
 
@@ -51,21 +56,16 @@ async function follow(
   onEvent: (event: RuntimeEvent) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const filters = { type: ["container"], event: ACTIONS, label: [TASK_LABEL] };
-  const request = { query: { filters: JSON.stringify(filters) }, timeoutMs: SILENCE_MS };
   let backoffMs = FIRST_BACKOFF_MS;
   let logged = "";
+  const onOpen = (): void => {
+    backoffMs = FIRST_BACKOFF_MS;
+    logged = "";
+    onEvent({ kind: "resync" });
+  };
   while (!signal.aborted) {
     try {
-      const response = await options.client.stream("GET", "/events", request, signal);
-      backoffMs = FIRST_BACKOFF_MS;
-      logged = "";
-      onEvent({ kind: "resync" });
-      for await (const event of jsonLines<EngineEvent>(response)) {
-        const translated = await translate(event, options);
-        if (signal.aborted) return;
-        if (translated !== undefined) onEvent(translated);
-      }
+      await readStream(options, { onOpen, onEvent }, signal);
     } catch (error) {
       if (signal.aborted) return;
       const reason = messageOf(error);
@@ -76,9 +76,47 @@ async function follow(
       const isAway = NO_LISTENER.includes(connectionErrorOf(error));
       if (isAway && (await options.haveContainersEnded())) onEvent({ kind: "engine-ended" });
     }
+    if (signal.aborted) return;
     options.onBreak();
     await sleep(options.clock, backoffMs, signal);
     backoffMs = Math.min(backoffMs * 2, LONGEST_BACKOFF_MS);
+  }
+}
+
+/** Resolves when the engine ends the stream, or after a long silence. */
+async function readStream(
+  options: EventsOptions,
+  { onOpen, onEvent }: { onOpen(): void; onEvent(event: RuntimeEvent): void },
+  signal: AbortSignal,
+): Promise<void> {
+  const { client, clock } = options;
+  const filters = { type: ["container"], event: ACTIONS, label: [TASK_LABEL] };
+  const request = { query: { filters: JSON.stringify(filters) }, timeoutMs: 0 };
+  const end = new AbortController();
+  abortWith(end, [signal]);
+  const silence = new Error("the stream is silent");
+  let timer = clock.after(ANSWER_MS, () =>
+    end.abort(new Error(`container engine: no answer to GET /events within ${ANSWER_MS} ms`)),
+  );
+  const awaitNext = (): void => {
+    timer.cancel();
+    timer = clock.after(SILENCE_MS, () => end.abort(silence));
+  };
+  try {
+    const response = await client.stream("GET", "/events", request, end.signal);
+    awaitNext();
+    onOpen();
+    for await (const event of jsonLines<EngineEvent>(response)) {
+      awaitNext();
+      const translated = await translate(event, options);
+      if (signal.aborted) return;
+      if (translated !== undefined) onEvent(translated);
+    }
+  } catch (error) {
+    if (end.signal.reason !== silence) throw error;
+  } finally {
+    timer.cancel();
+    end.abort();
   }
 }
 
