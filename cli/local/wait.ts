@@ -12,6 +12,9 @@ export interface WaitOptions {
   readonly timeoutMs: number;
 }
 
+/** Ends a wait at once. Other errors of a check only mean "not yet". */
+export class WaitFailed extends CliError {}
+
 /** Polls until `check` returns a value. */
 export async function until<T>(
   { context, running, timeoutMs }: WaitOptions,
@@ -31,6 +34,7 @@ export async function until<T>(
       if (value !== undefined) return value;
       problem = "";
     } catch (error) {
+      if (error instanceof WaitFailed) throw error;
       // The timeout's message includes this error.
       problem = error instanceof Error ? `: ${error.message}` : "";
     }

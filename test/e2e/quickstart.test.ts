@@ -1,5 +1,13 @@
 /** `npm start` and `skep local up` start a cluster and remove it. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +16,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { programsOf } from "../../cli/local/take-down.ts";
 import { runCommand } from "../lib/cluster.ts";
 import { type Engine, startEngine } from "../lib/engine.ts";
-import { unavailable } from "../lib/machine.ts";
+import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
+import { isRoot, unavailable } from "../lib/machine.ts";
 import { DOWN_MS, Quickstart, UP_MS } from "../lib/quickstart.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -165,6 +174,28 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
     await early.ends();
     expect(early.text).toContain("Everything is down");
     nothingIsLeft();
+  });
+
+  describe.skipIf(lacksConda("node"))("with a Node.js that has its own libraries", () => {
+    const small = ["local", "up", "--engine", "none", "--managers", "1", "--workers", "0"];
+
+    test("serves", async () => {
+      const one = start(condaProgram("node"), SKEP, ...small, ...flags);
+      await one.isUp();
+      await answers(one.urls);
+      expect(one.text).not.toContain("(node:");
+    });
+
+    test.runIf(isRoot())("names the error of a task that cannot find them", async () => {
+      // Only the machine's own environment leads this copy to its libraries.
+      const node = join(home, "node");
+      copyFileSync(condaProgram("node"), node);
+      const libraries = `LD_LIBRARY_PATH=${join(condaProgram("node"), "../../lib")}`;
+      const one = start("env", libraries, node, SKEP, ...small, ...flags);
+      expect(await one.ends()).toBe(1);
+      expect(one.text).toMatch(/the task web\.\d failed: .*127[\s\S]*libnode\.so/);
+      nothingIsLeft();
+    });
   });
 
   test("names an engine that does not answer", async () => {
