@@ -2,6 +2,7 @@
  * Opens streams to managers: those on which they reach this node's tasks and images, and those on
  * which this node reads the images that they keep.
  */
+import { setMaxListeners } from "node:events";
 import type { Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
@@ -38,6 +39,8 @@ export class TaskStreamClient {
 
   constructor(options: TaskStreamClientOptions) {
     this.#options = options;
+    // Each open stream has one listener, and removes it when it ends.
+    setMaxListeners(0, this.#life.signal);
   }
 
   open({ streamId, taskId, taskName, manager }: skep.v1.TaskStreamRequest.$Properties): void {

@@ -237,7 +237,7 @@ export class KernelNetwork implements NodeNetwork {
   }
 
   async removeAll(signal: AbortSignal): Promise<void> {
-    this.#end.abort(new Error("the node leaves its cluster"));
+    this.#end.abort(new DOMException("the node leaves its cluster", "AbortError"));
     await this.#containers.removeAll(signal).catch((error: unknown) => {
       this.#options.logger.warn(
         { err: messageOf(error) },
@@ -273,7 +273,7 @@ export class KernelNetwork implements NodeNetwork {
     this.#owner?.close();
     this.#tunnels.close();
     this.#engines.close();
-    this.#end.abort(new Error("skepd stops"));
+    this.#end.abort(new DOMException("skepd stops", "AbortError"));
   }
 
   /** Leaves machines without networks alone. */

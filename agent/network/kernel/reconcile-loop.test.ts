@@ -1,3 +1,4 @@
+import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
@@ -127,4 +128,14 @@ test("planned checks share the earliest time and the most urgent kind", async ()
   expect(looks).toEqual(["rules"]);
   await clock.advance(60_000);
   expect(looks).toEqual(["rules", "rules"]);
+});
+
+test("any number of waiters share the loop's listener, and end with the loop", async () => {
+  const { all, hold, end } = reconciler();
+  hold();
+  const before = getEventListeners(end.signal, "abort").length;
+  const waiters = Array.from({ length: 50 }, () => all.next(end.signal));
+  expect(getEventListeners(end.signal, "abort")).toHaveLength(before);
+  end.abort(new Error("skepd stops"));
+  for (const { status } of await Promise.allSettled(waiters)) expect(status).toBe("rejected");
 });

@@ -29,7 +29,8 @@ export class ReconcileLoop {
   readonly #options: ReconcileLoopOptions;
   readonly #reconciler: Reconciler;
   /** Callers of `any`. */
-  readonly #watching = new Set<() => void>();
+  /** Each waiter, with its signal. */
+  readonly #watching = new Map<() => void, AbortSignal>();
   /** Numbers of passes: the last one begun, succeeded, and awaited by a caller of `next`. */
   #begun = 0;
   #succeeded = 0;
@@ -51,7 +52,11 @@ export class ReconcileLoop {
     const { clock, signal, onEnd } = options;
     const pass = (): Promise<null> => this.#pass();
     this.#reconciler = new Reconciler({ clock, signal, pass, onFailure: onEnd, retryMs: AGAIN_MS });
-    signal.addEventListener("abort", () => this.#planned?.timer.cancel(), { once: true });
+    const end = (): void => {
+      this.#planned?.timer.cancel();
+      for (const [done, own] of this.#watching) if (own === signal) done();
+    };
+    signal.addEventListener("abort", end, { once: true });
   }
 
   /** Calls within `withinMs` share one look. */
@@ -100,8 +105,9 @@ export class ReconcileLoop {
         resolve();
       };
       if (signal.aborted) return resolve();
-      signal.addEventListener("abort", done, { once: true });
-      this.#watching.add(done);
+      // At a restart, each saved change of the networks waits with the loop's own signal.
+      if (signal !== this.#options.signal) signal.addEventListener("abort", done, { once: true });
+      this.#watching.set(done, signal);
     });
   }
 
@@ -146,7 +152,7 @@ export class ReconcileLoop {
       throw error;
     }
     this.#succeeded = number;
-    for (const done of this.#watching) done();
+    for (const done of this.#watching.keys()) done();
     onEnd(undefined);
     if (this.#awaited > number || this.#look !== "no") this.#reconciler.wake();
     return null;
