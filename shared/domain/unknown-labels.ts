@@ -2,6 +2,8 @@
 import { lettersOf, nearestTo } from "../spelling.ts";
 import { LABEL_PREFIX, SERVICE_LABELS } from "./service-labels.ts";
 
+/** Shorter names allow a slip only beside a value of the known label: `skep.app` is no typo. */
+const ONE_SLIP_FROM = 4;
 /** Only swapped letters: `step.cron` and `keep.volume` are other people's labels. */
 const PREFIX = /^(?:skep|ksep|sekp|skpe)/;
 /** What people type for a label whose name they do not remember. */
@@ -21,9 +23,14 @@ export function isUnknownLabel(label: string): boolean {
 }
 
 /** Returns the known label that `label` misspells, as `skep.corn` and `SKEP_CRON` do. */
-export function nearMissOf(label: string): string | undefined {
+export function nearMissOf(label: string, value = ""): string | undefined {
   if (Object.hasOwn(SERVICE_LABELS, label) || !PREFIX.test(lettersOf(label))) return undefined;
-  return nearestTo(nameOf(label), KNOWN)?.label;
+  const given = nameOf(label);
+  const candidates = KNOWN.filter(
+    ({ label: known, name }) =>
+      name === given || name.length >= ONE_SLIP_FROM || SERVICE_LABELS[known]?.accepts(value),
+  );
+  return nearestTo(given, candidates)?.label;
 }
 
 export function unknownLabelWarning(label: string): string {
