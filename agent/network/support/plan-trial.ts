@@ -3,17 +3,19 @@
  * Checking them shows whether this host's nft and kernel take Skep's rules.
  */
 import type { Port } from "../../../shared/domain/objects.ts";
-import { type CommandText, cmd, identifier, joined } from "../kernel/command-text.ts";
+import { type CommandText, cmd, joined } from "../kernel/command-text.ts";
 import { withIngressIpv6 } from "../kernel/ingress-ipv6.ts";
 import { type NftSet, type NftTable, renderTable } from "../kernel/nft-table.ts";
 import { planEntryZones } from "../kernel/plan-entry-zones.ts";
 import { planGuard } from "../kernel/plan-guard.ts";
 import { NO_MESH, planMesh } from "../kernel/plan-mesh.ts";
+import { planNamePath } from "../kernel/plan-name-path.ts";
 import { planOverlay } from "../kernel/plan-overlay.ts";
 import { resolverChains, resolverOf } from "../kernel/plan-resolver.ts";
 import { NO_VIRTUAL, planVirtual, STICKY_LABEL } from "../kernel/plan-virtual.ts";
 import { type Topology, topologyOf } from "../kernel/topology.ts";
 import { NetworkModel } from "../model.ts";
+import { TAKE_QUERIES } from "../names/sockets/plan-namespace.ts";
 import { parseUpdate } from "../parse-rows.ts";
 
 /** `basic` leaves out what needs the kernel's hashes: published UDP ports and sticky services. */
@@ -27,12 +29,17 @@ const HERE = "here";
 
 /** Its tables have names of their own, so that they never replace those of the host. */
 export function planTrial(scope: TrialScope): CommandText {
-  const scripts = trialTables(trialTopology(scope)).map((table, at) => {
-    const [family = ""] = table.name.split(" ");
-    const name = cmd`${identifier(family)} skep_trial_${at}`;
+  const tables = trialTables(trialTopology(scope)).map((table) => {
     const sets = new Map([...table.sets].map(([key, set]) => [key, shortened(set)]));
-    return renderTable({ ...table, name, sets });
+    return renderTable({ ...table, sets });
   });
+  const scripts = [...tables, TAKE_QUERIES].map(
+    (script, at) =>
+      script
+        .replace(/(?<=^\w+ \w+ \w+ )\w+/gm, `skep_trial_${at}`)
+        // These rules need a device that exists.
+        .replace(/(?<=device |dup to )"\w+"/g, '"lo"') as CommandText,
+  );
   return joined(scripts, "\n");
 }
 
@@ -57,6 +64,7 @@ function trialTables(topology: Topology): readonly NftTable[] {
     planEntryZones(overlays, topology, HERE),
     mesh.table,
     mesh.returns,
+    planNamePath(overlays, cmd`names`),
     { ...virtual, chains: new Map([...virtual.chains, ...asking]) },
   ];
 }

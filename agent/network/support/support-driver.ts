@@ -11,6 +11,7 @@ const TOOLS = [
   { tool: "ip", flag: "-V", from: "iproute2" },
   { tool: "bridge", flag: "-V", from: "iproute2" },
   { tool: "nsenter", flag: "--version", from: "util-linux" },
+  { tool: "unshare", flag: "--version", from: "util-linux" },
   { tool: "flock", flag: "--version", from: "util-linux" },
 ] as const;
 const HASHED = "published UDP ports and sticky services";

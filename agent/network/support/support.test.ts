@@ -10,9 +10,16 @@ import { NetworkSupport } from "./support-driver.ts";
 
 test("the trial has each kind of table, under names that the host does not use", () => {
   const script = planTrial("full");
-  const tables = new Set(script.match(/(?<=^\w+ \w+ )(inet|bridge) \S+/gm));
+  const tables = new Set(script.match(/(?<=^\w+ \w+ )\w+ \S+/gm));
   expect([...tables].filter((name) => !/ skep_trial_\d$/.test(name))).toEqual([]);
-  const parts = ["jump from_192.0.2.2", "ct original zone set", "ether daddr set", "jhash"];
+  const parts = [
+    "jump from_192.0.2.2",
+    "ct original zone set",
+    "ether daddr set",
+    "jhash",
+    "dup to",
+    "redirect",
+  ];
   for (const part of [...parts, "dnat ip6 to", "dport map @t_", "goto s_v4_", "127.0.0.11"]) {
     expect(script).toContain(part);
   }
@@ -55,7 +62,7 @@ describe.runIf(process.getuid?.() === 0)("with an nft that refuses a word", () =
   afterAll(() => rmSync(folder, { recursive: true }));
   const install = (name: string, script: string): void =>
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  for (const tool of ["ip", "bridge", "nsenter", "flock"]) install(tool, "");
+  for (const tool of ["ip", "bridge", "nsenter", "unshare", "flock"]) install(tool, "");
   const refuse = (word: string): void =>
     install(
       "nft",
