@@ -1,4 +1,6 @@
 /** Renders a network for `ls`, `inspect` and `inspect --verbose`. */
+
+import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import type {
   Network,
   NetworkDriverState,
@@ -14,7 +16,6 @@ import { macOfIpv4, macOfIpv6 } from "../../shared/network/mac.ts";
 import { type IpamConfig, networkStatus } from "../../shared/network/network-status.ts";
 import { vnisOf } from "../../shared/network/segments.ts";
 import { networksOf, publishesIngress } from "../allocator/needs.ts";
-import { dataAddressOf } from "../dispatcher/data-addresses.ts";
 import type { ReadTx } from "../store/types.ts";
 import { bareAddress, timestamp } from "./json.ts";
 

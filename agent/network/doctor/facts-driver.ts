@@ -2,6 +2,7 @@
 import { connect } from "node:net";
 import { messageOf } from "../../../shared/errors.ts";
 import type { NodeId } from "../../../shared/ids.ts";
+import type { BesideSwarm } from "../../../shared/network/beside-swarm.ts";
 import { type CommandOutcome, enterProcess, NetCommands } from "../kernel/commands-driver.ts";
 import type { LinkView } from "../kernel/links.ts";
 import { bridgeName, vxlanName } from "../kernel/names.ts";
@@ -11,6 +12,7 @@ import type { EncryptionStatus, NetworkDiagnosis } from "../network.ts";
 import { networkNamespaceOf } from "../network-namespace-driver.ts";
 import { type Overlay, overlaysOf } from "../segments.ts";
 import { parseDump } from "../tunnel/plan-tunnel.ts";
+import type { SwarmFacts } from "./docker-swarm.ts";
 import type { EncryptionFacts } from "./encryption.ts";
 import type { DoctorFacts, KernelFacts, NetworkFact, ProbeFact } from "./findings.ts";
 import { droppingChains } from "./firewall.ts";
@@ -23,6 +25,8 @@ export interface DoctorOptions {
   readonly engine: string;
   readonly nodeId: NodeId;
   readonly nodeAddr: string;
+  readonly addressProblem: string;
+  readonly besideSwarm: () => Promise<BesideSwarm | undefined>;
   readonly model: NetworkModel;
   readonly managers: () => readonly { readonly nodeId: NodeId; readonly addr: string }[];
   readonly diagnose: () => NetworkDiagnosis;
@@ -60,6 +64,8 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
     ...diagnosis,
     runtime,
     nodeAddr,
+    addressProblem: options.addressProblem,
+    swarm: await swarmFacts(options).catch(messageOf),
     dataPathPort: [...model.networks()][0]?.dataPathPort || DEFAULT_PORT,
     kernel,
     managers: await Promise.all(others.map(({ addr }) => reach(addr))),
@@ -73,6 +79,15 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
     asked,
     encryption: encryption && (await encryptionFacts(encryption, model, signal)),
   };
+}
+
+async function swarmFacts({ besideSwarm, model }: DoctorOptions): Promise<SwarmFacts | undefined> {
+  const node = await besideSwarm();
+  const networks = [...model.networks()];
+  const pools = networks.flatMap(({ subnets }) => subnets.map(({ subnet }) => subnet));
+  // A node without networks uses no port for them.
+  const port = networks[0]?.dataPathPort ?? 0;
+  return node && { node, dataPath: { port, pools, ingress: [] } };
 }
 
 async function encryptionFacts(
