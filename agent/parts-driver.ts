@@ -1,5 +1,6 @@
 /** Starts the tasks, the networks and the session of a node in a cluster. */
 import { setMaxListeners } from "node:events";
+import type { Server } from "node:http";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import type { Clock } from "../shared/clock.ts";
@@ -11,6 +12,8 @@ import { hostNetworks } from "../shared/node/host-networks.ts";
 import { issuerOfChain } from "../shared/node/pki.ts";
 import type { Rng } from "../shared/rng.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
+import { openTaskSockets } from "./api-sockets/open-driver.ts";
+import { engineOptions } from "./beside-swarm/docker-swarm-driver.ts";
 import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { ClusterContent } from "./images/cluster-content-driver.ts";
@@ -27,7 +30,8 @@ import { FileNetworkDb } from "./network/network-db-driver.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import type { NetworkSupport } from "./network/support/support-driver.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
-import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
+import { besideSwarm } from "./node/entry-driver.ts";
+import type { AgentParts, JoinedNode, NodeInCluster } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
 import { Presence } from "./node/presence-loop.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
@@ -55,6 +59,8 @@ export interface PartsOptions {
   /** Serves a manager's calls on a task's container, or without a task on the node's images. */
   readonly serveTask: (connection: Duplex, task: ServedTask | undefined) => void;
   readonly images: Pick<Images, "join">;
+  /** Creates a server of skepd's Docker API, for a task's socket. */
+  readonly createApi: () => Server;
 }
 
 const DESCRIBE_TIMEOUT_MS = 10_000;
@@ -63,7 +69,7 @@ const REMOVE_TIMEOUT_MS = 30_000;
 
 export async function startParts(
   options: PartsOptions,
-  membership: JoinedNode,
+  membership: NodeInCluster,
 ): Promise<AgentParts> {
   const { config, runtime, clock, rng, logger } = options;
   const { nodeId, identity } = membership;
@@ -74,11 +80,13 @@ export async function startParts(
   const describeHere = describer(options, membership, networks.network);
   const description = await describeHere(AbortSignal.timeout(DESCRIBE_TIMEOUT_MS));
   const db = new FileTaskDb(folder, logger);
+  const sockets = await openTaskSockets(options, membership, end.signal);
   const worker = new TaskWorker({
     nodeId,
     node: description,
     runtime,
     network: networks.network,
+    sockets,
     clock,
     rng,
     logger,
@@ -122,6 +130,10 @@ export async function startParts(
   presence.start();
   return {
     welcomed,
+    readdress() {
+      networks.network.readdress?.();
+      session.readdress();
+    },
     async stop(why) {
       if (why === "leave") await removeAll(worker, networks.network, logger);
       else if (why !== "fallen-out") await presence.announceStop(why === "restart");
@@ -134,7 +146,7 @@ export async function startParts(
       end.abort(new Error(`skepd: ${why}`));
       await presence.close();
       await networks.network.close();
-      await Promise.all([db.flush(), networks.db.flush()]);
+      await Promise.all([db.flush(), networks.db.flush(), sockets?.close()]);
     },
   };
 }
@@ -149,13 +161,14 @@ interface NodeNetworks {
 /** Restores the networks first, since managers may be down. */
 async function startNetworks(
   { config, runtime, networkSupport: support, clock, logger }: PartsOptions,
-  { nodeId, nodeAddr, managers: all }: JoinedNode,
+  own: JoinedNode,
   folder: string,
 ): Promise<NodeNetworks> {
+  const { nodeId, managers: all } = own;
   const model = new NetworkModel();
   const log = logger.child({ part: "network" });
   const managers = (): readonly string[] => all().map(({ addr }) => bareHost(addr));
-  const choice = { nodeId, nodeAddr, managers, config, runtime, model, clock, logger: log };
+  const choice = { nodeId, own, managers, config, runtime, model, clock, logger: log };
   const network = await chooseNetwork({ ...choice, support });
   const db = new FileNetworkDb(folder, log);
   const loop = new NetworkLoop({ model, network, db, logger: log });
@@ -165,13 +178,13 @@ async function startNetworks(
 
 function showNetworks(
   options: PartsOptions,
-  membership: JoinedNode,
+  membership: NodeInCluster,
   networks: NodeNetworks,
   redescribe: () => void,
   signal: AbortSignal,
 ): void {
   const { config, runtime } = options;
-  const { nodeId, nodeAddr, managers } = membership;
+  const { nodeId, managers } = membership;
   const attachments = startAttachments(options, membership, networks, signal);
   options.showNetworks({
     ...(attachments !== undefined && { attachments }),
@@ -182,7 +195,13 @@ function showNetworks(
           runtime: runtime.name,
           engine: config.engine,
           nodeId,
-          nodeAddr,
+          nodeAddr: membership.nodeAddr,
+          addressProblem: membership.addressProblem,
+          besideSwarm: () =>
+            besideSwarm(engineOptions(config, runtime), {
+              listenAddr: membership.listenAddr,
+              advertiseAddr: "",
+            }),
           model: networks.model,
           managers,
           diagnose: () => {

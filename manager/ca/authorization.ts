@@ -39,6 +39,8 @@ export const RULES: Rules = {
     getRootCa: anyone(1 * KB),
     // With a join token, or to renew a certificate. A signing request has 500 bytes.
     issueNodeCertificate: anyone(8 * KB),
+    // With a join token.
+    getDataPath: anyone(1 * KB),
     getUnlockKey: manager(1 * KB),
   },
   // The statuses of 1,000 tasks, or the usage of all tasks of a node.
@@ -61,6 +63,8 @@ export const RULES: Rules = {
   },
   // Pieces of 256 KB. The handler accepts only the node of the task.
   taskStreamsService: { open: node(1 * MB) },
+  // The handler answers only a node that holds a task with the label skep.api=read.
+  readApiService: { get: node(8 * KB) },
   resourceAllocatorService: {
     attachNetwork: node(16 * KB),
     detachNetwork: node(1 * KB),
