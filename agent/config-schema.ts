@@ -23,6 +23,7 @@ export interface SkepdConfig {
   /** Bytes. */
   readonly historySize: number;
   readonly raftPort: string;
+  readonly registryPort: string;
   readonly wireguardPort: string;
   /** Milliseconds. */
   readonly wireguardKeyPeriod: number;
@@ -52,6 +53,7 @@ export type TextForm =
   | "pool"
   | "port"
   /** The next port is used too. */
+  | "port or 0"
   | "two ports"
   | "listen"
   | "api"
@@ -172,6 +174,11 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     placeholder: "port",
     default: "7946",
   }),
+  registryPort: flag(
+    "registry-port",
+    "TCP port on 127.0.0.1 where the engine gets the cluster's images; 0: a free one",
+    { form: "port or 0", placeholder: "port", default: "0" },
+  ),
   wireguardPort: flag(
     "wireguard-port",
     "UDP port of encrypted networks; key rotation also uses the next port",

@@ -109,6 +109,7 @@ const FORMS: Readonly<Record<TextForm, Form>> = {
     },
   },
   port: form("a port from 1 to 65535", (text) => isPort(text, 1, 65_535)),
+  "port or 0": form("a port up to 65535, or 0 for a free one", (text) => isPort(text, 0, 65_535)),
   "two ports": form("a port from 1 to 65534", (text) => isPort(text, 1, 65_534)),
   listen: form(
     "IP:PORT with a port up to 65535, or nothing to turn it off",

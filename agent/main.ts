@@ -103,6 +103,7 @@ async function run(config: SkepdConfig, logger: Logger): Promise<() => Promise<v
   const images = new Images({
     dataRoot: config.dataRoot,
     hostname: host.hostname,
+    registryPort: Number(config.registryPort),
     clock: systemClock,
     logger: logger.child({ part: "images" }),
   });

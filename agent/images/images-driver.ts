@@ -51,6 +51,8 @@ export interface ImageDescription {
 export interface ImagesOptions {
   readonly dataRoot: string;
   readonly hostname: string;
+  /** Absent or 0: a free port. */
+  readonly registryPort?: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -112,7 +114,9 @@ export class Images implements ClusterImageSource {
     const text = (await readFileIfAny(this.#indexFile)) ?? "[]";
     const images = JSON.parse(text) as readonly KeptImage[];
     this.#kept = new Map(images.map((image) => [image.digest, image]));
-    if (this.#engine !== undefined && this.#port === 0) this.#port = await this.#registry.listen();
+    if (this.#engine !== undefined && this.#port === 0) {
+      this.#port = await this.#registry.listen(this.#options.registryPort);
+    }
     this.#keptBytes = await this.sizeOf(this.kept);
   }
 

@@ -59,11 +59,16 @@ export class Registry {
     return encodeAuth(Buffer.from(JSON.stringify(login)));
   }
 
-  /** @returns the port */
-  async listen(): Promise<number> {
+  /**
+   * @param wanted 0: the last port if it is free, else any
+   * @returns the port
+   */
+  async listen(wanted = 0): Promise<number> {
     const { portFile } = this.#options;
     const before = Number((await readFileIfAny(portFile)) ?? 0);
-    const port = await this.#listenAt(before).catch(() => this.#listenAt(0));
+    const port = await (wanted === 0
+      ? this.#listenAt(before).catch(() => this.#listenAt(0))
+      : this.#listenAt(wanted));
     if (port !== before) await writeFileAtomic(portFile, String(port), 0o600);
     return port;
   }

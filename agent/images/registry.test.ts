@@ -27,6 +27,18 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
+test("listens on the port that it is given, or on none", async () => {
+  const port = Number(new URL(url).port);
+  const elsewhere = async (): Promise<undefined> => undefined;
+  const portFile = join(folder, "other-port");
+  const store = new ContentStore(join(folder, "other"));
+  const other = new Registry({ store, elsewhere, portFile, logger: silentLogger });
+  await expect(other.listen(port)).rejects.toThrow("EADDRINUSE");
+  registry.close();
+  registry = other;
+  expect(await other.listen(port)).toBe(port);
+});
+
 function ask(method: string, path: string, body?: string): Promise<Response> {
   const login = JSON.parse(Buffer.from(registry.credentials, "base64url").toString());
   const basic = Buffer.from(`${login.username}:${login.password}`).toString("base64");

@@ -66,10 +66,13 @@ export function beforeHealthy(site: Site): void {
   });
 
   for (const mode of ["vip", "dnsrr"]) {
-    test.skipIf(ON_SWARM)(`a task's check reaches it by its service's name: ${mode}`, async () => {
-      await site.deploy(mode, selfChecking(mode, 8080));
-      await site.running(`${mode}_api`, 1);
-    });
+    test.skipIf(ON_SWARM || (mode === "dnsrr" && !LONG))(
+      `a task's check reaches it by its service's name: ${mode}`,
+      async () => {
+        await site.deploy(mode, selfChecking(mode, 8080));
+        await site.running(`${mode}_api`, 1);
+      },
+    );
 
     test.runIf(LONG && !ON_SWARM)(
       `an old task does not pass a new one's check: ${mode}`,

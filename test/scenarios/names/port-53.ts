@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { METRICS_PORT } from "../../../cli/local/plan.ts";
+import { WEB_IMAGE } from "../../lib/engine.ts";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -51,7 +52,7 @@ export function port53(site: Site, askers: Askers): void {
       withService(PROTOCOLS.flatMap((protocol) => ["--publish", `53:53/${protocol}`])),
     );
 
-    test("of every node, in host mode", () => {
+    test.runIf(LONG)("of every node, in host mode", () => {
       const ports = PROTOCOLS.map(
         (one) => `--publish=mode=host,published=53,target=53,protocol=${one}`,
       );
@@ -88,25 +89,26 @@ export function port53(site: Site, askers: Askers): void {
     const everywhere = ["udp 4789", `tcp ${METRICS_PORT}`];
     const expectPorts = (host: Host, ports: readonly string[]): Promise<boolean> =>
       eventually(`${host.name} listens on ${ports}`, WAIT_MS, async () => {
-        expect(await listening(host)).toEqual(ports.toSorted());
+        const registry = readFileSync(join(host.plan.dataRoot, "registry-port"), "utf8");
+        expect(await listening(host)).toEqual([...ports, `tcp ${registry}`].sort());
         return true;
       });
     await expectPorts(manager, [...everywhere, "tcp 2377", "tcp 7946"]);
     await expectPorts(worker, everywhere);
+    if (!LONG) return;
     await manager.dockerOk("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
-    await site.create("sealed", "--mode", "global", "--network", "sealed", IMAGE, "sleep", "600");
+    await site.create("sealed", "--mode", "global", "--network", "sealed", WEB_IMAGE);
     await site.running("sealed", site.hosts.nodes.length);
     await expectPorts(worker, [...everywhere, "udp 7946"]);
     await manager.dockerOk("service", "rm", "sealed");
   });
 }
 
-/** Such as `tcp 2377`. Leaves out the engine's own. */
+/** Such as `tcp 2377`. */
 async function listening(host: Host): Promise<readonly string[]> {
-  const flags = ["--no-header", "--listening", "--numeric", "--tcp", "--udp", "--processes"];
+  const flags = ["--no-header", "--listening", "--numeric", "--tcp", "--udp"];
   const lines = (await host.runOk("ss", ...flags)).split("\n");
-  const ours = lines.filter((line) => !line.includes('"containerd"'));
-  const rows = ours.map((line) => line.trim().split(/\s+/));
+  const rows = lines.map((line) => line.trim().split(/\s+/));
   const ports = rows.map(
     ([protocol, , , , local = ""]) => `${protocol} ${local.split(":").at(-1)}`,
   );
