@@ -48,7 +48,8 @@ export class UsageLoop {
   #samples: readonly UsageSample[] = [];
   #sampledMs: Instant = 0;
   #node: NodeUsage = { cpuRatio: 0, cpus: 0, memoryBytes: 0, memoryTotalBytes: 0 };
-  #failing = false;
+  /** In a row. */
+  #failures = 0;
 
   constructor(options: UsageLoopOptions) {
     this.#options = options;
@@ -72,12 +73,12 @@ export class UsageLoop {
       this.#node = node;
       this.#sampledMs = clock.now();
       send(this.#batch(samples, node, this.#sampledMs));
-      this.#failing = false;
+      this.#failures = 0;
     } catch (error) {
       if (signal.aborted) return;
-      // Logs only the first failure.
-      if (!this.#failing) logger.warn({ error: messageOf(error) }, "usage cannot be sampled");
-      this.#failing = true;
+      // An engine that starts many containers at once may miss one sample.
+      const level = ++this.#failures === 2 ? "warn" : "debug";
+      logger[level]({ error: messageOf(error) }, "usage cannot be sampled");
     }
   }
 
@@ -96,7 +97,7 @@ export class UsageLoop {
       const of = describe(usage.taskId);
       return of === undefined ? [] : [{ of, usage }];
     });
-    const agent = { ...state(), running: running().length, runtimeUp: !this.#failing };
+    const agent = { ...state(), running: running().length, runtimeUp: this.#failures === 0 };
     return [
       ...nodeFamilies(node, this.#node, agent),
       ...containerFamilies(measured, node, this.#sampledMs),

@@ -116,6 +116,8 @@ describe("UsageLoop", () => {
       return [sample(1)];
     });
     await loop.sample(never);
+    expect(warnings, "after one missed sample").toEqual([]);
+    await loop.sample(never);
     await loop.sample(never);
     expect(renderFamilies(loop.families())).toContain('skep_runtime_up{node="alpha"} 0\n');
     broken = false;

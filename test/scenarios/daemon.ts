@@ -116,7 +116,7 @@ function start(site: Site): void {
       expect((await worker.skep("network", "doctor")).stdout).toMatch(words);
       await site.create("plain", ...on(worker), WEB_IMAGE);
       await site.running("plain", 1);
-      await site.create("published", ...on(worker), "--publish", "8090:80", WEB_IMAGE);
+      await site.create("published", ...on(worker), "--publish", "8090:8080", WEB_IMAGE);
       const ps = ["service", "ps", "--no-trunc", "--format", "{{.Error}}", "published"];
       await expect
         .poll(() => manager.dockerOk(...ps))
@@ -133,7 +133,7 @@ function start(site: Site): void {
 function log(site: Site): void {
   beforeAll(async () => {
     await site.manager.dockerOk("network", "create", "--driver", "overlay", "quiet");
-    const flags = ["--replicas", String(MANY), "--network", "quiet", "--publish", "8091:80"];
+    const flags = ["--replicas", String(MANY), "--network", "quiet", "--publish", "8091:8080"];
     await site.create("many", ...on(site.worker), ...flags, WEB_IMAGE);
     await site.running("many", MANY);
   });
@@ -158,8 +158,9 @@ function log(site: Site): void {
   });
 
   test.runIf(LONG)("has no warning after a reboot", async () => {
+    site.worker.powerOff();
     const warnings = watchLogs([site.worker]);
-    await site.worker.reboot();
+    await site.worker.powerOn();
     await settled();
     expect(warnings()).toEqual([]);
   });

@@ -134,16 +134,21 @@ export class ContainerPlane {
   async verify(signal: AbortSignal): Promise<boolean> {
     let missing = false;
     await this.#each(async (container) => {
-      const { table, interfaces, commands } = container;
-      const known = table !== null && interfaces !== undefined;
-      if (!known || container.stopping || !this.#alive(container)) return;
-      const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal);
-      if (container.stopping || !this.#alive(container)) return;
-      if (code !== 0) container.table = null;
-      if (!interfaces.words.every((one) => stdout.includes(one))) container.interfaces = undefined;
-      missing ||= container.table === null || container.interfaces === undefined;
+      // In turn, because a container's table counts as unknown while a change is written.
+      if (await container.turns.run(() => this.#isDamaged(container, signal))) missing = true;
     });
     return missing;
+  }
+
+  async #isDamaged(container: Container, signal: AbortSignal): Promise<boolean> {
+    const { table, interfaces, commands } = container;
+    const known = table !== null && interfaces !== undefined;
+    if (!known || container.stopping || !this.#alive(container)) return false;
+    const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal);
+    if (container.stopping || !this.#alive(container)) return false;
+    if (code !== 0) container.table = null;
+    if (!interfaces.words.every((one) => stdout.includes(one))) container.interfaces = undefined;
+    return container.table === null || container.interfaces === undefined;
   }
 
   /**

@@ -14,7 +14,8 @@ const SHOWN_CHARACTERS = 120;
 export function describeNftRefusal(stderr: string, versionText: string, kernel: string): string {
   const version = /\d+\.\d+\.\d+/.exec(versionText)?.[0];
   const nft = `nftables ${version ?? "of an unknown version"}`;
-  const [first = "", command = ""] = stderr.trim().split("\n");
+  const [first = "", ...others] = stderr.trim().split("\n");
+  const command = others.find((line) => line.startsWith("add ")) ?? "";
   const error = first.replace(/^.*?Error: /, "") || "no reason given";
   const rule = command.replace(/ skep_trial_\d+/, " skep").slice(0, SHOWN_CHARACTERS);
   const why = rule === "" ? error : `${error}, at "${rule}"`;

@@ -32,7 +32,7 @@ test("no key joins a plain integer to another field, which nftables 1.0.2 refuse
 });
 
 const refusal = (error: string): string =>
-  `/dev/stdin:3:38-46: Error: ${error}\nadd rule inet skep_trial_0 in drop\n     ^^^\n`;
+  `/dev/stdin:3:38-46: Error: ${error}\nexpected any of: newline\nadd rule inet skep_trial_0 in drop\n     ^^^\n`;
 
 test.each([
   [

@@ -7,6 +7,8 @@ const MAX_INFLIGHT_BYTES = 32 << 20;
 /** Back-pressure for entries that the main thread has not applied. */
 const MAX_UNAPPLIED_BYTES = 8 << 20;
 const MAX_UNCOMMITTED_BYTES = 64 << 20;
+/** Overlapping writes cause the first trace, and the log's replay at each start the second. */
+const ROUTINE = /(; ignoring|a membership change is not applied yet)$/;
 
 export function newNode(options: LoopOptions): RawNode {
   const { rng, logger, storage, identity, timing, snapshot } = options;
@@ -28,7 +30,6 @@ export function newNode(options: LoopOptions): RawNode {
     // A forwarded proposal could be lost silently; the control service finds the leader.
     disableProposalForwarding: true,
     stepDownOnRemoval: true,
-    // Overlapping writes cause these traces, which an operator need not see.
-    trace: (level, text) => logger[text.endsWith("; ignoring") ? "debug" : level]({}, text),
+    trace: (level, text) => logger[ROUTINE.test(text) ? "debug" : level]({}, text),
   });
 }
