@@ -32,6 +32,7 @@ import { endToEnd, forward } from "./adapters/forward.ts";
 import {
   HTTP_LIMITS,
   hasBody,
+  keepBody,
   readBody,
   readDocument,
   sendJson,
@@ -49,6 +50,7 @@ import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { type Narrow, narrowTo } from "./adapters/task-container.ts";
 import { describeFailure, forwardUpgrade } from "./adapters/upgrade.ts";
+import { readUpgradeBody } from "./adapters/upgrade-body.ts";
 import { Upstream } from "./adapters/upstream.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
@@ -319,7 +321,7 @@ async function handleUpgrade(
   const query = new URLSearchParams(target.query);
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
   if (destination.kind !== "engine" || !isUpgradable(target.path)) {
-    return withoutUpgrade(parts, incoming, socket);
+    return withoutUpgrade(parts, incoming, socket, head);
   }
   const { closed: signal } = parts;
   if (await upgradeRemoteCall(parts, { incoming, target, signal }, socket, head)) return;
@@ -337,10 +339,9 @@ async function withoutUpgrade(
   parts: ProxyParts,
   incoming: IncomingMessage,
   socket: Duplex,
+  head: Buffer,
 ): Promise<void> {
-  if (hasBody(incoming)) {
-    throw new ClusterError("INVALID_ARGUMENT", "Upgrade: this call cannot be upgraded");
-  }
+  if (hasBody(incoming)) keepBody(incoming, (await readUpgradeBody(incoming, socket, head)).body);
   const response = new ServerResponse(incoming);
   response.shouldKeepAlive = false;
   response.assignSocket(socket as Parameters<ServerResponse["assignSocket"]>[0]);

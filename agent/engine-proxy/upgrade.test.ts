@@ -75,3 +75,17 @@ test.each([
   // Node 26 closes such a connection before the proxy can answer.
   expect(await answerTo(parts)).toMatch(/^(HTTP\/1\.1 400 |$)/);
 });
+
+test.each([
+  ["a length", "Content-Length: 12", ['{"Tty"', ":true}"]],
+  ["chunks", "Transfer-Encoding: chunked", [`c\r\n${BODY}\r\n`, "0\r\n\r\n"]],
+])("a call that only offers HTTP/2 keeps its body, with %s", async (_name, framing, parts) => {
+  const head = headWith(framing)
+    .replace("/exec/e/start", "/containers/c/exec")
+    .replace("tcp", "h2c");
+  for (const sent of [[head, ...parts], [head + parts.join("")]]) {
+    const answer = await answerTo(sent);
+    expect(answer).toMatch(/^HTTP\/1\.1 200 /);
+    expect(answer).toContain(`"body":${JSON.stringify(BODY)}`);
+  }
+});

@@ -39,6 +39,11 @@ export function readBody(incoming: IncomingMessage): Promise<Uint8Array> {
   return body;
 }
 
+/** Gives `readBody` a body that Node did not pass to the request. */
+export function keepBody(incoming: IncomingMessage, body: Uint8Array): void {
+  read.set(incoming, Promise.resolve(body));
+}
+
 export function isRead(incoming: IncomingMessage): boolean {
   return read.has(incoming);
 }
