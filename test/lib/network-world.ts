@@ -48,7 +48,7 @@ export class Tables {
   get tx(): ReadTx {
     const read = {
       all: (table: string) => this.rows[table as TableName]?.values() ?? [],
-      each: (table: TableName, visit: (row: Row) => void) => this.rows[table].forEach(visit),
+      each: (table: TableName, visit: (row: Row) => void) => this.rows[table]?.forEach(visit),
     };
     return read as unknown as ReadTx;
   }
@@ -273,6 +273,7 @@ function memberRows(
       aliases: serviceId === "" ? [...aliases] : [],
       taskName: `${task.serviceName}.${task.slot}.${task.id}`,
       ready: serves(task) && (isHeard(task) || isLast),
+      leaving: ["shutdown", "remove"].includes(task.desiredState) || task.status.withdrawn === true,
       hostAddr: onHost ? reachedAt(node, networks) : "",
     }));
 }

@@ -19,6 +19,7 @@ import { groupBy } from "../group-by.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
+import { checksVirtualAddress } from "../own-service.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { SegmentIndex } from "../segments.ts";
 import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
@@ -170,6 +171,7 @@ export class KernelNetwork implements NodeNetwork {
     const wanted = parseTaskAddresses(runnable.task.networks);
     if (wanted.length === 0) return { networks: [], nameServers: [], env: [], hostPorts: [] };
     for (const { networkId } of wanted) this.#refuse(networkId);
+    if (checksVirtualAddress(runnable.spec)) this.#containers.checksItself(runnable.task.id);
     const bound = withTimeout(signal, ATTACH_BOUND_MS);
     let plans: readonly OverlayPlan[] = [];
     let refusals = 0;
@@ -251,7 +253,7 @@ export class KernelNetwork implements NodeNetwork {
   }
 
   async removeAll(signal: AbortSignal): Promise<void> {
-    this.#end.abort(new Error("the node leaves its cluster"));
+    this.#end.abort(new DOMException("the node leaves its cluster", "AbortError"));
     await this.#containers.removeAll(signal).catch((error: unknown) => {
       this.#options.logger.warn(
         { err: messageOf(error) },
@@ -287,7 +289,7 @@ export class KernelNetwork implements NodeNetwork {
     this.#owner?.close();
     this.#tunnels.close();
     this.#engines.close();
-    this.#end.abort(new Error("skepd stops"));
+    this.#end.abort(new DOMException("skepd stops", "AbortError"));
   }
 
   /** Leaves machines without networks alone. */
