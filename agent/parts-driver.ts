@@ -13,6 +13,7 @@ import { issuerOfChain } from "../shared/node/pki.ts";
 import type { Rng } from "../shared/rng.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
 import { openTaskSockets } from "./api-sockets/open-driver.ts";
+import { engineOptions } from "./beside-swarm/docker-swarm-driver.ts";
 import type { SkepdConfig } from "./config-schema.ts";
 import type { NetworkAccess } from "./engine-proxy/adapters/exchange.ts";
 import { ClusterContent } from "./images/cluster-content-driver.ts";
@@ -29,7 +30,8 @@ import { FileNetworkDb } from "./network/network-db-driver.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import type { NetworkSupport } from "./network/support/support-driver.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
-import type { AgentParts, JoinedNode } from "./node/lifecycle.ts";
+import { besideSwarm } from "./node/entry-driver.ts";
+import type { AgentParts, JoinedNode, NodeInCluster } from "./node/lifecycle.ts";
 import { bareHost } from "./node/phase.ts";
 import { Presence } from "./node/presence-loop.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
@@ -67,7 +69,7 @@ const REMOVE_TIMEOUT_MS = 30_000;
 
 export async function startParts(
   options: PartsOptions,
-  membership: JoinedNode,
+  membership: NodeInCluster,
 ): Promise<AgentParts> {
   const { config, runtime, clock, rng, logger } = options;
   const { nodeId, identity } = membership;
@@ -128,6 +130,10 @@ export async function startParts(
   presence.start();
   return {
     welcomed,
+    readdress() {
+      networks.network.readdress?.();
+      session.readdress();
+    },
     async stop(why) {
       if (why === "leave") await removeAll(worker, networks.network, logger);
       else if (why !== "fallen-out") await presence.announceStop(why === "restart");
@@ -155,13 +161,14 @@ interface NodeNetworks {
 /** Restores the networks first, since managers may be down. */
 async function startNetworks(
   { config, runtime, networkSupport: support, clock, logger }: PartsOptions,
-  { nodeId, nodeAddr, managers: all }: JoinedNode,
+  own: JoinedNode,
   folder: string,
 ): Promise<NodeNetworks> {
+  const { nodeId, managers: all } = own;
   const model = new NetworkModel();
   const log = logger.child({ part: "network" });
   const managers = (): readonly string[] => all().map(({ addr }) => bareHost(addr));
-  const choice = { nodeId, nodeAddr, managers, config, runtime, model, clock, logger: log };
+  const choice = { nodeId, own, managers, config, runtime, model, clock, logger: log };
   const network = await chooseNetwork({ ...choice, support });
   const db = new FileNetworkDb(folder, log);
   const loop = new NetworkLoop({ model, network, db, logger: log });
@@ -171,13 +178,13 @@ async function startNetworks(
 
 function showNetworks(
   options: PartsOptions,
-  membership: JoinedNode,
+  membership: NodeInCluster,
   networks: NodeNetworks,
   redescribe: () => void,
   signal: AbortSignal,
 ): void {
   const { config, runtime } = options;
-  const { nodeId, nodeAddr, managers } = membership;
+  const { nodeId, managers } = membership;
   const attachments = startAttachments(options, membership, networks, signal);
   options.showNetworks({
     ...(attachments !== undefined && { attachments }),
@@ -188,7 +195,13 @@ function showNetworks(
           runtime: runtime.name,
           engine: config.engine,
           nodeId,
-          nodeAddr,
+          nodeAddr: membership.nodeAddr,
+          addressProblem: membership.addressProblem,
+          besideSwarm: () =>
+            besideSwarm(engineOptions(config, runtime), {
+              listenAddr: membership.listenAddr,
+              advertiseAddr: "",
+            }),
           model: networks.model,
           managers,
           diagnose: () => {

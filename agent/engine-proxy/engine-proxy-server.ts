@@ -32,26 +32,25 @@ import { endToEnd, forward } from "./adapters/forward.ts";
 import {
   HTTP_LIMITS,
   hasBody,
+  keepBody,
   readBody,
   readDocument,
   sendJson,
   sendRefusal,
 } from "./adapters/http.ts";
 import { answerImageCall, writeService } from "./adapters/image-calls.ts";
-import {
-  forwardContainerCreate,
-  mergeEvents,
-  mergeNetworks,
-  pruneNetworks,
-} from "./adapters/joint-calls.ts";
+import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/joint-calls.ts";
 import { toLiveState } from "./adapters/live-state.ts";
 import { managerToStart } from "./adapters/manager-wait.ts";
 import { ownerOfNetwork, refuseTakenName } from "./adapters/network-owner.ts";
+import { pruneNetworks } from "./adapters/network-prune.ts";
 import { answerNodeCall } from "./adapters/node-calls.ts";
 import { createPageGuard } from "./adapters/page-guard.ts";
+import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { type Narrow, narrowTo } from "./adapters/task-container.ts";
 import { describeFailure, forwardUpgrade } from "./adapters/upgrade.ts";
+import { readUpgradeBody } from "./adapters/upgrade-body.ts";
 import { Upstream } from "./adapters/upstream.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
@@ -63,6 +62,7 @@ import {
   takesJson,
 } from "./destination.ts";
 import { needBody, optionsUnknownTo, refuseUnknown } from "./newer-options.ts";
+import { raisingOf } from "./raising.ts";
 import { refusalOfSwarmRoute } from "./swarm-info.ts";
 
 export interface EngineProxy {
@@ -253,8 +253,14 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   if (incoming.method === "POST" && target.path === "/volumes/prune") {
     return pruneVolumes(exchange, engine, ping.version);
   }
-  const options = { ...(body !== undefined && { body }), signal };
-  return forward(incoming, response, engine, engineTarget(exchange, ping), options);
+  const to = engineTarget(exchange, ping);
+  const raising = raisingOf(target.version, ping.version, target.path, exchange.query);
+  if (incoming.method === "GET" && raising) return answerRaised(exchange, engine, to, raising);
+  await forward(incoming, response, engine, to, { ...(body !== undefined && { body }), signal });
+  // A service may wait for this plugin. A change at the engine's own socket shows within 20 s.
+  if (incoming.method !== "GET" && target.path.startsWith("/plugins/")) {
+    parts.networks?.()?.redescribe();
+  }
 }
 
 /** An engine outside a swarm would blame that for refusing a multi-host plugin. */
@@ -284,7 +290,7 @@ async function createLocalNetwork(
 
 async function refuseNewerOptions(exchange: Exchange, engine: ApiVersion): Promise<void> {
   const { incoming, target, query } = exchange;
-  const unknown = optionsUnknownTo(engine, incoming.method ?? "", target.path);
+  const unknown = optionsUnknownTo(engine, incoming.method ?? "", target.path, target.version);
   if (unknown.length === 0) return;
   const { document } = needBody(unknown) ? await readDocument(incoming) : { document: undefined };
   refuseUnknown(unknown, engine, { query, document });
@@ -315,7 +321,7 @@ async function handleUpgrade(
   const query = new URLSearchParams(target.query);
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
   if (destination.kind !== "engine" || !isUpgradable(target.path)) {
-    return withoutUpgrade(parts, incoming, socket);
+    return withoutUpgrade(parts, incoming, socket, head);
   }
   const { closed: signal } = parts;
   if (await upgradeRemoteCall(parts, { incoming, target, signal }, socket, head)) return;
@@ -333,10 +339,9 @@ async function withoutUpgrade(
   parts: ProxyParts,
   incoming: IncomingMessage,
   socket: Duplex,
+  head: Buffer,
 ): Promise<void> {
-  if (hasBody(incoming)) {
-    throw new ClusterError("INVALID_ARGUMENT", "Upgrade: this call cannot be upgraded");
-  }
+  if (hasBody(incoming)) keepBody(incoming, (await readUpgradeBody(incoming, socket, head)).body);
   const response = new ServerResponse(incoming);
   response.shouldKeepAlive = false;
   response.assignSocket(socket as Parameters<ServerResponse["assignSocket"]>[0]);

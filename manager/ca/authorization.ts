@@ -39,6 +39,8 @@ export const RULES: Rules = {
     getRootCa: anyone(1 * KB),
     // With a join token, or to renew a certificate. A signing request has 500 bytes.
     issueNodeCertificate: anyone(8 * KB),
+    // With a join token.
+    getDataPath: anyone(1 * KB),
     getUnlockKey: manager(1 * KB),
   },
   // The statuses of 1,000 tasks, or the usage of all tasks of a node.
@@ -63,7 +65,11 @@ export const RULES: Rules = {
   taskStreamsService: { open: node(1 * MB) },
   // The handler answers only a node that holds a task with the label skep.api=read.
   readApiService: { get: node(8 * KB) },
-  resourceAllocatorService: { attachNetwork: node(16 * KB), detachNetwork: node(1 * KB) },
+  resourceAllocatorService: {
+    attachNetwork: node(16 * KB),
+    detachNetwork: node(1 * KB),
+    nameAttachment: node(16 * KB),
+  },
   // The names of 100 objects that differ, or of some thousand ranges of ids.
   consistencyService: { examine: manager(2 * MB), repair: manager(16 * KB) },
   raftService: { join: manager(4 * KB) },

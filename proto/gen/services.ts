@@ -52,10 +52,12 @@ export const logsService: {
 export const nodeCaService: {
   readonly getRootCa: Method<skep.v1.GetRootCaRequest.$Properties, skep.v1.GetRootCaResponse.$Properties>;
   readonly issueNodeCertificate: Method<skep.v1.IssueNodeCertificateRequest.$Properties, skep.v1.IssueNodeCertificateResponse.$Properties>;
+  readonly getDataPath: Method<skep.v1.GetDataPathRequest.$Properties, skep.v1.GetDataPathResponse.$Properties>;
   readonly getUnlockKey: Method<skep.v1.GetUnlockKeyRequest.$Properties, skep.v1.GetUnlockKeyResponse.$Properties>;
 } = {
   getRootCa: method("/skep.v1.NodeCa/GetRootCa", skep.v1.GetRootCaRequest, skep.v1.GetRootCaResponse, false, false),
   issueNodeCertificate: method("/skep.v1.NodeCa/IssueNodeCertificate", skep.v1.IssueNodeCertificateRequest, skep.v1.IssueNodeCertificateResponse, false, false),
+  getDataPath: method("/skep.v1.NodeCa/GetDataPath", skep.v1.GetDataPathRequest, skep.v1.GetDataPathResponse, false, false),
   getUnlockKey: method("/skep.v1.NodeCa/GetUnlockKey", skep.v1.GetUnlockKeyRequest, skep.v1.GetUnlockKeyResponse, false, false),
 };
 
@@ -74,9 +76,11 @@ export const readApiService: {
 export const resourceAllocatorService: {
   readonly attachNetwork: Method<skep.v1.AttachNetworkRequest.$Properties, skep.v1.AttachNetworkResponse.$Properties>;
   readonly detachNetwork: Method<skep.v1.DetachNetworkRequest.$Properties, skep.v1.DetachNetworkResponse.$Properties>;
+  readonly nameAttachment: Method<skep.v1.NameAttachmentRequest.$Properties, skep.v1.NameAttachmentResponse.$Properties>;
 } = {
   attachNetwork: method("/skep.v1.ResourceAllocator/AttachNetwork", skep.v1.AttachNetworkRequest, skep.v1.AttachNetworkResponse, false, false),
   detachNetwork: method("/skep.v1.ResourceAllocator/DetachNetwork", skep.v1.DetachNetworkRequest, skep.v1.DetachNetworkResponse, false, false),
+  nameAttachment: method("/skep.v1.ResourceAllocator/NameAttachment", skep.v1.NameAttachmentRequest, skep.v1.NameAttachmentResponse, false, false),
 };
 
 export const taskStreamsService: {

@@ -169,6 +169,80 @@ export namespace skep {
             type $Shape = skep.v1.DetachNetworkResponse.$Properties;
         }
 
+        interface INameAttachmentRequest extends skep.v1.NameAttachmentRequest.$Properties {
+        }
+
+        class NameAttachmentRequest {
+
+            constructor(properties?: skep.v1.NameAttachmentRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            taskId: string;
+
+            nodeId: string;
+
+            aliases: string[];
+
+            static create(properties: skep.v1.NameAttachmentRequest.$Shape): skep.v1.NameAttachmentRequest & skep.v1.NameAttachmentRequest.$Shape;
+            static create(properties?: skep.v1.NameAttachmentRequest.$Properties): skep.v1.NameAttachmentRequest;
+
+            static encode(message: skep.v1.NameAttachmentRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NameAttachmentRequest & skep.v1.NameAttachmentRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace NameAttachmentRequest {
+
+            interface $Properties {
+
+                taskId?: (string|null);
+
+                nodeId?: (string|null);
+
+                aliases?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.NameAttachmentRequest.$Properties;
+        }
+
+        interface INameAttachmentResponse extends skep.v1.NameAttachmentResponse.$Properties {
+        }
+
+        class NameAttachmentResponse {
+
+            constructor(properties?: skep.v1.NameAttachmentResponse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            static create(properties: skep.v1.NameAttachmentResponse.$Shape): skep.v1.NameAttachmentResponse & skep.v1.NameAttachmentResponse.$Shape;
+            static create(properties?: skep.v1.NameAttachmentResponse.$Properties): skep.v1.NameAttachmentResponse;
+
+            static encode(message: skep.v1.NameAttachmentResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NameAttachmentResponse & skep.v1.NameAttachmentResponse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace NameAttachmentResponse {
+
+            interface $Properties {
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.NameAttachmentResponse.$Properties;
+        }
+
         interface IMeta extends skep.v1.Meta.$Properties {
         }
 
@@ -2631,6 +2705,84 @@ export namespace skep {
             type $Shape = skep.v1.IssueNodeCertificateResponse.$Properties;
         }
 
+        interface IGetDataPathRequest extends skep.v1.GetDataPathRequest.$Properties {
+        }
+
+        class GetDataPathRequest {
+
+            constructor(properties?: skep.v1.GetDataPathRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            token: string;
+
+            static create(properties: skep.v1.GetDataPathRequest.$Shape): skep.v1.GetDataPathRequest & skep.v1.GetDataPathRequest.$Shape;
+            static create(properties?: skep.v1.GetDataPathRequest.$Properties): skep.v1.GetDataPathRequest;
+
+            static encode(message: skep.v1.GetDataPathRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetDataPathRequest & skep.v1.GetDataPathRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace GetDataPathRequest {
+
+            interface $Properties {
+
+                token?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.GetDataPathRequest.$Properties;
+        }
+
+        interface IGetDataPathResponse extends skep.v1.GetDataPathResponse.$Properties {
+        }
+
+        class GetDataPathResponse {
+
+            constructor(properties?: skep.v1.GetDataPathResponse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            port: number;
+
+            addressPools: string[];
+
+            ingressSubnets: string[];
+
+            static create(properties: skep.v1.GetDataPathResponse.$Shape): skep.v1.GetDataPathResponse & skep.v1.GetDataPathResponse.$Shape;
+            static create(properties?: skep.v1.GetDataPathResponse.$Properties): skep.v1.GetDataPathResponse;
+
+            static encode(message: skep.v1.GetDataPathResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetDataPathResponse & skep.v1.GetDataPathResponse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace GetDataPathResponse {
+
+            interface $Properties {
+
+                port?: (number|null);
+
+                addressPools?: (string[]|null);
+
+                ingressSubnets?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.GetDataPathResponse.$Properties;
+        }
+
         interface IGetUnlockKeyRequest extends skep.v1.GetUnlockKeyRequest.$Properties {
         }
 
@@ -4096,6 +4248,8 @@ export namespace skep {
 
             metricsAddr: string;
 
+            addressGone: boolean;
+
             static create(properties: skep.v1.AgentHello.$Shape): skep.v1.AgentHello & skep.v1.AgentHello.$Shape;
             static create(properties?: skep.v1.AgentHello.$Properties): skep.v1.AgentHello;
 
@@ -4123,6 +4277,8 @@ export namespace skep {
                 advertiseAddr?: (string|null);
 
                 metricsAddr?: (string|null);
+
+                addressGone?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -5513,6 +5669,14 @@ export namespace skep {
 
             hostPorts: skep.v1.PortConfig.$Properties[];
 
+            hostname: string;
+
+            hostnameFromNode: boolean;
+
+            containerId: string;
+
+            leaving: boolean;
+
             static create(properties: skep.v1.NetworkMember.$Shape): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
             static create(properties?: skep.v1.NetworkMember.$Properties): skep.v1.NetworkMember;
 
@@ -5552,6 +5716,14 @@ export namespace skep {
                 hostAddr?: (string|null);
 
                 hostPorts?: (skep.v1.PortConfig.$Properties[]|null);
+
+                hostname?: (string|null);
+
+                hostnameFromNode?: (boolean|null);
+
+                containerId?: (string|null);
+
+                leaving?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -8,6 +8,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { JoinedNode } from "../../node/lifecycle.ts";
 import { EngineError } from "../../runtime/docker/adapters/engine-client.ts";
 import {
   type ContainerNetworking,
@@ -18,6 +19,7 @@ import { groupBy } from "../group-by.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
+import { checksVirtualAddress } from "../own-service.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { SegmentIndex } from "../segments.ts";
 import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
@@ -35,8 +37,9 @@ import { type LinkView, vxlanState } from "./links.ts";
 import type { NameServerLink } from "./name-path-driver.ts";
 import { OwnChanges } from "./own-changes-driver.ts";
 import { Ownership } from "./owner-driver.ts";
-import { macOf, type OverlayPlan, planOverlay } from "./plan-overlay.ts";
+import { macOf, type OverlayPlan, planOverlay, type Underlay } from "./plan-overlay.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
+import { watchTakenPorts } from "./taken-ports-loop.ts";
 import { parseTaskAddresses, type TaskAddresses } from "./task-addresses.ts";
 import { isIpv6, type Topology, topologyOf } from "./topology.ts";
 import { Troubles } from "./troubles.ts";
@@ -46,7 +49,8 @@ export interface KernelNetworkOptions {
   readonly nodeId: NodeId;
   readonly runFolder: string;
   readonly engine: string;
-  readonly nodeAddr: string;
+  /** Read at each look, since the address may change. */
+  readonly own: Pick<JoinedNode, "nodeAddr" | "isAddressGone">;
   readonly managers: () => readonly string[];
   readonly model: NetworkModel;
   readonly wireguard: Pick<TunnelsOptions, "folder" | "port" | "keyPeriodMs">;
@@ -84,7 +88,9 @@ export class KernelNetwork implements NodeNetwork {
   readonly #withdrawals: Withdrawals;
   readonly #end = new AbortController();
   readonly #reconciler: ReconcileLoop;
+  readonly #takenPorts: Pick<Reconciler, "wake">;
   #facts: HostFacts | undefined;
+  #underlay: Underlay | undefined;
   /** By network, not segment. */
   #refused: ReadonlyMap<string, LeftOut> = new Map();
   #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
@@ -129,6 +135,11 @@ export class KernelNetwork implements NodeNetwork {
       clock,
       signal: this.#end.signal,
     });
+    const { signal } = this.#end;
+    this.#takenPorts = watchTakenPorts({
+      ...{ host: this.#host, passes: this.#reconciler, clock, logger, signal },
+      topology: () => this.#inForce.topology,
+    });
   }
 
   async open(signal: AbortSignal): Promise<void> {
@@ -146,6 +157,10 @@ export class KernelNetwork implements NodeNetwork {
     await this.#reconciler.next(this.#end.signal);
   }
 
+  readdress(): void {
+    this.#reconciler.look("rules");
+  }
+
   /** Resolves after a pass that led containers' queries to the server. */
   async leadQueries(link: NameServerLink): Promise<void> {
     this.#host.names.use(link);
@@ -156,6 +171,7 @@ export class KernelNetwork implements NodeNetwork {
     const wanted = parseTaskAddresses(runnable.task.networks);
     if (wanted.length === 0) return { networks: [], nameServers: [], env: [], hostPorts: [] };
     for (const { networkId } of wanted) this.#refuse(networkId);
+    if (checksVirtualAddress(runnable.spec)) this.#containers.checksItself(runnable.task.id);
     const bound = withTimeout(signal, ATTACH_BOUND_MS);
     let plans: readonly OverlayPlan[] = [];
     let refusals = 0;
@@ -237,7 +253,7 @@ export class KernelNetwork implements NodeNetwork {
   }
 
   async removeAll(signal: AbortSignal): Promise<void> {
-    this.#end.abort(new Error("the node leaves its cluster"));
+    this.#end.abort(new DOMException("the node leaves its cluster", "AbortError"));
     await this.#containers.removeAll(signal).catch((error: unknown) => {
       this.#options.logger.warn(
         { err: messageOf(error) },
@@ -273,7 +289,7 @@ export class KernelNetwork implements NodeNetwork {
     this.#owner?.close();
     this.#tunnels.close();
     this.#engines.close();
-    this.#end.abort(new Error("skepd stops"));
+    this.#end.abort(new DOMException("skepd stops", "AbortError"));
   }
 
   /** Leaves machines without networks alone. */
@@ -357,7 +373,11 @@ export class KernelNetwork implements NodeNetwork {
     this.#inForce = { overlays, topology, placesOf };
     this.#failedTasks = await this.#containers.apply(this.#inForce, signal);
     const transient = [...failures.overlays, ...failures.services, ...this.#failedTasks.values()];
-    this.#troubles.set(leftOut, [...this.#refused.values(), ...transient]);
+    this.#takenPorts.wake();
+    this.#troubles.set(
+      [...leftOut, ...this.#host.leftOut],
+      [...this.#refused.values(), ...transient],
+    );
     if (!isAway) await this.#removeNetworks(plans, topology, verify !== "no", signal);
     // Nothing reports that the engine is back or that a failure is over.
     const isRight = !isAway && transient.length === 0;
@@ -385,10 +405,14 @@ export class KernelNetwork implements NodeNetwork {
     const given = topologyOf(this.#options.model);
     // Most changes are of members alone, and need no new facts.
     if (verify !== "no" || this.#notInForce(given.networks)) this.#facts = undefined;
-    const { nodeAddr, managers } = this.#options;
+    const { own, managers } = this.#options;
     const { id } = this.#networkHost;
-    this.#facts ??= await hostFacts(this.#commands, id, nodeAddr, managers(), signal);
-    const facts = this.#facts;
+    this.#facts ??= await hostFacts(this.#commands, id, own.nodeAddr, managers(), signal);
+    // Devices stay as they are while the address is away, so that its return disturbs nothing.
+    if (this.#facts.underlay.address !== "" || this.#underlay?.address !== own.nodeAddr) {
+      this.#underlay = this.#facts.underlay;
+    }
+    const facts = { ...this.#facts, underlay: this.#underlay };
     // Networks that would cut the host off.
     const blocked = new Map<string, LeftOut>(
       given.networks.flatMap((network) => {
@@ -397,7 +421,8 @@ export class KernelNetwork implements NodeNetwork {
       }),
     );
     const networks = given.networks.filter(({ networkId }) => !blocked.has(networkId));
-    const { topology, leftOut } = leaveOut({ ...given, networks }, { ...facts, networkHost: id });
+    const host = { ...facts, networkHost: id, isCutOff: own.isAddressGone === true };
+    const { topology, leftOut } = leaveOut({ ...given, networks }, host);
     const usable = { ...topology, networks: given.networks };
     const all = facts.underlay.ipv6 ? withIngressIpv6(usable) : usable;
     return { topology: all, facts, blocked, leftOut };
