@@ -10,6 +10,7 @@ import {
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 import { dialAs, stolenIdentity } from "./attacker.ts";
@@ -102,7 +103,7 @@ describe("a worker that lies", () => {
       return { answer, ended };
     };
     const refused = { text: "", code: "PERMISSION_DENIED" };
-    pose();
+    pose({ skepVersion: SKEP_VERSION }, { skepVersion: SKEP_VERSION });
     expect(await read("/services").ended).toMatchObject(refused);
     const create = ["service", "create", "--detach", "--name", "proxy", "--env", "KEY=hunter2"];
     const reads = ["--label", "skep.api=read", "--constraint", `node.id==${nodeId}`];
