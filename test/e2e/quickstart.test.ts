@@ -1,5 +1,6 @@
 /** `npm start` and `skep local up` start a cluster and remove it. */
 import {
+  chmodSync,
   copyFileSync,
   existsSync,
   mkdtempSync,
@@ -176,26 +177,25 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
     nothingIsLeft();
   });
 
-  describe.skipIf(lacksConda("node"))("with a Node.js that has its own libraries", () => {
-    const small = ["local", "up", "--engine", "none", "--managers", "1", "--workers", "0"];
+  const alone = ["local", "up", "--engine", "none", "--managers", "1", "--workers", "0"];
 
-    test("serves", async () => {
-      const one = start(condaProgram("node"), SKEP, ...small, ...flags);
-      await one.isUp();
-      await answers(one.urls);
-      expect(one.text).not.toContain("(node:");
-    });
+  test.skipIf(lacksConda("node"))("serves with a Node.js that has its own libraries", async () => {
+    const one = start(condaProgram("node"), SKEP, ...alone, ...flags);
+    await one.isUp();
+    await answers(one.urls);
+    expect(one.text).not.toContain("(node:");
+  });
 
-    test.runIf(isRoot())("names the error of a task that cannot find them", async () => {
-      // Only the machine's own environment leads this copy to its libraries.
-      const node = join(home, "node");
-      copyFileSync(condaProgram("node"), node);
-      const libraries = `LD_LIBRARY_PATH=${join(condaProgram("node"), "../../lib")}`;
-      const one = start("env", libraries, node, SKEP, ...small, ...flags);
-      expect(await one.ends()).toBe(1);
-      expect(one.text).toMatch(/the task web\.\d failed: .*127[\s\S]*libnode\.so/);
-      nothingIsLeft();
-    });
+  test.runIf(isRoot())("names the error of a task that fails", async () => {
+    // Only root may run this copy, and tasks have other users.
+    const node = join(home, "node");
+    copyFileSync(process.execPath, node);
+    chmodSync(node, 0o700);
+    const one = start(node, SKEP, ...alone, ...flags);
+    expect(await one.ends()).toBe(1);
+    expect(one.text).toMatch(/the task web\.\d failed: .*may not run/);
+    expect(one.text).not.toContain("cannot be read");
+    nothingIsLeft();
   });
 
   test("names an engine that does not answer", async () => {
