@@ -127,10 +127,22 @@ async function comparesCli29(engine: EngineName): Promise<void> {
   await host.engine("network", "create", "used");
   await host.engine("network", "connect", "used", "web");
   const before = (await host.engine("network", "ls", "--format", "{{.Name}}")).split("\n");
-  await host.dockerOk("system", "prune", "--force", "--filter", "label!=keep");
+  const prune = ["system", "prune", "--force", "--filter", "label!=keep"];
+  const pruned = await host.docker(...prune);
   const after = (await host.engine("network", "ls", "--format", "{{.Name}}")).split("\n");
   expect(before.filter((name) => !after.includes(name))).toEqual(["own"]);
   expect(await host.dockerOk("ps", "-q", "--filter", "network=front")).toMatch(/^\w+$/);
+
+  // Podman refuses the last step, for the build cache. No network has this label.
+  const direct = await host.run(
+    "docker",
+    "-H",
+    host.engineAddress,
+    ...prune,
+    "--filter",
+    "label=x",
+  );
+  expect(pruned).toMatchObject({ code: direct.code, stderr: direct.stderr });
 
   await acceptsLabelledFiles(host);
 }
