@@ -85,23 +85,26 @@ export function changeAddresses(
   const old = ownAddresses(stored);
   let listen = old.listen;
   if (request.listenAddr !== "") {
-    listen = resolveListen(request.listenAddr, listen.port, context);
-    const bits = parseIp(listen.host)?.bits;
-    if (bits !== 0n && !listen.host.startsWith("127.") && !isLocal(listen.host, context)) {
+    listen = resolveListen(request.listenAddr, listen.port, keeping(listen, context));
+    if (!isUnspecified(listen.host) && !isLocal(listen.host, context)) {
       throw invalid("listen address must be an address of this machine", listen.host);
     }
   }
   const port = old.advertise.port === old.listen.port ? listen.port : old.advertise.port;
   let advertise = { ...old.advertise, port };
   if (request.advertiseAddr !== "") {
-    advertise = resolveAdvertise(request.advertiseAddr, advertise, context);
+    advertise = resolveAdvertise(request.advertiseAddr, advertise, keeping(advertise, context));
     const wasOne = request.listenAddr === "" && listen.host === old.advertise.host;
     if (wasOne && isLocal(advertise.host, context)) listen = { ...advertise, port: listen.port };
   }
   const dataPath =
     request.dataPathAddr === ""
       ? old.dataPath
-      : nonZeroHost(request.dataPathAddr, BAD_DATA_PATH, context);
+      : nonZeroHost(
+          request.dataPathAddr,
+          BAD_DATA_PATH,
+          keeping(old.dataPath ?? advertise, context),
+        );
   // An address that the operator names again may have moved to a router.
   const named = [request.advertiseAddr && advertise.host, request.dataPathAddr && dataPath?.host];
   return {
@@ -110,7 +113,18 @@ export function changeAddresses(
   };
 }
 
+/** Hides the other addresses of the device that has this one. */
+function keeping({ host }: OwnHost, context: AddressContext): AddressContext {
+  const used = context.interfaces.find(({ address }) => address === host);
+  const interfaces = context.interfaces.filter(
+    (one) => one === used || one.interface !== used?.interface,
+  );
+  return { ...context, interfaces };
+}
+
 function isLocal(host: string, { interfaces }: AddressContext): boolean {
+  // Loopback answers for all of its subnet, and lists one address.
+  if (host.startsWith("127.")) return true;
   return interfaces.some(({ address }) => parseIp(address)?.bits === parseIp(host)?.bits);
 }
 

@@ -39,7 +39,7 @@ const contextOf = (text: string) => ({
 });
 
 /** The node joins with the first devices, and then sees the others in turn. */
-function after(
+function joined(
   request: Partial<AddressRequest>,
   first: string,
   ...later: readonly string[]
@@ -78,23 +78,23 @@ test.each([
   ["D misses a literal address", "10.0.0.1", "eth0 10.0.0.2/24", "10.0.0.1:2377 gone"],
   ["E keeps a router's address", "192.0.2.1", "eth0 10.0.0.2/24", "192.0.2.1:2377"],
 ])("%s", (_, advertiseAddr, later, expected) => {
-  expect(show(after({ advertiseAddr }, START, later))).toBe(expected);
+  expect(show(joined({ advertiseAddr }, START, later))).toBe(expected);
 });
 
 test("an address that returns is no longer gone", () => {
-  expect(show(after({ advertiseAddr: "10.0.0.1" }, START, "", "", START))).toBe("10.0.0.1:2377");
+  expect(show(joined({ advertiseAddr: "10.0.0.1" }, START, "", "", START))).toBe("10.0.0.1:2377");
 });
 
 test("finds an IPv6 address in any spelling, and follows its device", () => {
   const first = "eth0 fe80::1/64, eth0 2001:db8::1/64";
-  expect(after({ advertiseAddr: "2001:DB8:0::1" }, first, "").gone).toEqual(["advertiseAddr"]);
+  expect(joined({ advertiseAddr: "2001:DB8:0::1" }, first, "").gone).toEqual(["advertiseAddr"]);
   const later = "eth0 fe80::1/64, eth0 2001:db8::2/64";
-  expect(show(after({ advertiseAddr: "eth0" }, first, later))).toBe("[2001:db8::2]:2377");
+  expect(show(joined({ advertiseAddr: "eth0" }, first, later))).toBe("[2001:db8::2]:2377");
 });
 
 test("each address follows its own device", () => {
   const request = { listenAddr: "eth0:4000", dataPathAddr: "eth1" };
-  const { addresses } = after(
+  const { addresses } = joined(
     request,
     `${START}, eth1 10.1.0.1/24`,
     "eth0 10.0.0.2/24, eth1 10.1.0.2/24",
@@ -121,7 +121,7 @@ test.each([
 
 test("a worker misses only the address of its containers, a manager all", () => {
   const request = { listenAddr: "10.0.0.1", dataPathAddr: "eth1" };
-  const followed = after(request, `${START}, eth1 10.1.0.1/24`, "eth1 10.1.0.1/24");
+  const followed = joined(request, `${START}, eth1 10.1.0.1/24`, "eth1 10.1.0.1/24");
   expect(addressProblem(followed, false)).toBe("");
   expect(addressProblem(followed, true)).toBe(
     "no device has this node's address 10.0.0.1, so other nodes do not reach this manager. Put it " +
@@ -136,7 +136,7 @@ test.each([
 ])(
   "a manager at %s without its address (alone: %s) listens at %s",
   (given, isOnly, listenAddr, ownAddr) => {
-    const followed = after({ listenAddr: given, advertiseAddr: "10.0.0.1" }, START, "");
+    const followed = joined({ listenAddr: given, advertiseAddr: "10.0.0.1" }, START, "");
     expect(managerAddresses(followed, isOnly)).toEqual({ listenAddr, ownAddr });
   },
 );
@@ -144,7 +144,7 @@ test.each([
 describe("the operator's change", () => {
   const moved = "eth0 10.0.0.2/24";
   const change = (request: Partial<AddressRequest>): Followed => {
-    const { addresses } = after({ listenAddr: "10.0.0.1:4000" }, START, moved);
+    const { addresses } = joined({ listenAddr: "10.0.0.1:4000" }, START, moved);
     const changed = changeAddresses(addresses, { ...NOTHING, ...request }, contextOf(moved));
     return followAddresses(changed, devices(moved), "");
   };
@@ -155,6 +155,17 @@ describe("the operator's change", () => {
     [{ listenAddr: "0.0.0.0", advertiseAddr: "10.0.0.1" }, "0.0.0.0:4000", "10.0.0.1:4000", []],
   ])("%j keeps what it does not name", (request, listenAddr, advertiseAddr, gone) => {
     expect(change(request)).toMatchObject({ addresses: { listenAddr, advertiseAddr }, gone });
+  });
+
+  test("to a device with several addresses keeps the one in use", () => {
+    const { addresses } = joined({ advertiseAddr: "10.0.0.1" }, START);
+    const context = contextOf(`eth0 10.0.0.9/24, ${START}`);
+    expect(
+      changeAddresses(addresses, { ...NOTHING, advertiseAddr: "eth0" }, context),
+    ).toMatchObject({
+      advertiseAddr: "10.0.0.1:2377",
+      devices: { advertiseAddr: "eth0" },
+    });
   });
 
   test.each([{ listenAddr: "192.0.2.1" }, { advertiseAddr: "eth9" }, { dataPathAddr: "0.0.0.0" }])(
@@ -172,7 +183,7 @@ test("the watch reports a move at the first look, and a loss at the second", asy
     clock,
     log: silentLogger,
   };
-  const watch = new AddressWatch(options, after({}, START).addresses);
+  const watch = new AddressWatch(options, joined({}, START).addresses);
   const reports: string[] = [];
   watch.start(() => reports.push(`${text}: ${show(watch.current)}`));
   for (text of ["", START, "", "eth0 10.0.0.2/24", "", "lo 127.0.0.1/8"])
@@ -193,7 +204,7 @@ test("the watch does not take a device's other address during a renewal", async 
     clock,
     log: silentLogger,
   };
-  const watch = new AddressWatch(options, after({}, START).addresses);
+  const watch = new AddressWatch(options, joined({}, START).addresses);
   watch.start(() => {});
   for (text of [both, other, both, other]) await clock.advance(1_020);
   expect(show(watch.current)).toBe("10.0.0.1:2377");

@@ -31,6 +31,8 @@ export async function ownerOfNetwork(parts: ProxyParts, exchange: Exchange): Pro
   const isNamedHere = isNamed(local.value, name);
   // A name wins over the start of an id.
   if (isNamedHere !== isNamed(swarm, name)) return isNamedHere ? "engine" : "swarm";
+  // An engine in a Docker Swarm has that Swarm's `ingress`, which its own socket still shows.
+  if (isNamedHere && Object(local.value).Scope === "swarm") return "swarm";
   const basis = isNamedHere ? "name" : "ID prefix";
   throw new ClusterError(
     "INVALID_ARGUMENT",

@@ -123,6 +123,8 @@ export function besideSwarm(site: Site): void {
         const flags = ["--mode", "global", "--network", "ours", "--publish", `${PORT}:8080`];
         await createServer(site, "new", ...flags);
         await tasksMeet("new");
+        const ingress = await manager.dockerOk("network", "inspect", "ingress");
+        expect(ingress).toContain("172.16.0.0/24");
         const answers = new Set<string>();
         await eventually("both tasks answer through the mesh", WAIT_MS, async () => {
           answers.add(await site.hosts.client.curl(`http://${worker.address}:${PORT}/`));
