@@ -279,6 +279,8 @@ describe("a worker that lies", () => {
 
     test("does not get that of a node that is briefly down", async () => {
       const victim = cluster.named("worker-1");
+      // The leader waits longer when it hears no node at all.
+      pose();
       await victim.crash();
       await eventually("worker-1 is down", SOON_MS, async () =>
         /^down/.test(await statusOf(victim)),

@@ -10,6 +10,8 @@ import type { MessageStream } from "./stream.ts";
 
 /** Between two of our pings. Clients send one or two. */
 const MAX_CONTROL_FRAMES = 100;
+/** Lets the last frames of an ended session leave. */
+const LAST_FRAMES_MS = 250;
 
 type Call = Pick<MessageStream<never, never>, "fail" | "onClose">;
 
@@ -68,6 +70,8 @@ export class ServerConnection {
   end(graceMs: number): void {
     if (!this.session.destroyed) this.session.close();
     this.#timers.push(setTimeout(() => this.destroy(), graceMs));
+    // A peer that can't be reached, as after a change of address, never closes its side.
+    this.#timers.push(setTimeout(() => this.client.socket.destroy(), graceMs + LAST_FRAMES_MS));
   }
 
   /** An ended session still waits for the peer to close the socket. */

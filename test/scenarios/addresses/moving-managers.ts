@@ -45,6 +45,7 @@ export function movingManagers(site: Site): void {
       await isReadyAt(manager, manager, spare(51));
       const state = "{{.Status.State}} {{.Status.Message}}";
       await shows(manager, worker, state, new RegExp(`^disconnected .*skep reconnect ${moved}`));
+      await shows(manager, manager, "{{.ManagerStatus.Addr}}", new RegExp(moved));
       expect(await manager.dockerOk("swarm", "join-token", "worker")).toContain(moved);
       const refused = await worker.skep("reconnect", guarded.address);
       expect(refused.stderr).toContain("expected a manager of this node's swarm");
