@@ -11,6 +11,7 @@ import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
+import { mayStartFirst } from "../../shared/domain/update-order.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
@@ -94,6 +95,14 @@ export class SchedulerView {
     return this.#services.get(serviceId)?.tasks.get(slot) ?? 0;
   }
 
+  holdings(): readonly TaskRecord[] {
+    return [...this.#records.values()].filter(({ kind }) => kind === "holding");
+  }
+
+  startsFirst(id: ServiceId): boolean {
+    return this.#services.get(id)?.startsFirst === true;
+  }
+
   apply(change: Change, now: Instant): void {
     // putTask passes a task on, also one that is only decided.
     if (change.table !== "task" || change.after === undefined) this.volumes.apply(change);
@@ -128,9 +137,12 @@ export class SchedulerView {
     }
   }
 
-  putService({ id, specVersion, spec, waitsFor }: Service): void {
+  putService({ id, specVersion, spec, waitsFor, updateStatus }: Service): void {
     const record = this.#ensureService(id);
-    if (record.waitsFor !== waitsFor) {
+    const isUpdating = updateStatus?.state.endsWith("completed") === false;
+    const startsFirst = isUpdating && mayStartFirst(spec);
+    if (record.waitsFor !== waitsFor || record.startsFirst !== startsFirst) {
+      record.startsFirst = startsFirst;
       record.waitsFor = waitsFor;
       this.#retry(record);
     }
