@@ -1,4 +1,6 @@
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { Readable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { Client, Metadata } from "@grpc/grpc-js";
@@ -83,6 +85,31 @@ afterEach(async () => {
   for (const channel of channels.splice(0)) channel.close();
   await server.stop(200);
 });
+
+test("a server stops though a client's packets no longer arrive", async () => {
+  const options = { identity: serverIdentity, authorize: () => undefined, log: silentLogger };
+  const stopping = new GrpcServer({ ...options, keepaliveMs: 3_600_000 });
+  stopping.unary(controlService.create, () => ({}));
+  const far = connect({
+    host: "127.0.0.1",
+    port: await stopping.listen("127.0.0.1:0"),
+    allowHalfOpen: true,
+  });
+  const relay = createServer((near) =>
+    near
+      .on("error", () => {})
+      .pipe(far)
+      .pipe(near),
+  );
+  await once(relay.listen(0, "127.0.0.1"), "listening");
+  const identity = new TlsIdentity(root.certPem, await certify("w", "worker"));
+  const { port } = relay.address() as AddressInfo;
+  await channelTo(`127.0.0.1:${port}`, identity).call(controlService.create, {});
+  far.unpipe().pause();
+  await expect(stopping.stop(0)).resolves.toBeUndefined();
+  far.destroy();
+  relay.close();
+}, 30_000);
 
 describe("errors", () => {
   test("carry the code, the message and the leader's address", async () => {
