@@ -12,8 +12,9 @@ import type { AttachRequest } from "./attachment-writes.ts";
 const CONTAINER = /^[a-zA-Z0-9][\w.-]{0,127}$/;
 const MAX_NAME = 128;
 const MAX_ADDRESSES = 8;
-const MAX_ALIASES = 64;
-const MAX_ALIAS_TEXT = 2_048;
+const ASKED = { names: 64, text: 2_048 };
+/** The engine adds a container's name, short id and host name. */
+const NAMED = { names: ASKED.names + 3, text: ASKED.text + 512 };
 
 export function parseAttach(
   message: skep.v1.AttachNetworkRequest.$Properties,
@@ -28,7 +29,7 @@ export function parseAttach(
     containerId: containerId ?? "",
     containerName: CONTAINER.test(containerName ?? "") ? (containerName ?? "") : "",
     addresses: parseAddresses(addresses ?? []),
-    aliases: parseAliases(aliases ?? []),
+    aliases: parseAliases(aliases ?? [], ASKED),
     nodeId,
   };
 }
@@ -42,14 +43,18 @@ function parseAddresses(texts: readonly string[]): readonly string[] {
   );
 }
 
+export function parseContainerNames(texts: readonly string[]): readonly string[] {
+  return parseAliases(texts, NAMED);
+}
+
 /** Drops names that DNS can't resolve. */
-export function parseAliases(texts: readonly string[]): readonly string[] {
+function parseAliases(texts: readonly string[], most: typeof ASKED): readonly string[] {
   const length = texts.reduce((sum, text) => sum + text.length, 0);
-  if (texts.length > MAX_ALIASES || length > MAX_ALIAS_TEXT) {
+  if (texts.length > most.names || length > most.text) {
     refuse(
       "aliases",
       `${texts.length} names of ${length} characters in all: ` +
-        `expected at most ${MAX_ALIASES} of ${MAX_ALIAS_TEXT}`,
+        `expected at most ${most.names} of ${most.text}`,
     );
   }
   return texts.flatMap((text) => parseDnsName(text) ?? []);

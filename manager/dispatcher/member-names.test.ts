@@ -22,6 +22,7 @@ test.each<[string, string, object]>([
   ["{{.Service.Name}}.{{.Service.Labels.zone}}.", "a", { hostname: "db.eu" }],
   ["db-{{.Node.ID}}", "a", { hostname: "db-n" }],
   ["db-{{.Node.Hostname}}", "a", { hostname: "db-a", hostnameFromNode: true }],
+  ["db{{.Node.Hostname}}", "", { hostname: "db", hostnameFromNode: true }],
   ["{{.Node.Platform.OS}}", "a", { hostname: "linux", hostnameFromNode: true }],
   ["{{.Node.Hostname}}", "no?name", {}],
   ["{{.Node.Hostname}}", "localhost", {}],

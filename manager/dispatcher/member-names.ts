@@ -11,6 +11,7 @@ type Names = Pick<MemberRow, "hostname" | "hostnameFromNode" | "containerId" | "
 
 const SHORT_ID = /^[0-9a-f]{12}/;
 const UNDESCRIBED = { hostname: "", os: "", architecture: "" };
+const ANOTHER = { hostname: "x", os: "x", architecture: "x" };
 
 export class MemberNames {
   /** Only specs that set a host name. */
@@ -46,7 +47,8 @@ function hostnameOf(spec: ServiceSpec, task: Task, { description }: Node): Names
   const text = on(description ?? UNDESCRIBED);
   const hostname = parseDnsName(text.replace(/\.$/, ""));
   if (hostname === undefined || hostname === "localhost") return {};
-  return { hostname, ...(text !== on(UNDESCRIBED) && { hostnameFromNode: true }) };
+  const isFromNode = [UNDESCRIBED, ANOTHER].some((other) => on(other) !== text);
+  return { hostname, ...(isFromNode && { hostnameFromNode: true }) };
 }
 
 /** Empty if the template fails. The agent then rejects the task, and says why. */

@@ -21,7 +21,7 @@ import {
   detachContainer,
   nameContainer,
 } from "../attachment-writes.ts";
-import { parseAliases, parseAttach } from "../parse-attach.ts";
+import { parseAttach, parseContainerNames } from "../parse-attach.ts";
 import { nodeOf } from "./remote-control-server.ts";
 
 export interface AttachmentPorts {
@@ -89,7 +89,7 @@ export function serveAttachments(
     const nodeId = nodeOf(message, context);
     await takeTurn(nodeId, context.signal);
     const id = (message.taskId ?? "") as TaskId;
-    const aliases = parseAliases(message.aliases ?? []);
+    const aliases = parseContainerNames(message.aliases ?? []);
     const signal = withTimeout(context.signal, WRITE_TIMEOUT_MS);
     await store.update((tx) => nameContainer(tx, id, nodeId, aliases), signal);
     return {};
