@@ -8,6 +8,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
+import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import { readUsage } from "../../stats/cgroup-usage-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { Kills } from "../kills.ts";
@@ -79,6 +80,7 @@ const NAME_BOUND_MS = 30_000;
 const WITHOUT_PLUGINS = { expected: [403, 404, 501] };
 
 export class DockerRuntime implements Runtime {
+  readonly isAnyPortTaken: typeof isAnyPortTaken = isAnyPortTaken;
   readonly name = "docker";
   readonly #options: DockerRuntimeOptions;
   readonly #client: EngineClient;
