@@ -89,7 +89,11 @@ afterEach(async () => {
 test("a server stops though a client's packets no longer arrive", async () => {
   const options = { identity: serverIdentity, authorize: () => undefined, log: silentLogger };
   const stopping = new GrpcServer({ ...options, keepaliveMs: 3_600_000 });
-  stopping.unary(controlService.create, () => ({}));
+  const called = deferred<void>();
+  stopping.unary(controlService.create, () => {
+    called.resolve();
+    return new Promise(() => {});
+  });
   const far = connect({
     host: "127.0.0.1",
     port: await stopping.listen("127.0.0.1:0"),
@@ -104,12 +108,14 @@ test("a server stops though a client's packets no longer arrive", async () => {
   await once(relay.listen(0, "127.0.0.1"), "listening");
   const identity = new TlsIdentity(root.certPem, await certify("w", "worker"));
   const { port } = relay.address() as AddressInfo;
-  await channelTo(`127.0.0.1:${port}`, identity).call(controlService.create, {});
+  const channel = channelTo(`127.0.0.1:${port}`, identity);
+  channel.call(controlService.create, {}).catch(() => {});
+  await called.promise;
   far.unpipe().pause();
-  await expect(stopping.stop(0)).resolves.toBeUndefined();
+  await expect(stopping.stop(200)).resolves.toBeUndefined();
   far.destroy();
   relay.close();
-}, 30_000);
+}, 15_000);
 
 describe("errors", () => {
   test("carry the code, the message and the leader's address", async () => {
