@@ -65,7 +65,11 @@ export const RULES: Rules = {
   taskStreamsService: { open: node(1 * MB) },
   // The handler answers only a node that holds a task with the label skep.api=read.
   readApiService: { get: node(8 * KB) },
-  resourceAllocatorService: { attachNetwork: node(16 * KB), detachNetwork: node(1 * KB) },
+  resourceAllocatorService: {
+    attachNetwork: node(16 * KB),
+    detachNetwork: node(1 * KB),
+    nameAttachment: node(16 * KB),
+  },
   // The names of 100 objects that differ, or of some thousand ranges of ids.
   consistencyService: { examine: manager(2 * MB), repair: manager(16 * KB) },
   raftService: { join: manager(4 * KB) },

@@ -7,12 +7,14 @@ import type { Logger } from "../../../shared/logger.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { TaskProcess } from "../network.ts";
 import { namespaceInode } from "../network-namespace-driver.ts";
+import { withOwnTask } from "../own-service.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { cmd } from "./command-text.ts";
 import { enterProcess, NetCommands } from "./commands-driver.ts";
+import { keepConnections } from "./connections-driver.ts";
 import type { EngineNetworks } from "./engine-networks-driver.ts";
 import type { LinkView, RouteView } from "./links.ts";
-import { TABLE } from "./names.ts";
+import { CONNECTIONS_TABLE, TABLE } from "./names.ts";
 import { diffTable, type NftTable, removeTable, renderTable } from "./nft-table.ts";
 import { type ContainerRoute, planRoutes, routeWords } from "./plan-container-routes.ts";
 import { ANNOUNCE, planHardware } from "./plan-hardware.ts";
@@ -67,6 +69,8 @@ const WIDTH = 4;
 export class ContainerPlane {
   /** By the namespace's inode. */
   readonly #containers = new Map<number, Container>();
+  /** Tasks whose health check connects to their service's virtual address. */
+  readonly #selfChecking = new Set<string>();
   readonly #engine: Pick<EngineNetworks, "nameServersOf">;
   readonly #logger: Logger;
 
@@ -79,7 +83,7 @@ export class ContainerPlane {
     const namespace = namespaceInode(pid);
     const known = namespace === undefined ? undefined : this.#containers.get(namespace);
     if (known?.tasks.has(taskId) === true && known.pid === pid) return;
-    this.remove(taskId);
+    this.#leave(taskId);
     if (namespace === undefined) return;
     // The kernel reuses inodes.
     if (known !== undefined && this.#alive(known)) {
@@ -97,6 +101,10 @@ export class ContainerPlane {
     this.#containers.set(namespace, { pid, namespace, commands, tasks, stopping: false, ...fresh });
   }
 
+  checksItself(taskId: TaskId): void {
+    this.#selfChecking.add(taskId);
+  }
+
   stopping(taskId: TaskId): void {
     const container = this.#of(taskId);
     if (container !== undefined) container.stopping = true;
@@ -108,6 +116,11 @@ export class ContainerPlane {
 
   /** Returns true if `apply` must clean the container. */
   remove(taskId: TaskId): boolean {
+    this.#selfChecking.delete(taskId);
+    return this.#leave(taskId);
+  }
+
+  #leave(taskId: TaskId): boolean {
     let left = false;
     for (const [namespace, container] of this.#containers) {
       if (!container.tasks.delete(taskId) || container.tasks.size > 0) continue;
@@ -134,16 +147,21 @@ export class ContainerPlane {
   async verify(signal: AbortSignal): Promise<boolean> {
     let missing = false;
     await this.#each(async (container) => {
-      const { table, interfaces, commands } = container;
-      const known = table !== null && interfaces !== undefined;
-      if (!known || container.stopping || !this.#alive(container)) return;
-      const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal);
-      if (container.stopping || !this.#alive(container)) return;
-      if (code !== 0) container.table = null;
-      if (!interfaces.words.every((one) => stdout.includes(one))) container.interfaces = undefined;
-      missing ||= container.table === null || container.interfaces === undefined;
+      // In turn, because a container's table counts as unknown while a change is written.
+      if (await container.turns.run(() => this.#isDamaged(container, signal))) missing = true;
     });
     return missing;
+  }
+
+  async #isDamaged(container: Container, signal: AbortSignal): Promise<boolean> {
+    const { table, interfaces, commands } = container;
+    const known = table !== null && interfaces !== undefined;
+    if (!known || container.stopping || !this.#alive(container)) return false;
+    const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal);
+    if (container.stopping || !this.#alive(container)) return false;
+    if (code !== 0) container.table = null;
+    if (!interfaces.words.every((one) => stdout.includes(one))) container.interfaces = undefined;
+    return container.table === null || container.interfaces === undefined;
   }
 
   /**
@@ -206,7 +224,8 @@ export class ContainerPlane {
 
   async #clear({ commands, table, namespace }: Container, signal: AbortSignal): Promise<void> {
     // Null: never written to, and maybe the host's namespace.
-    if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, removeTable(TABLE));
+    const script = cmd`${removeTable(TABLE)}${removeTable(CONNECTIONS_TABLE)}`;
+    if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, script);
     this.#containers.delete(namespace);
   }
 
@@ -240,11 +259,18 @@ export class ContainerPlane {
       container.interfaces = { key, words };
     }
     const [salt = ""] = tasks;
-    const plan = planVirtual({ topology, networkIds, salt }, container.plan);
+    const members = withOwnTask(topology.members, places, this.#selfChecking.has(salt));
+    const plan = planVirtual(
+      { topology: { ...topology, members }, networkIds, salt },
+      container.plan,
+    );
     const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
     const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
     const before = container.table;
+    // Before the first connection. The host's table fails alike, and the doctor reports that.
+    const refusal = before === null ? await keepConnections(commands, signal) : undefined;
+    if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
     const script = before === null ? renderTable(table) : diffTable(before, table);
     container.table = null;
     const asks = asking.size > 0 && before?.chains.has(ASK) !== true;
