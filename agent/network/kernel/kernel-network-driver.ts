@@ -19,6 +19,7 @@ import { groupBy } from "../group-by.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
+import { checksVirtualAddress } from "../own-service.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { SegmentIndex } from "../segments.ts";
 import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
@@ -38,6 +39,7 @@ import { OwnChanges } from "./own-changes-driver.ts";
 import { Ownership } from "./owner-driver.ts";
 import { macOf, type OverlayPlan, planOverlay, type Underlay } from "./plan-overlay.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
+import { watchTakenPorts } from "./taken-ports-loop.ts";
 import { parseTaskAddresses, type TaskAddresses } from "./task-addresses.ts";
 import { isIpv6, type Topology, topologyOf } from "./topology.ts";
 import { Troubles } from "./troubles.ts";
@@ -86,6 +88,7 @@ export class KernelNetwork implements NodeNetwork {
   readonly #withdrawals: Withdrawals;
   readonly #end = new AbortController();
   readonly #reconciler: ReconcileLoop;
+  readonly #takenPorts: Pick<Reconciler, "wake">;
   #facts: HostFacts | undefined;
   #underlay: Underlay | undefined;
   /** By network, not segment. */
@@ -132,6 +135,11 @@ export class KernelNetwork implements NodeNetwork {
       clock,
       signal: this.#end.signal,
     });
+    const { signal } = this.#end;
+    this.#takenPorts = watchTakenPorts({
+      ...{ host: this.#host, passes: this.#reconciler, clock, logger, signal },
+      topology: () => this.#inForce.topology,
+    });
   }
 
   async open(signal: AbortSignal): Promise<void> {
@@ -163,6 +171,7 @@ export class KernelNetwork implements NodeNetwork {
     const wanted = parseTaskAddresses(runnable.task.networks);
     if (wanted.length === 0) return { networks: [], nameServers: [], env: [], hostPorts: [] };
     for (const { networkId } of wanted) this.#refuse(networkId);
+    if (checksVirtualAddress(runnable.spec)) this.#containers.checksItself(runnable.task.id);
     const bound = withTimeout(signal, ATTACH_BOUND_MS);
     let plans: readonly OverlayPlan[] = [];
     let refusals = 0;
@@ -364,7 +373,11 @@ export class KernelNetwork implements NodeNetwork {
     this.#inForce = { overlays, topology, placesOf };
     this.#failedTasks = await this.#containers.apply(this.#inForce, signal);
     const transient = [...failures.overlays, ...failures.services, ...this.#failedTasks.values()];
-    this.#troubles.set(leftOut, [...this.#refused.values(), ...transient]);
+    this.#takenPorts.wake();
+    this.#troubles.set(
+      [...leftOut, ...this.#host.leftOut],
+      [...this.#refused.values(), ...transient],
+    );
     if (!isAway) await this.#removeNetworks(plans, topology, verify !== "no", signal);
     // Nothing reports that the engine is back or that a failure is over.
     const isRight = !isAway && transient.length === 0;

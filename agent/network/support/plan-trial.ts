@@ -59,7 +59,11 @@ function trialTables(topology: Topology): readonly NftTable[] {
   const networkIds = new Set(["front"]);
   const { table: virtual } = planVirtual({ topology, networkIds, salt: HERE }, NO_VIRTUAL);
   const asking = resolverChains(resolverOf(overlays, networkIds));
+  // These rules need devices that exist.
+  const device = cmd`lo`;
+  const onLoopback = overlays.map((overlay) => ({ ...overlay, bridge: device }));
   return [
+    planNamePath(onLoopback, device),
     planGuard(overlays, nodes),
     planEntryZones(overlays, topology, HERE),
     mesh.table,
