@@ -52,8 +52,8 @@ export type TextForm =
   | "pair"
   | "pool"
   | "port"
-  /** The next port is used too. */
   | "port or 0"
+  /** The next port is used too. */
   | "two ports"
   | "listen"
   | "api"
