@@ -189,9 +189,9 @@ export class HostPlane {
     return this.#mesh.taken;
   }
 
-  /** Returns true if `apply` has a port to open or to close. */
-  lookForPorts(topology: Topology, signal: AbortSignal): Promise<boolean> {
-    return this.#mesh.lookForPorts(topology, signal);
+  /** Returns true if `apply` has a port to open. */
+  lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
+    return this.#mesh.lookForFreedPorts(signal);
   }
 
   /** What this kernel can't do. */

@@ -135,11 +135,8 @@ export class KernelNetwork implements NodeNetwork {
       clock,
       signal: this.#end.signal,
     });
-    const { signal } = this.#end;
-    this.#takenPorts = watchTakenPorts({
-      ...{ host: this.#host, passes: this.#reconciler, clock, logger, signal },
-      topology: () => this.#inForce.topology,
-    });
+    const [host, passes, { signal }] = [this.#host, this.#reconciler, this.#end];
+    this.#takenPorts = watchTakenPorts({ host, passes, clock, logger, signal });
   }
 
   async open(signal: AbortSignal): Promise<void> {

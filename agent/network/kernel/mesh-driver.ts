@@ -86,8 +86,8 @@ export class Mesh {
     return [...this.#taken].map((key) => key.split(" . ").toReversed().join("/")).toSorted();
   }
 
-  /** Other programs keep their ports. Returns true if `apply` has a port to open or to close. */
-  async lookForPorts(topology: Topology, signal: AbortSignal): Promise<boolean> {
+  /** Other programs keep their ports. */
+  async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
     const wanted = meshPorts(topology);
     const listening = wanted.size === 0 ? new Set() : await this.#listening(signal);
     const taken = new Set([...wanted].filter((port) => listening.has(port)));
@@ -98,10 +98,16 @@ export class Mesh {
         "a published port is in use on this host: other nodes answer on it, this one does not",
       );
     }
-    const isSame =
-      taken.size === this.#taken.size && [...taken].every((one) => this.#taken.has(one));
     this.#taken = taken;
-    return !isSame;
+  }
+
+  /** Returns true if `apply` has a port to open. It may run during an `apply`. */
+  async lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
+    const before = this.#taken;
+    const listening = await this.#listening(signal);
+    const freed = new Set([...before].filter((port) => !listening.has(port)));
+    this.#taken = new Set([...this.#taken].filter((port) => !freed.has(port)));
+    return freed.size > 0;
   }
 
   async #listening(signal: AbortSignal): Promise<ReadonlySet<string>> {

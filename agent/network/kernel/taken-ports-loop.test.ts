@@ -8,7 +8,7 @@ test("a port that is given up opens within a second, and then nothing is polled"
   let [isHeld, looks, passes] = [true, 0, 0];
   const host = {
     taken: ["80/tcp"],
-    lookForPorts: async () => {
+    lookForFreedPorts: async () => {
       looks++;
       if (!isHeld) host.taken = [];
       return !isHeld;
@@ -17,7 +17,6 @@ test("a port that is given up opens within a second, and then nothing is polled"
   const loop = watchTakenPorts({
     ...{ host, clock, logger: silentLogger, signal: new AbortController().signal },
     passes: { next: async () => void passes++ },
-    topology: () => ({ networks: [], peers: [], members: [], services: [] }),
   });
   loop.wake();
   await clock.advance(10_000);

@@ -8,12 +8,10 @@ import type { Logger } from "../../../shared/logger.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import type { HostPlane } from "./host-plane-driver.ts";
 import type { ReconcileLoop } from "./reconcile-loop.ts";
-import type { Topology } from "./topology.ts";
 
 export interface TakenPortsOptions {
-  readonly host: Pick<HostPlane, "taken" | "lookForPorts">;
+  readonly host: Pick<HostPlane, "taken" | "lookForFreedPorts">;
   readonly passes: Pick<ReconcileLoop, "next">;
-  readonly topology: () => Topology;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -23,13 +21,13 @@ const POLL_MS = 750;
 
 /** The caller wakes it after each pass. */
 export function watchTakenPorts(options: TakenPortsOptions): Pick<Reconciler, "wake"> {
-  const { host, passes, topology, clock, logger, signal } = options;
+  const { host, passes, clock, logger, signal } = options;
   let lookedAt = Number.NEGATIVE_INFINITY;
   const pass = async (): Promise<Instant | null> => {
     if (host.taken.length === 0) return null;
     if (Math.abs(clock.now() - lookedAt) >= POLL_MS) {
       lookedAt = clock.now();
-      if (await host.lookForPorts(topology(), signal)) await passes.next(signal);
+      if (await host.lookForFreedPorts(signal)) await passes.next(signal);
     }
     return lookedAt + POLL_MS;
   };
