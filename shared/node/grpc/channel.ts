@@ -105,6 +105,8 @@ function clientStream<Request extends object, Response extends object>(
   const cancel = (): void => stream.fail(cancelled(signal));
   call.on("status", (status) => {
     signal?.removeEventListener("abort", cancel);
+    // The status overtakes the few messages that a paused call holds. Reading delivers them.
+    while (call.listenerCount("data") > 0 && call.readableLength > 0) call.read();
     stream.close(status.code === 0 ? undefined : fromStatus(status));
   });
   // Without a listener, the error would crash the process.

@@ -313,6 +313,21 @@ describe("streams", () => {
     await new Promise((resolve) => stream.onClose(resolve));
     expect(received).toBe(sent);
   });
+
+  test("give a paused client the last messages before they close", async () => {
+    server.stream(dispatcherService.session, (stream) => {
+      for (let seq = 1; seq <= 5; seq++) stream.send({ heartbeatAck: { seq } });
+      stream.end();
+    });
+    const stream = (await clientAs("w")).open(dispatcherService.session);
+    const received: number[] = [];
+    stream.onMessage(({ heartbeatAck }) => {
+      received.push(Number(heartbeatAck?.seq));
+      stream.pause();
+    });
+    expect(await new Promise((resolve) => stream.onClose(resolve))).toBeUndefined();
+    expect(received).toEqual([1, 2, 3, 4, 5]);
+  });
 });
 
 describe("certificate changes with open connections", () => {
