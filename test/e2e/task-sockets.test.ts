@@ -5,15 +5,17 @@ import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
-import { LONG, on } from "../scenarios/site.ts";
+import { LONG, ON_SWARM, on } from "../scenarios/site.ts";
 import { bind, SOCKET } from "../scenarios/sockets/client.ts";
 
 const WAIT_MS = 60_000;
 const ENGINES = ["docker-28", "podman", "docker-20", "none"] as const;
 const READ = ["--label", "skep.api=read"];
 
-// SCENARIOS_LONG=1 runs it: it takes minutes.
-describe.skipIf(!LONG || unavailable(...HOSTS_NEED))("task sockets", { timeout: 240_000 }, () => {
+// It takes minutes, so only `npm run scenarios` runs it.
+const isLeftOut = !LONG || ON_SWARM || unavailable(...HOSTS_NEED);
+
+describe.skipIf(isLeftOut)("task sockets", { timeout: 240_000 }, () => {
   let hosts: Hosts;
 
   beforeAll(async () => {

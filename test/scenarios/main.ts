@@ -17,5 +17,6 @@ const settings = [
 const reason = await prepareInside();
 if (reason !== undefined) throw new Error(`the scenarios can't run here: ${reason}`);
 const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", "--reporter=verbose"];
-const chosen = ["test/e2e/scenarios.test.ts", "--testNamePattern", values.only];
+const files = ["test/e2e/scenarios.test.ts", "test/e2e/task-sockets.test.ts"];
+const chosen = [...files, "--testNamePattern", values.only];
 process.exitCode = await runInside([...settings, ...vitest, ...chosen]);
