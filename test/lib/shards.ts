@@ -1,16 +1,21 @@
 /**
  * Splits the integration tests into two halves that can run at the same time: `--shard=1/2` are the
  * files whose hosts have networks of their own, `--shard=2/2` those that use this machine's.
+ * A file of the first kind may run in either half.
  */
 import { readFileSync } from "node:fs";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const OWN_NETWORKS = /from "\.\.\/.*lib\/hosts\b/;
+/** Joins the second half, so that both take about as long. */
+const BALANCING = "/test/e2e/scenarios.test.ts";
 
 export class NetworkShards extends BaseSequencer {
   override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
     const first = this.ctx.config.shard?.index === 1;
-    return files.filter((file) => hasOwnNetworks(readFileSync(file.moduleId, "utf8")) === first);
+    const isInFirst = ({ moduleId }: TestSpecification): boolean =>
+      !moduleId.endsWith(BALANCING) && hasOwnNetworks(readFileSync(moduleId, "utf8"));
+    return files.filter((file) => isInFirst(file) === first);
   }
 }
 
