@@ -1,4 +1,5 @@
 /** Starts the tasks, the networks and the session of a node in a cluster. */
+
 import { setMaxListeners } from "node:events";
 import type { Server } from "node:http";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import type { Duplex } from "node:stream";
 import type { Clock } from "../shared/clock.ts";
 import type { GenericResource, NodeDescription } from "../shared/domain/objects.ts";
 import { messageOf } from "../shared/errors.ts";
+import { bareHost } from "../shared/host-port.ts";
 import type { Logger } from "../shared/logger.ts";
 import { parseSubnet } from "../shared/network/subnet.ts";
 import { hostNetworks } from "../shared/node/host-networks.ts";
@@ -32,7 +34,6 @@ import type { NetworkSupport } from "./network/support/support-driver.ts";
 import { workerIn } from "./node/adapters/state-file.ts";
 import { besideSwarm } from "./node/entry-driver.ts";
 import type { AgentParts, JoinedNode, NodeInCluster } from "./node/lifecycle.ts";
-import { bareHost } from "./node/phase.ts";
 import { Presence } from "./node/presence-loop.ts";
 import { EngineClient } from "./runtime/docker/adapters/engine-client.ts";
 import type { Runtime } from "./runtime/runtime.ts";

@@ -1,7 +1,9 @@
 /** Chooses a node's listen, advertise and data path addresses, by Swarm's rules. */
+
 import { ClusterError } from "../../shared/errors.ts";
+import { bareHost, portOf } from "../../shared/host-port.ts";
 import { parseIp } from "../../shared/ip.ts";
-import { bareHost, portOf, type StoredAddresses } from "./phase.ts";
+import type { StoredAddresses } from "./phase.ts";
 
 export const DEFAULT_PORT = 2377;
 

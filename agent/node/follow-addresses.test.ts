@@ -174,16 +174,16 @@ describe("the operator's change", () => {
   );
 });
 
+function watchOf(clock: HandClock, text: () => string): AddressWatch {
+  const interfaces = () => devices(text());
+  const options = { interfaces, defaultAdvertiseAddr: "", clock, log: silentLogger };
+  return new AddressWatch(options, joined({}, START).addresses);
+}
+
 test("the watch reports a move at the first look, and a loss at the second", async () => {
   const clock = new HandClock();
   let text = START;
-  const options = {
-    interfaces: () => devices(text),
-    defaultAdvertiseAddr: "",
-    clock,
-    log: silentLogger,
-  };
-  const watch = new AddressWatch(options, joined({}, START).addresses);
+  const watch = watchOf(clock, () => text);
   const reports: string[] = [];
   watch.start(() => reports.push(`${text}: ${show(watch.current)}`));
   for (text of ["", START, "", "eth0 10.0.0.2/24", "", "lo 127.0.0.1/8"])
@@ -198,13 +198,7 @@ test("the watch does not take a device's other address during a renewal", async 
   const clock = new HandClock();
   const [both, other] = ["eth0 10.0.0.1/24, eth0 10.0.0.9/24", "eth0 10.0.0.9/24"];
   let text = both;
-  const options = {
-    interfaces: () => devices(text),
-    defaultAdvertiseAddr: "",
-    clock,
-    log: silentLogger,
-  };
-  const watch = new AddressWatch(options, joined({}, START).addresses);
+  const watch = watchOf(clock, () => text);
   watch.start(() => {});
   for (text of [both, other, both, other]) await clock.advance(1_020);
   expect(show(watch.current)).toBe("10.0.0.1:2377");

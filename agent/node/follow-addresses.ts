@@ -10,6 +10,7 @@
  * | D   | was on a device before                              | is gone                        |
  * | E   | was never on a device, as behind NAT                | stays                          |
  */
+import { bareHost, portOf } from "../../shared/host-port.ts";
 import { contains, parseCidr, parseIp } from "../../shared/ip.ts";
 import {
   ADDRESS_NAMES,
@@ -18,7 +19,7 @@ import {
   type InterfaceAddress,
   isLinkLocal,
 } from "./addresses.ts";
-import { bareHost, portOf, type StoredAddresses } from "./phase.ts";
+import type { StoredAddresses } from "./phase.ts";
 
 export interface Followed {
   readonly addresses: StoredAddresses;

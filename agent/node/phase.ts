@@ -1,7 +1,9 @@
 /** The phases of a node's membership, and how `docker info` shows them. */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import { bareHost } from "../../shared/host-port.ts";
 import { SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
 import type { AddressName } from "./addresses.ts";
 import type { LocalNodeStatus, ManagerAddr } from "./lifecycle.ts";
@@ -91,15 +93,6 @@ export function statusOf(
 function place(state?: StoredNode): Pick<LocalNodeStatus, "nodeId" | "clusterId" | "nodeAddr"> {
   const { nodeId = "", clusterId = "", advertiseAddr = "" } = state ?? {};
   return { nodeId, clusterId, nodeAddr: bareHost(advertiseAddr) };
-}
-
-/** `[::1]:2377` ⇒ `::1` */
-export function bareHost(hostPort: string): string {
-  return hostPort.slice(0, hostPort.lastIndexOf(":")).replace(/^\[|\]$/g, "");
-}
-
-export function portOf(hostPort: string): number {
-  return Number(hostPort.slice(hostPort.lastIndexOf(":") + 1));
 }
 
 export const WAY_OUT =

@@ -11,10 +11,12 @@
  * INVARIANT: a claim changes only the node that makes it. Nodes may therefore share an address:
  * behind one NAT, while DHCP swaps their addresses, or when a new machine follows a dead one.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import { dataAddressOf, NO_ADDRESS } from "../../shared/domain/data-address.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
+import { bareHost } from "../../shared/host-port.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { AddressClaim, NodeAddresses } from "./node-address.ts";
 
@@ -74,11 +76,6 @@ function owns(node: Node, address: string, now: Instant): boolean {
   const { status, manager, downSinceMs = now } = node;
   if (absenceOf(node) === "gone") return false;
   const isProven = status.dataAddr === undefined && status.addr === address;
-  if (manager !== undefined) return isProven || hostOf(manager.addr) === address;
+  if (manager !== undefined) return isProven || bareHost(manager.addr) === address;
   return isProven && now - downSinceMs < KEPT_WHILE_DOWN_MS;
-}
-
-/** `[::1]:2377` becomes `::1`. */
-export function hostOf(hostPort: string): string {
-  return hostPort.slice(0, hostPort.lastIndexOf(":")).replace(/^\[|\]$/g, "");
 }

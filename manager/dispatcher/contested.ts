@@ -2,6 +2,7 @@
  * Settles disputes over host names and keys: the first node to have one keeps it. Otherwise a node
  * could attract another's pinned tasks or packets. Machines may still share a name, as in Swarm.
  */
+import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import { parseWireguardKey } from "../../shared/network/values.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
@@ -40,7 +41,7 @@ export function settle(
     description = withoutKeys(description);
     reasons.push(`wireguard_public_key: it is a key of node ${keyOwner.id}`);
   }
-  const address = addresses.dataAddr ?? addresses.addr;
+  const address = dataAddressOf({ status: addresses });
   for (const network of tx.all("network")) {
     if (!isInside(address, subnetsOf(network))) continue;
     const name = network.spec.Name ?? network.id;

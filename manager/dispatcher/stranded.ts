@@ -2,9 +2,11 @@
  * Decides how long to wait for workers that can't find their only manager, because its address has
  * changed or is gone. Their silence says nothing about them, so their tasks are not replaced.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { goneMessage, hostOf } from "../ca/address-claim.ts";
+import { bareHost } from "../../shared/host-port.ts";
+import { goneMessage } from "../ca/address-claim.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { NodeUpdate } from "./node-writes.ts";
 
@@ -47,8 +49,8 @@ export function furtherWait(
     return wait(status.message, now, awaitedUntilMs);
   }
   const addr = onlyManagersAddr(tx, own);
-  if (addr === undefined || !own?.status.message.includes(goneMessage(hostOf(addr)))) return;
-  return wait(`the only manager has lost its address ${hostOf(addr)}`, now, now + WHILE_GONE_MS);
+  if (addr === undefined || !own?.status.message.includes(goneMessage(bareHost(addr)))) return;
+  return wait(`the only manager has lost its address ${bareHost(addr)}`, now, now + WHILE_GONE_MS);
 }
 
 /** By the store, since after `--force-new-cluster` the lost managers' tasks must be replaced. */

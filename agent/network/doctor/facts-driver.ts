@@ -1,6 +1,8 @@
 /** Collects the facts for doctor/findings.ts. Changes nothing on the node. */
+
 import { connect } from "node:net";
 import { messageOf } from "../../../shared/errors.ts";
+import { bareHost, portOf } from "../../../shared/host-port.ts";
 import type { NodeId } from "../../../shared/ids.ts";
 import type { BesideSwarm } from "../../../shared/network/beside-swarm.ts";
 import { type CommandOutcome, enterProcess, NetCommands } from "../kernel/commands-driver.ts";
@@ -204,10 +206,8 @@ function peerProbes(model: NetworkModel, kernel: KernelFacts): readonly Wanted[]
 }
 
 function reach(addr: string): Promise<{ readonly addr: string; readonly reason: string }> {
-  const at = addr.lastIndexOf(":");
-  const host = addr.slice(0, at).replace(/^\[|\]$/g, "");
   return new Promise((resolve) => {
-    const socket = connect({ host, port: Number(addr.slice(at + 1)), timeout: CONNECT_MS });
+    const socket = connect({ host: bareHost(addr), port: portOf(addr), timeout: CONNECT_MS });
     const end = (reason: string): void => {
       socket.destroy();
       resolve({ addr, reason });
