@@ -72,7 +72,7 @@ for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
 for (const file of readdirSync("dist", { recursive: true }).map((name) => join("dist", name))) {
   // A program, its source map or its cache.
   const program = /^(.*\.js)(\.map|\..*cache)?$/.exec(file)?.[1];
-  const isOurs = program !== undefined && !file.startsWith("dist/manager/page/assets/");
+  const isOurs = program !== undefined && !file.startsWith("dist/web/");
   if (isOurs && !built.has(program)) rmSync(file);
 }
 

@@ -18,6 +18,7 @@ const unit = {
       "manager/**/*.test.ts",
       "agent/**/*.test.ts",
       "cli/**/*.test.ts",
+      "web/**/*.test.ts",
       "proto/**/*.test.ts",
       "test/*.test.ts",
       "test/lib/**/*.test.ts",

@@ -48,7 +48,7 @@ import { ProcessApi, type ServedTask } from "./task-api/process-api-server.ts";
 
 const STOP_TIMEOUT_MS = 30_000;
 const MANAGER_MODULE = packageFile("dist/manager/main.js");
-const PAGE_ASSETS = packageFile("dist/manager/page/assets/");
+const PAGE_ASSETS = packageFile("dist/web/");
 const PAGE_MODULE = packageFile("dist/agent/page/main.js");
 
 function configure(): { readonly config: SkepdConfig; readonly warnings: readonly string[] } {

@@ -27,7 +27,7 @@ function isTest(file: string): boolean {
 function isShell(file: string): boolean {
   return (
     /(^|-)(loop|server|main|driver)\.ts$/.test(basename(file)) ||
-    (file.startsWith("manager/page/") && /(-client\.ts|\.tsx)$/.test(file)) ||
+    (file.startsWith("web/") && /(-client\.ts|\.tsx)$/.test(file)) ||
     file.includes("/adapters/") ||
     file.startsWith("shared/node/") ||
     file.startsWith("cli/")
@@ -61,6 +61,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   manager: ["manager", "shared", "shared/node", "proto"],
   agent: ["agent", "shared", "shared/node", "proto"],
   cli: ["cli", "shared", "shared/node", "proto"],
+  web: ["web", "shared"],
 };
 
 test("layers import only the layers below them", () => {
@@ -228,7 +229,7 @@ test("the top level has only the expected folders", () => {
     files.filter((file) => file.includes("/")).map((file) => file.split("/")[0]),
   );
   expect([...folders].sort()).toEqual(
-    [".ci", "agent", "cli", "deploy", "docs", "manager", "proto", "shared", "test"].sort(),
+    [".ci", "agent", "cli", "deploy", "docs", "manager", "proto", "shared", "test", "web"].sort(),
   );
 });
 

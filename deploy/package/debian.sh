@@ -38,7 +38,7 @@ man 8 skepd 'the node agent of Skep'
 mv "$lib/README.md" "$lib/docs" "$doc"
 ln -s ../../../lib/skep/deploy "$doc/examples"
 gzip -9n <"$lib/CHANGELOG.md" >"$doc/changelog.gz"
-cat "$lib/LICENSE" "$lib/dist/licences.txt" "$lib/dist/manager/page/assets/licences.txt" \
+cat "$lib/LICENSE" "$lib/dist/licences.txt" "$lib/dist/web/licences.txt" \
   >"$doc/copyright"
 rm "$lib/CHANGELOG.md" "$lib/LICENSE" "$lib/dist/licences.txt"
 

@@ -87,7 +87,7 @@ const loop = new LiveLoop({
         onEvent,
       )),
 });
-const pageFiles = new PageFiles(packageFile("dist/manager/page/assets/"));
+const pageFiles = new PageFiles(packageFile("dist/web/"));
 const server = createLiveServer({
   slots: new Slots(ANSWERS_AT_ONCE),
   loop,

@@ -30,7 +30,7 @@ export interface FakePageOptions {
   readonly usageEveryMs?: number;
 }
 
-const ASSETS = fileURLToPath(new URL("../../../dist/manager/page/assets/", import.meta.url));
+const ASSETS = fileURLToPath(new URL("../../../dist/web/", import.meta.url));
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript",

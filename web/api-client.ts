@@ -1,0 +1,188 @@
+/** The page server: login, requests to the API, and streams that connect again. */
+import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { Instant } from "../shared/clock.ts";
+
+export interface Session {
+  readonly session: string;
+  readonly role: "operator" | "read-only";
+  readonly expiresMs: Instant;
+}
+
+/** An answer other than success, in the API's own words. */
+export class ApiError extends Error {
+  override readonly name = "ApiError";
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+const STORED = "skep-session";
+const ANSWER_MS = 30_000;
+
+const current = signal<Session | undefined>(stored());
+export const session: ReadonlySignal<Session | undefined> = current;
+
+/** Trades a token from `skep ui` for a session. */
+export async function login(token: string): Promise<void> {
+  const response = await send("/login", { method: "POST", body: JSON.stringify({ token }) });
+  const opened = (await response.json()) as Session;
+  localStorage.setItem(STORED, JSON.stringify(opened));
+  current.value = opened;
+}
+
+/** Why the page asks for a token again. */
+export const endedBecause: Signal<string | undefined> = signal(undefined);
+
+export function logout(reason?: string): void {
+  localStorage.removeItem(STORED);
+  endedBecause.value = reason;
+  current.value = undefined;
+}
+
+/** Takes a one-time token out of the address, where `skep ui` puts it: `/#login=TOKEN`. */
+export function takeToken(): string | undefined {
+  const token = /^#login=(.+)$/.exec(location.hash)?.[1];
+  if (token !== undefined) history.replaceState(null, "", location.pathname + location.search);
+  return token;
+}
+
+/** Calls the API; the path is that of the Docker API, without a version. */
+export async function api<T>(
+  method: "GET" | "POST" | "DELETE",
+  path: string,
+  options: {
+    readonly body?: unknown;
+    readonly signal?: AbortSignal;
+    readonly waitMs?: number;
+  } = {},
+): Promise<T> {
+  const { body, signal, waitMs } = options;
+  const init = {
+    method,
+    headers: {
+      Authorization: `Bearer ${current.peek()?.session}`,
+      ...(body !== undefined && { "Content-Type": "application/json" }),
+    },
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    ...(signal === undefined ? {} : { signal }),
+  };
+  const response = await send(`/api${path}`, init, waitMs).catch((error: unknown) => {
+    if (error instanceof ApiError && error.status === 401) logout(error.message);
+    throw error;
+  });
+  const text = await response.text();
+  return (text === "" ? undefined : JSON.parse(text)) as T;
+}
+
+/** A WebSocket of the page server, with the session. */
+export function openSocket(path: string): WebSocket {
+  const scheme = location.protocol === "https:" ? "wss:" : "ws:";
+  const url = `${scheme}//${location.host}${path}`;
+  const socket = new WebSocket(url, ["skep", current.peek()?.session ?? ""]);
+  socket.binaryType = "arraybuffer";
+  return socket;
+}
+
+export interface StreamReader {
+  readonly opened?: () => void;
+  readonly chunk: (bytes: Uint8Array) => void;
+  /** The connection ended. Unless the API refused, it is opened again after a while. */
+  readonly lost: (reason: string, refused: boolean) => void;
+  /** A connection that is silent for longer is dead. */
+  readonly silenceMs?: number;
+}
+
+const FIRST_RETRY_MS = 500;
+const LAST_RETRY_MS = 10_000;
+/** The page server closes with 4000 + the status of the API's answer. */
+const REFUSED = 4000;
+
+/**
+ * Reads a GET that streams, such as logs, until the signal aborts. The path is asked for before
+ * each connection, so that it can resume after what was read.
+ */
+export function openStream(path: () => string, reader: StreamReader, until: AbortSignal): void {
+  let retryMs = FIRST_RETRY_MS;
+  const connect = (): void => {
+    if (until.aborted) return;
+    const connection = new AbortController();
+    readSocket(openSocket(`/stream${path()}`), connection.signal, {
+      ...reader,
+      chunk: (bytes) => {
+        retryMs = FIRST_RETRY_MS;
+        reader.chunk(bytes);
+      },
+      lost: (reason, refused) => {
+        until.removeEventListener("abort", end);
+        reader.lost(reason, refused);
+        if (refused) return;
+        // Spread, so that the pages of a restarted manager don't all return at once.
+        setTimeout(connect, retryMs * (0.5 + Math.random() / 2));
+        retryMs = Math.min(retryMs * 2, LAST_RETRY_MS);
+      },
+    });
+    const end = (): void => connection.abort();
+    until.addEventListener("abort", end, { once: true });
+  };
+  connect();
+}
+
+function readSocket(socket: WebSocket, until: AbortSignal, reader: StreamReader): void {
+  let silence: ReturnType<typeof setTimeout> | undefined;
+  const lost = (reason: string, refused: boolean): void => {
+    finish();
+    reader.lost(reason, refused);
+  };
+  const watch = (): void => {
+    clearTimeout(silence);
+    // The browser may wait long for the other side's goodbye: it counts as lost at once.
+    if (reader.silenceMs !== undefined)
+      silence = setTimeout(() => lost("the connection went silent", false), reader.silenceMs);
+  };
+  const finish = (): void => {
+    clearTimeout(silence);
+    until.removeEventListener("abort", finish);
+    socket.onopen = socket.onmessage = socket.onclose = null;
+    socket.close();
+  };
+  socket.onopen = () => reader.opened?.();
+  socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
+    watch();
+    reader.chunk(new Uint8Array(data));
+  };
+  socket.onclose = ({ code, reason }) => {
+    if (code === REFUSED + 401) logout(reason);
+    // What the API can't answer now (5xx), it may answer soon.
+    lost(reason || "the connection was lost", code >= REFUSED && code < REFUSED + 500);
+  };
+  until.addEventListener("abort", finish, { once: true });
+  watch();
+}
+
+async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promise<Response> {
+  const timeout = AbortSignal.timeout(waitMs);
+  const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
+  const response = await fetch(path, { ...init, signal }).catch((error: unknown) => {
+    // What browsers say of a lost connection names neither side.
+    throw error instanceof TypeError ? new Error("the page's server does not answer") : error;
+  });
+  if (response.ok) return response;
+  throw new ApiError(response.status, await refusal(response));
+}
+
+async function refusal(response: Response): Promise<string> {
+  const text = await response.text();
+  try {
+    return (JSON.parse(text) as { message: string }).message;
+  } catch {
+    return text || response.statusText;
+  }
+}
+
+function stored(): Session | undefined {
+  const text = localStorage.getItem(STORED);
+  return text === null ? undefined : (JSON.parse(text) as Session);
+}

@@ -1,0 +1,119 @@
+/**
+ * What the views show: the cluster now, or at a moment of the past. Components that read a value
+ * here are drawn again when it changes, and no others.
+ */
+import { batch, type Signal, signal } from "@preact/signals";
+import type { Instant } from "../shared/clock.ts";
+import type { LiveMaps } from "../shared/live/live-tables.ts";
+import type {
+  LiveNode,
+  LiveService,
+  LiveTask,
+  TimelineEvent,
+  Usage,
+  UsageTotals,
+} from "../shared/live/protocol.ts";
+import type { ChangedIds } from "./live-state.ts";
+import { LiveTable } from "./live-table.ts";
+import { onItsNode } from "./task-marks.ts";
+
+export const nodes: LiveTable<LiveNode> = new LiveTable();
+export const services: LiveTable<LiveService> = new LiveTable(["name"]);
+export const tasks: LiveTable<LiveTask> = new LiveTable(["node", "service"]);
+
+/** Moves every second. */
+export const now: Signal<Instant> = signal(0);
+/** The time of what is shown, for ages: `now` while the page is live. */
+export const shownAt: Signal<Instant> = signal(0);
+/** The newest events that the stream told, oldest first. */
+export const recentEvents: Signal<readonly TimelineEvent[]> = signal([]);
+export const hasLeader: Signal<boolean> = signal(true);
+
+export type Connection =
+  /** Nothing was shown yet. */
+  | { readonly kind: "loading" }
+  | { readonly kind: "open" }
+  | { readonly kind: "lost"; readonly sinceMs: Instant; readonly reason: string };
+export const connection: Signal<Connection> = signal({ kind: "loading" });
+
+/** Whether the moment that the address names is shown already. */
+export type PastState =
+  | { readonly kind: "fetching" }
+  | { readonly kind: "shown" }
+  | { readonly kind: "failed"; readonly reason: string };
+export const past: Signal<PastState> = signal({ kind: "fetching" });
+
+type Measured = keyof UsageTotals;
+const usage: Readonly<Record<Measured, Map<string, Signal<Usage | undefined>>>> = {
+  nodes: new Map(),
+  services: new Map(),
+};
+
+/** Undefined where it was not measured. */
+export function usageOf(kind: Measured, id: string): Usage | undefined {
+  return usageSignal(kind, id).value;
+}
+
+export function serviceNamed(name: string): LiveService | undefined {
+  return services.with("name", name)[0];
+}
+
+/** As `skep why` names it: `web.1`, or `web.HOSTNAME` for a global service. */
+export function taskName({ service, slot, node, id }: LiveTask): string {
+  const name = services.get(service)?.name ?? service;
+  const place = nodes.get(node)?.name ?? node;
+  return `${name}.${slot > 0 ? slot : place || id}`;
+}
+
+/** Shows exactly these objects. */
+export function showAll(from: LiveMaps): void {
+  const ids = <T>(map: ReadonlyMap<string, T>, shown: readonly string[]) =>
+    new Set([...shown, ...map.keys()]);
+  showObjects(from, {
+    nodes: ids(from.nodes, nodes.ids.peek()),
+    services: ids(from.services, services.ids.peek()),
+    tasks: ids(from.tasks, tasks.ids.peek()),
+  });
+}
+
+export function showObjects(from: LiveMaps, changed: ChangedIds): void {
+  const isDown = (node: LiveNode | undefined): boolean => node?.state === "down";
+  const turned = new Set(
+    [...changed.nodes].filter((id) => isDown(nodes.peek(id)) !== isDown(from.nodes.get(id))),
+  );
+  const ids = new Set(changed.tasks);
+  if (turned.size > 0) {
+    for (const { id, node } of from.tasks.values()) if (turned.has(node)) ids.add(id);
+  }
+  const shown = [...chosen(from.tasks, ids)].map(
+    ([id, task]) => [id, task && onItsNode(task, from.nodes.get(task.node))] as const,
+  );
+  batch(() => {
+    nodes.change(chosen(from.nodes, changed.nodes));
+    services.change(chosen(from.services, changed.services));
+    tasks.change(new Map(shown));
+  });
+}
+
+export function showUsage(measured: UsageTotals): void {
+  batch(() => {
+    for (const kind of ["nodes", "services"] as const) {
+      const values = measured[kind];
+      for (const [id, shown] of usage[kind]) if (values[id] === undefined) shown.value = undefined;
+      for (const [id, value] of Object.entries(values)) usageSignal(kind, id).value = value;
+    }
+  });
+}
+
+function usageSignal(kind: Measured, id: string): Signal<Usage | undefined> {
+  const shown = usage[kind].get(id) ?? signal(undefined);
+  usage[kind].set(id, shown);
+  return shown;
+}
+
+function chosen<T>(
+  from: ReadonlyMap<string, T>,
+  ids: ReadonlySet<string>,
+): ReadonlyMap<string, T | undefined> {
+  return new Map([...ids].map((id) => [id, from.get(id)]));
+}

@@ -1,0 +1,52 @@
+/** Ages, sizes and amounts in the words that every view uses. */
+import type { Instant } from "../shared/clock.ts";
+
+const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit" } as const;
+const MINUTE = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" });
+const DAY = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric" });
+const MOMENT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", ...CLOCK });
+
+const UNITS: readonly (readonly [ms: number, name: string])[] = [
+  [86_400_000, "d"],
+  [3_600_000, "h"],
+  [60_000, "min"],
+  [1000, "s"],
+];
+
+/** "45 s", "3 min", "2 h", "5 d". */
+export function formatDuration(ms: number): string {
+  const [size, name] = UNITS.find(([size]) => ms >= size) ?? [1000, "s"];
+  return `${Math.max(0, Math.floor(ms / size))} ${name}`;
+}
+
+/** "512 MiB", "1.5 GiB". */
+export function formatBytes(bytes: number): string {
+  const names = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+  const power = bytes < 1024 ? 0 : Math.floor(Math.log2(bytes) / 10);
+  const index = Math.min(power, names.length - 1);
+  return `${formatNumber(bytes / 1024 ** index)} ${names[index]}`;
+}
+
+/** "0.25", "3.5", "12": as many digits as one can tell apart. */
+export function formatCores(cores: number): string {
+  return cores > 0 && cores < 1 ? String(Number(cores.toFixed(2))) : formatNumber(cores);
+}
+
+/** "1 task", "3 tasks". */
+export function formatCount(count: number, one: string, many: string = `${one}s`): string {
+  return `${count.toLocaleString("en")} ${count === 1 ? one : many}`;
+}
+
+function formatNumber(value: number): string {
+  return String(value < 10 ? Number(value.toFixed(1)) : Math.round(value));
+}
+
+/** "24 Dec, 03:12:07", in the reader's time zone. */
+export function formatMoment(at: Instant): string {
+  return MOMENT.format(at);
+}
+
+/** Below a long axis of time, "Thu 24"; below a short one, "03:12". */
+export function formatTick(at: Instant, byDay: boolean): string {
+  return (byDay ? DAY : MINUTE).format(at);
+}

@@ -1,0 +1,163 @@
+/** Keeps cluster.ts at the cluster's state: live, or that of a moment of the past. */
+import { computed, effect, type ReadonlySignal } from "@preact/signals";
+import type { Instant } from "../shared/clock.ts";
+import type { LiveLine, UsageTotals } from "../shared/live/protocol.ts";
+import { moment } from "./address-client.ts";
+import { api, openStream, session } from "./api-client.ts";
+import {
+  connection,
+  hasLeader,
+  now,
+  past,
+  recentEvents,
+  showAll,
+  shownAt,
+  showObjects,
+  showUsage,
+} from "./cluster.ts";
+import { LineReader } from "./line-reader.ts";
+import { LiveObjects } from "./live-state.ts";
+
+const MOST_EVENTS = 200;
+/** The manager sends something at least every 10 s. */
+const SILENCE_MS = 25_000;
+const REFUSED_MS = 10_000;
+/** Waits until a drag over the timeline rests, before it asks for the state there. */
+const SETTLE_MS = 120;
+
+const NOT_MEASURED: UsageTotals = { nodes: {}, services: {} };
+
+type UsageLine = Extract<LiveLine, { kind: "usage" }>;
+
+/** Followed while the past is shown, too: so the way back to now takes no time. */
+const live = new LiveObjects();
+let index: number | undefined;
+let usage: UsageLine | undefined;
+let shownUsage: UsageLine | undefined;
+/** How far the manager's clock is ahead of this machine's. */
+let aheadMs = 0;
+let frame: number | undefined;
+/** A whole state came, and what is counted once a second should not wait for it. */
+let isWhole = false;
+
+/** False for read-only sessions, and while the page shows the past. */
+export const canAct: ReadonlySignal<boolean> = computed(
+  () => session.value?.role === "operator" && moment.value === undefined,
+);
+
+export function followCluster(): void {
+  tick();
+  effect(() => {
+    if (session.value === undefined) return;
+    const until = new AbortController();
+    followStream(until.signal);
+    return () => until.abort();
+  });
+  effect(() => {
+    if (session.value === undefined) return;
+    if (moment.value === undefined) return showLive();
+    return showPast(moment.value);
+  });
+  setInterval(tick, 1000);
+}
+
+function tick(): void {
+  now.value = Date.now() + aheadMs;
+  // Pages in the background get no frames, but their title counts the problems.
+  if (document.hidden) draw();
+  if (moment.peek() === undefined) shownAt.value = now.value;
+}
+
+function followStream(until: AbortSignal): void {
+  let lines = new LineReader<LiveLine>();
+  const path = (): string => `/skep/v1/live${index === undefined ? "" : `?since=${index}`}`;
+  const reader = {
+    silenceMs: SILENCE_MS,
+    opened: () => {
+      lines = new LineReader();
+    },
+    chunk: (bytes: Uint8Array) => {
+      for (const line of lines.read(bytes)) take(line);
+      if (connection.peek().kind !== "open") connection.value = { kind: "open" };
+      // All changes of a frame are drawn together; a page in the background draws none.
+      if (frame === undefined) frame = requestAnimationFrame(draw);
+    },
+    lost: (reason: string, refused: boolean) => {
+      const known = connection.peek();
+      const sinceMs = known.kind === "lost" ? known.sinceMs : now.peek();
+      connection.value = { kind: "lost", sinceMs, reason };
+      if (!refused) return;
+      // Another manager may know no such index, or be too old for this page.
+      index = undefined;
+      setTimeout(() => until.aborted || followStream(until), REFUSED_MS);
+    },
+  };
+  openStream(path, reader, until);
+}
+
+function take(line: LiveLine): void {
+  switch (line.kind) {
+    case "state":
+      live.replace(line.state);
+      index = line.index;
+      isWhole = true;
+      return;
+    case "changes":
+      live.apply(line.changes);
+      index = line.index;
+      if (line.events !== undefined)
+        recentEvents.value = [...recentEvents.peek(), ...line.events].slice(-MOST_EVENTS);
+      return;
+    case "usage":
+      usage = line;
+      return;
+    case "alive":
+      aheadMs = line.atMs - Date.now();
+      hasLeader.value = line.hasLeader;
+  }
+}
+
+function draw(): void {
+  frame = undefined;
+  if (moment.peek() !== undefined) return;
+  showObjects(live.tables, live.takeChanged());
+  if (isWhole) shownAt.value = Date.now() + aheadMs;
+  isWhole = false;
+  if (usage === undefined || usage === shownUsage) return;
+  showUsage(usage);
+  shownUsage = usage;
+}
+
+function showLive(): void {
+  showAll(live.tables);
+  shownUsage = undefined;
+  draw();
+  tick();
+}
+
+/** Returns how to stop it. */
+function showPast(at: Instant): () => void {
+  const until = new AbortController();
+  past.value = { kind: "fetching" };
+  const timer = setTimeout(() => void fetchPast(at, until.signal), SETTLE_MS);
+  return () => {
+    clearTimeout(timer);
+    until.abort();
+  };
+}
+
+async function fetchPast(at: Instant, signal: AbortSignal): Promise<void> {
+  try {
+    const line = await api<LiveLine>("GET", `/skep/v1/live/at?time=${at}`, { signal });
+    if (line.kind !== "state") throw new Error(`expected a state, got ${line.kind}`);
+    const then = new LiveObjects();
+    then.replace(line.state);
+    showAll(then.tables);
+    showUsage(line.usage ?? NOT_MEASURED);
+    shownAt.value = at;
+    past.value = { kind: "shown" };
+  } catch (error) {
+    if (signal.aborted) return;
+    past.value = { kind: "failed", reason: error instanceof Error ? error.message : String(error) };
+  }
+}

@@ -1,0 +1,53 @@
+/** Objects of the live state for tests; a test names only what it is about. */
+import type { LiveNode, LiveService, LiveTask } from "../shared/live/protocol.ts";
+
+export function liveNode(fields: Partial<LiveNode> = {}): LiveNode {
+  return {
+    id: "n1",
+    name: "worker-1",
+    role: "worker",
+    state: "ready",
+    availability: "active",
+    addr: "192.0.2.1",
+    labels: {},
+    cpus: 4,
+    memoryBytes: 8 * 1024 ** 3,
+    engine: "Docker 28.5.2",
+    skep: "0.2.0",
+    ...fields,
+  };
+}
+
+export function liveService(fields: Partial<LiveService> = {}): LiveService {
+  return {
+    id: "s1",
+    name: "web",
+    mode: "replicated",
+    replicas: 1,
+    image: "nginx:1.27",
+    version: 1,
+    ports: [],
+    labels: {},
+    reservedCpus: 0,
+    reservedBytes: 0,
+    limitCpus: 0,
+    limitBytes: 0,
+    createdMs: 0,
+    ...fields,
+  };
+}
+
+export function liveTask(fields: Partial<LiveTask> = {}): LiveTask {
+  return {
+    id: "t1",
+    service: "s1",
+    slot: 1,
+    node: "n1",
+    version: 1,
+    state: "running",
+    desired: "running",
+    sinceMs: 0,
+    createdMs: 0,
+    ...fields,
+  };
+}

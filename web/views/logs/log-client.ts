@@ -1,0 +1,186 @@
+/** Reads the logs of a service or task: the last lines, what follows, and older ones on demand. */
+import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { Instant } from "../../../shared/clock.ts";
+import { ApiError, openSocket, openStream } from "../../api-client.ts";
+import { LogLines, newestOf, wholePage } from "./log-lines.ts";
+import { type LogBatch, LogParser, type ShownLine } from "./log-stream.ts";
+
+export type LogReadState =
+  | { readonly kind: "loading" }
+  /** With `follow`, until the reader closes; else all lines are there. */
+  | { readonly kind: "open" }
+  | { readonly kind: "lost"; readonly reason: string }
+  | { readonly kind: "refused"; readonly reason: string };
+
+/** Lines come in bursts: they are drawn a few times a second at most. */
+const DRAW_MS = 100;
+/** The clocks and streams of nodes may lag behind each other by so much. */
+const LAG_MS = 10_000;
+const QUERY = "stdout=1&stderr=1&timestamps=1&details=1";
+
+export class LogClient {
+  readonly lines: LogLines = new LogLines();
+  /** Counts the changes of the lines. */
+  readonly revision: Signal<number> = signal(0);
+  readonly #state = signal<LogReadState>({ kind: "loading" });
+  readonly #warnings = signal<readonly string[]>([]);
+  readonly #isComplete = signal(false);
+  readonly #isPaging = signal(false);
+  readonly #closed = new AbortController();
+  readonly #tail: number;
+  readonly #until: Instant | undefined;
+  #sources: readonly string[] = [];
+  #pending: ShownLine[] = [];
+  #drawing: ReturnType<typeof setTimeout> | undefined;
+
+  /**
+   * @param tail lines of each task that are read at once
+   * @param until shows the log as it was then; without it, new lines follow
+   */
+  constructor(tail: number, until: Instant | undefined) {
+    this.#tail = tail;
+    this.#until = until;
+  }
+
+  get state(): ReadonlySignal<LogReadState> {
+    return this.#state;
+  }
+
+  /** What the managers say about lines that they could not get. */
+  get warnings(): ReadonlySignal<readonly string[]> {
+    return this.#warnings;
+  }
+
+  /** The oldest line is there. */
+  get isComplete(): ReadonlySignal<boolean> {
+    return this.#isComplete;
+  }
+
+  get isPaging(): ReadonlySignal<boolean> {
+    return this.#isPaging;
+  }
+
+  /** @param sources paths like `/services/ID`; a new task of the slot comes later */
+  async read(sources: readonly string[]): Promise<void> {
+    const added = sources.filter((source) => !this.#sources.includes(source));
+    const isFirst = this.#sources.length === 0;
+    this.#sources = [...this.#sources, ...added];
+    try {
+      if (isFirst) await this.#readPage(this.#until);
+    } catch (error) {
+      if (!this.#closed.signal.aborted) this.#state.value = { kind: "refused", ...reasonOf(error) };
+      return;
+    }
+    if (isFirst) this.#state.value = { kind: "open" };
+    if (this.#until === undefined) for (const source of added) this.#follow(source);
+  }
+
+  async readOlder(): Promise<void> {
+    const [oldest] = this.lines.all;
+    if (oldest === undefined || this.#isPaging.value || this.#isComplete.value) return;
+    try {
+      await this.#readPage(oldest.atMs);
+    } catch (error) {
+      if (!this.#closed.signal.aborted) this.#warn([reasonOf(error).reason]);
+    }
+  }
+
+  close(): void {
+    this.#closed.abort();
+    clearTimeout(this.#drawing);
+  }
+
+  async #readPage(before: Instant | undefined): Promise<void> {
+    this.#isPaging.value = true;
+    const until = before === undefined ? "" : `&until=${Math.ceil(before) / 1000}`;
+    const query = `${QUERY}&tail=${this.#tail}${until}`;
+    const { signal: closed } = this.#closed;
+    try {
+      const read = (source: string) => readAll(`${source}/logs?${query}`, closed);
+      const batches = (await Promise.all(this.#sources.map(read))).flat();
+      const { lines, isFirst } = wholePage(
+        batches.flatMap((batch) => batch.lines),
+        this.#tail,
+      );
+      this.#isComplete.value = isFirst;
+      this.#warn(batches.flatMap((batch) => batch.warnings));
+      this.#add(before === undefined ? lines : lines.filter(({ atMs }) => atMs < before));
+    } finally {
+      this.#isPaging.value = false;
+    }
+  }
+
+  #follow(source: string): void {
+    let parser = new LogParser();
+    let newest = newestOf([]);
+    const path = (): string => {
+      this.#draw();
+      parser = new LogParser();
+      newest = newestOf(this.lines.all);
+      const last = Math.max(0, ...newest.values());
+      const since = last === 0 ? "" : `&since=${Math.floor(Math.max(0, last - LAG_MS)) / 1000}`;
+      return `${source}/logs?${QUERY}&follow=1${since}`;
+    };
+    const chunk = (bytes: Uint8Array): void => {
+      const { lines, warnings } = parser.push(bytes);
+      this.#warn(warnings);
+      // What came before a break comes again.
+      this.#addSoon(lines.filter(({ atMs, task }) => atMs > (newest.get(task) ?? 0)));
+      if (this.#state.peek().kind !== "open") this.#state.value = { kind: "open" };
+    };
+    const lost = (reason: string, refused: boolean): void => {
+      this.#state.value = { kind: refused ? "refused" : "lost", reason };
+    };
+    openStream(path, { chunk, lost }, this.#closed.signal);
+  }
+
+  #addSoon(lines: readonly ShownLine[]): void {
+    for (const line of lines) this.#pending.push(line);
+    if (lines.length > 0) this.#drawing ??= setTimeout(() => this.#draw(), DRAW_MS);
+  }
+
+  #draw(): void {
+    clearTimeout(this.#drawing);
+    this.#drawing = undefined;
+    const lines = this.#pending;
+    this.#pending = [];
+    this.#add(lines);
+  }
+
+  #add(lines: readonly ShownLine[]): void {
+    if (lines.length === 0) return;
+    this.lines.add(lines);
+    this.revision.value++;
+  }
+
+  #warn(warnings: readonly string[]): void {
+    if (warnings.length === 0) return;
+    this.#warnings.value = [...new Set([...this.#warnings.peek(), ...warnings])];
+  }
+}
+
+function reasonOf(error: unknown): { readonly reason: string } {
+  return { reason: error instanceof Error ? error.message : String(error) };
+}
+
+const ENDED = 1000;
+const REFUSED = 4000;
+
+/** Of a log that ends. */
+function readAll(path: string, until: AbortSignal): Promise<readonly LogBatch[]> {
+  const parser = new LogParser();
+  const batches: LogBatch[] = [];
+  const socket = openSocket(`/stream${path}`);
+  const close = (): void => socket.close();
+  until.addEventListener("abort", close, { once: true });
+  return new Promise((resolve, reject) => {
+    socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
+      batches.push(parser.push(new Uint8Array(data)));
+    };
+    socket.onclose = ({ code, reason }) => {
+      until.removeEventListener("abort", close);
+      if (code === ENDED) resolve(batches);
+      else reject(new ApiError(code - REFUSED, reason || "the connection was lost"));
+    };
+  });
+}

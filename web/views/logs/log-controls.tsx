@@ -1,0 +1,148 @@
+/** Search, levels, and how the lines are shown: all kept in the address. */
+import type { Signal } from "@preact/signals";
+import type { JSX } from "preact";
+import { compareNames } from "../../../shared/compare-names.ts";
+import { address, go, link, moment, setParams } from "../../address-client.ts";
+import { taskName } from "../../cluster.ts";
+import { Search } from "../../search.tsx";
+import { saveText } from "./download-client.ts";
+import type { LogClient } from "./log-client.ts";
+import type { LogSource } from "./log-source.ts";
+
+interface LogControlsProps {
+  readonly name: string;
+  readonly reader: LogClient;
+  readonly source: LogSource;
+  readonly follows: Signal<boolean>;
+  /** Chooses the next line that the search finds, or the one before. */
+  readonly step: (by: 1 | -1) => void;
+  /** Undefined without a search. */
+  readonly found: number | undefined;
+}
+
+const LEVEL_NAMES = {
+  "": "All levels",
+  info: "Info and above",
+  warning: "Warnings and errors",
+  error: "Errors",
+};
+
+export function LogControls(props: LogControlsProps): JSX.Element {
+  const { follows, found, step } = props;
+  const { params } = address.value;
+  const keyed = (event: KeyboardEvent): void => {
+    if (event.key === "Enter" && found) step(event.shiftKey ? 1 : -1);
+  };
+  return (
+    <div class="row log-controls">
+      <h1>{props.name}</h1>
+      <Tasks source={props.source} />
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: the field inside has the focus */}
+      <div class="log-find" onKeyDown={keyed}>
+        <Search label="Search the log" placeholder="Search, or /expression/" />
+        {found !== undefined && (
+          <>
+            <span class="muted">{found.toLocaleString("en")} found</span>
+            <Step name="Previous match" sign="↑" disabled={found === 0} onClick={() => step(-1)} />
+            <Step name="Next match" sign="↓" disabled={found === 0} onClick={() => step(1)} />
+            <Switch name="context">Lines between</Switch>
+          </>
+        )}
+      </div>
+      <select
+        aria-label="Levels"
+        value={params["level"] ?? ""}
+        onChange={({ currentTarget }) => setParams({ level: currentTarget.value })}
+      >
+        {Object.entries(LEVEL_NAMES).map(([level, name]) => (
+          <option key={level} value={level}>
+            {name}
+          </option>
+        ))}
+      </select>
+      <Switch name="wrap">Wrap</Switch>
+      <Switch name="utc">UTC</Switch>
+      <span class="grow" />
+      <Download {...props} />
+      {moment.value === undefined && (
+        <button
+          type="button"
+          aria-pressed={follows.value}
+          onClick={() => {
+            follows.value = !follows.value;
+          }}
+        >
+          Follow
+        </button>
+      )}
+    </div>
+  );
+}
+
+interface StepProps {
+  readonly name: string;
+  readonly sign: string;
+  readonly disabled: boolean;
+  readonly onClick: () => void;
+}
+
+function Step({ name, sign, ...rest }: StepProps): JSX.Element {
+  return (
+    <button type="button" class="quiet" aria-label={name} title={name} {...rest}>
+      {sign}
+    </button>
+  );
+}
+
+function Switch({ name, children }: { readonly name: string; readonly children: string }) {
+  const isOn = address.value.params[name] !== undefined;
+  return (
+    <label class="row switch">
+      <input
+        type="checkbox"
+        checked={isOn}
+        onChange={() => setParams({ [name]: isOn ? undefined : "1" })}
+      />
+      {children}
+    </label>
+  );
+}
+
+/** Leads from a service to one of its tasks, and back. */
+function Tasks({ source: { service, tasks, paths } }: { readonly source: LogSource }) {
+  const isService = paths[0] === `/services/${service.id}`;
+  const names = [...new Set(tasks.map(taskName))].sort(compareNames);
+  if (!isService) return <a href={link(`/logs/${service.name}`)}>All tasks</a>;
+  if (names.length < 2) return null;
+  return (
+    <select
+      aria-label="Task"
+      value=""
+      onChange={({ currentTarget }) => go(link(`/logs/${currentTarget.value}`))}
+    >
+      <option value="">{names.length} tasks</option>
+      {names.map((name) => (
+        <option key={name} value={name}>
+          {name}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function Download({ reader, source }: LogControlsProps): JSX.Element {
+  const save = (): void => {
+    const names = new Map(source.tasks.map((task) => [task.id, taskName(task)]));
+    const { found, shown } = reader.lines;
+    const lines = (found.length > 0 ? found : shown).map(
+      ({ atMs, task, text }) =>
+        `${new Date(atMs).toISOString()} ${names.get(task) ?? task} ${text}\n`,
+    );
+    saveText(`${source.service.name}.log`, lines);
+  };
+  return (
+    <button type="button" title="Saves the lines that are loaded" onClick={save}>
+      Download
+    </button>
+  );
+}

@@ -1,0 +1,196 @@
+/** The log of a service or task: its lines, and what narrows them down. */
+import { useSignal } from "@preact/signals";
+import type { JSX } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import type { Instant } from "../../../shared/clock.ts";
+import { address, query } from "../../address-client.ts";
+import { services, taskName, tasks } from "../../cluster.ts";
+import { formatCount } from "../../format.ts";
+import { LEVELS, type Level } from "./level.ts";
+import { LogClient } from "./log-client.ts";
+import { LogControls } from "./log-controls.tsx";
+import { LogDetails } from "./log-details.tsx";
+import type { Filter } from "./log-lines.ts";
+import { LogList } from "./log-list.tsx";
+import type { TaskLabel } from "./log-row.tsx";
+import { type Search, searchFor } from "./log-search.ts";
+import type { LogSource } from "./log-source.ts";
+import type { ShownLine } from "./log-stream.ts";
+
+interface LogViewProps {
+  readonly name: string;
+  readonly source: LogSource;
+  readonly until: Instant | undefined;
+}
+
+const SETTLE_MS = 150;
+const PAGE_LINES = 4000;
+const FEWEST_OF_A_TASK = 50;
+const MOST_TASK_COLUMNS = 28;
+
+export function LogView({ name, source, until }: LogViewProps): JSX.Element {
+  const attempts = useSignal(0);
+  const reader = useReader(source, until, attempts.value);
+  const search = useMemo(() => searchFor(query.value), [query.value]);
+  const follows = useSignal(true);
+  const chosen = useSignal<ShownLine | undefined>(undefined);
+  const labels = useMemo(() => new Map<string, TaskLabel>(), []);
+  useFilter(reader, search);
+  reader.revision.value; // drawn again when lines come
+  const { params } = address.value;
+  const onlyFound = search !== undefined && params["context"] === undefined;
+  const { shown, found } = reader.lines;
+  const lines = onlyFound ? found : shown;
+  const longest = longestName(source);
+  const step = (by: number): void => {
+    const at = chosen.value === undefined ? -1 : found.indexOf(chosen.value);
+    const next = at < 0 && by < 0 ? found.length - 1 : at + by;
+    chosen.value = found[(next + found.length) % found.length];
+  };
+  return (
+    <div class="logs">
+      <LogControls {...{ name, reader, follows, step, source }} found={search && found.length} />
+      <State
+        reader={reader}
+        lines={lines.length}
+        isLive={until === undefined}
+        tryAgain={() => {
+          attempts.value++;
+        }}
+      />
+      <LogList
+        lines={lines}
+        search={search}
+        wraps={params["wrap"] !== undefined}
+        isUtc={params["utc"] !== undefined}
+        chosen={chosen}
+        follows={follows}
+        reachedTop={() => void reader.readOlder()}
+        labelOf={(task) => labelOf(task, labels)}
+        taskColumns={Math.min(MOST_TASK_COLUMNS, longest)}
+        slotColumns={Math.min(MOST_TASK_COLUMNS, longest) - source.service.name.length}
+      />
+      {chosen.value !== undefined && (
+        <LogDetails
+          line={chosen.value}
+          close={() => {
+            chosen.value = undefined;
+          }}
+        />
+      )}
+    </div>
+  );
+}
+
+/** While a drag over the timeline goes on, the last log stays. */
+function useReader(
+  { paths, tasks: own }: LogSource,
+  until: Instant | undefined,
+  attempt: number,
+): LogClient {
+  const [reader, setReader] = useState(() => new LogClient(0, until));
+  useEffect(() => {
+    const tail = Math.round(PAGE_LINES / Math.max(1, own.length));
+    const next = new LogClient(Math.max(FEWEST_OF_A_TASK, tail), until);
+    const timer = setTimeout(
+      () => void next.read(paths).then(() => setReader(next)),
+      until === undefined ? 0 : SETTLE_MS,
+    );
+    return () => {
+      clearTimeout(timer);
+      next.close();
+    };
+  }, [until, attempt]);
+  useEffect(() => {
+    if (reader.state.peek().kind !== "loading") void reader.read(paths);
+  }, [reader, paths.join()]);
+  return reader;
+}
+
+function useFilter(reader: LogClient, search: Search | undefined): void {
+  const least = address.value.params["level"];
+  useMemo(() => {
+    const from = LEVELS.indexOf(least as Level);
+    const isShown: Filter | undefined =
+      from < 0 ? undefined : ({ level }) => level !== undefined && LEVELS.indexOf(level) >= from;
+    reader.lines.filter(isShown, search && (({ text }) => search.finds(text)));
+  }, [reader, search, least]);
+}
+
+interface StateProps {
+  readonly reader: LogClient;
+  readonly lines: number;
+  readonly isLive: boolean;
+  readonly tryAgain: () => void;
+}
+
+function State({ reader, lines, isLive, tryAgain }: StateProps): JSX.Element {
+  const state = reader.state.value;
+  const held = reader.lines.all.length;
+  return (
+    <div class="row log-state">
+      {/* Not the count, which a screen reader would read all the time. */}
+      <span role="status">
+        {state.kind === "loading" && "Loading…"}
+        {state.kind === "lost" && <span class="problem">Connecting again: {state.reason}</span>}
+        {state.kind === "refused" && <span class="problem">{state.reason}</span>}
+        {state.kind === "open" && held === 0 && (
+          <span class="muted">
+            {isLive ? "No output yet. Lines appear as tasks write them." : "No output until then."}
+          </span>
+        )}
+      </span>
+      {state.kind === "refused" && (
+        <button type="button" onClick={tryAgain}>
+          Try again
+        </button>
+      )}
+      {held > 0 && (
+        <span class="muted">
+          {lines === held ? "" : `${lines.toLocaleString("en")} of `}
+          {formatCount(held, "line")}
+          {reader.isComplete.value && ", from the beginning"}
+        </span>
+      )}
+      {held > 0 && !reader.isComplete.value && (
+        <button
+          type="button"
+          class="quiet"
+          disabled={reader.isPaging.value}
+          onClick={() => void reader.readOlder()}
+        >
+          {reader.isPaging.value ? "Loading older lines…" : "Load older lines"}
+        </button>
+      )}
+      {reader.warnings.value.map((warning) => (
+        <span key={warning} class="problem">
+          {warning}
+        </span>
+      ))}
+    </div>
+  );
+}
+
+function longestName({ tasks: own }: LogSource): number {
+  return own.reduce((longest, task) => Math.max(longest, taskName(task).length), 0);
+}
+
+const COLOURS = 8;
+
+/** Kept, because a task may leave the cluster while its lines stay. */
+function labelOf(id: string, labels: Map<string, TaskLabel>): TaskLabel {
+  const known = labels.get(id);
+  if (known !== undefined) return known;
+  const task = tasks.peek(id);
+  if (task === undefined) return { service: "", slot: id.slice(0, 12), colour: 0 };
+  const name = taskName(task);
+  const sum = [...name].reduce((total, letter) => total + letter.charCodeAt(0), 0);
+  const service = services.peek(task.service)?.name ?? "";
+  const label = {
+    service,
+    slot: name.slice(service.length),
+    colour: (task.slot > 0 ? task.slot : sum) % COLOURS,
+  };
+  labels.set(id, label);
+  return label;
+}

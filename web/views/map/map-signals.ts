@@ -1,0 +1,86 @@
+/** What the map derives from the cluster, each as seldom as it is of use. */
+import { computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { Instant } from "../../../shared/clock.ts";
+import { compareNames } from "../../../shared/compare-names.ts";
+import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
+import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
+import { markOf } from "../../task-marks.ts";
+import { MapFilter } from "./filter.ts";
+import { isOnMap, type Overview, overviewOf } from "./overview.ts";
+
+export const filter: Signal<MapFilter> = signal(new MapFilter(""));
+
+/** Recomputed once a second, when the shown time moves: numbers that flicker can't be read. */
+export const overview: ReadonlySignal<Overview> = computed(() =>
+  overviewOf({
+    now: shownAt.value,
+    nodes: nodes.peekAll(),
+    services: services.peekAll(),
+    tasks: tasks.peekAll(),
+  }),
+);
+
+/** Ids with spaces between: equal lists are equal strings, which wake no component. */
+export type IdList = string;
+
+export function idsIn(list: IdList): readonly string[] {
+  return list === "" ? [] : list.split(" ");
+}
+
+export const stacks: ReadonlySignal<readonly string[]> = computed(() =>
+  [...new Set(services.all.value.flatMap(({ stack }) => stack ?? []))].sort(compareNames),
+);
+
+const COARSE_MS = 10_000;
+const coarseNow: ReadonlySignal<Instant> = computed(
+  () => Math.floor(shownAt.value / COARSE_MS) * COARSE_MS,
+);
+
+/** Few nodes have room for names, many for marks only. */
+export type Density = "roomy" | "normal" | "dense";
+
+export const density: ReadonlySignal<Density> = computed(() => {
+  const count = nodes.ids.value.length;
+  if (count <= 12) return "roomy";
+  return count <= 150 ? "normal" : "dense";
+});
+
+/** By name. Where not all fit on a screen, those with problems come first. */
+export const nodeOrder: ReadonlySignal<IdList> = computed(() => {
+  const sorted = [...nodes.all.value].sort((a, b) => compareNames(a.name, b.name));
+  if (density.value !== "dense") return listOf(sorted);
+  const troubled = troubledNodes.value;
+  const isFirst = ({ id, state }: LiveNode): boolean => state !== "ready" || troubled.has(id);
+  return listOf([...sorted.filter(isFirst), ...sorted.filter((node) => !isFirst(node))]);
+});
+
+/** Seldom recomputed, because nodes that change places can't be pointed at. */
+const troubledNodes: ReadonlySignal<ReadonlySet<string>> = computed(() => {
+  const now = coarseNow.value;
+  const failed = tasks.peekAll().filter((task) => markOf(task) === "failed" && isOnMap(task, now));
+  return new Set(failed.map(({ node }) => node));
+});
+
+/** The tasks that the map shows on a node, or waiting for one (""). */
+export function shownTasks(node: string): IdList {
+  const place = nodes.get(node);
+  const shown = tasks.with("node", node).filter((task) => {
+    if (!isOnMap(task, coarseNow.value)) return false;
+    if (filter.value.isEmpty) return true;
+    const subject = { task, name: taskName(task), service: services.get(task.service) };
+    return filter.value.matchesTask(subject, place);
+  });
+  return listOf(inOrder(shown));
+}
+
+/** By name, so that a replaced task is where the one before it was. */
+export function inOrder(some: readonly LiveTask[]): readonly LiveTask[] {
+  return some
+    .map((task) => ({ task, name: taskName(task) }))
+    .sort((a, b) => compareNames(a.name, b.name) || a.task.createdMs - b.task.createdMs)
+    .map(({ task }) => task);
+}
+
+function listOf(objects: readonly { readonly id: string }[]): IdList {
+  return objects.map(({ id }) => id).join(" ");
+}

@@ -1,0 +1,251 @@
+/** Scale, update, roll back, restart; and the runs of a scheduled job. */
+import { useSignal } from "@preact/signals";
+import type { ComponentType, JSX } from "preact";
+import type { Schedule, ServiceVersion } from "../../../shared/domain/service-report.ts";
+import type { LiveService } from "../../../shared/live/protocol.ts";
+import { formatDuration } from "../../format.ts";
+import { useAnswer } from "../answer-client.ts";
+import { ActionForm } from "./action-form.tsx";
+import { type ApiService, actOn, changeSpec } from "./service-client.ts";
+import {
+  explainReplacement,
+  explainScale,
+  templateOf,
+  withReplicas,
+  withTemplate,
+} from "./spec-change.ts";
+
+export interface ActionProps {
+  readonly service: LiveService;
+  /** That the service wants now. */
+  readonly tasks: number;
+  readonly close: () => void;
+}
+
+interface Action {
+  readonly label: string;
+  readonly isOffered: (service: LiveService) => boolean;
+  readonly Form: ComponentType<ActionProps>;
+}
+
+export const isScheduled = ({ labels, invalidLabels = [] }: LiveService): boolean =>
+  labels["skep.cron"] !== undefined && !invalidLabels.includes("skep.cron");
+
+const ACTIONS: Readonly<Record<string, Action>> = {
+  scale: { label: "Scale", isOffered: ({ replicas }) => replicas !== undefined, Form: Scale },
+  update: { label: "Update", isOffered: () => true, Form: Update },
+  rollback: { label: "Roll back", isOffered: () => true, Form: RollBack },
+  restart: { label: "Restart", isOffered: (service) => !isScheduled(service), Form: Restart },
+  run: { label: "Run now", isOffered: isScheduled, Form: Run },
+  schedule: { label: "Schedule", isOffered: isScheduled, Form: PauseSchedule },
+};
+
+/** One form is open at a time, below the buttons. */
+export function Actions(props: Omit<ActionProps, "close">): JSX.Element {
+  const open = useSignal("");
+  const close = (): void => {
+    open.value = "";
+  };
+  const Form = ACTIONS[open.value]?.Form;
+  return (
+    <div class="stack">
+      <fieldset class="row plain" aria-label="Actions">
+        {Object.entries(ACTIONS)
+          .filter(([, { isOffered }]) => isOffered(props.service))
+          .map(([name, { label }]) => (
+            <button
+              key={name}
+              type="button"
+              aria-expanded={open.value === name}
+              onClick={() => {
+                open.value = open.value === name ? "" : name;
+              }}
+            >
+              {label}
+            </button>
+          ))}
+      </fieldset>
+      {Form !== undefined && <Form {...props} close={close} />}
+    </div>
+  );
+}
+
+function Scale({ service, close }: ActionProps): JSX.Element {
+  const { id, name, replicas = 0 } = service;
+  const wanted = useSignal(replicas);
+  return (
+    <ActionForm
+      title={`Scale ${name}`}
+      explanation={explainScale(replicas, wanted.value)}
+      submit={`Scale to ${wanted.value}`}
+      disabled={wanted.value === replicas}
+      run={() => changeSpec(id, (spec) => withReplicas(spec, wanted.value))}
+      close={close}
+    >
+      <label>
+        Replicas{" "}
+        <input
+          type="number"
+          min="0"
+          value={wanted.value}
+          ref={focus}
+          onInput={({ currentTarget }) => {
+            wanted.value = Math.max(0, Math.floor(currentTarget.valueAsNumber || 0));
+          }}
+        />
+      </label>
+    </ActionForm>
+  );
+}
+
+/** The spec as it is when the form opens, without the labels that have no effect. */
+function useSpec({ id, invalidLabels = [] }: LiveService) {
+  const { value, problem } = useAnswer<ApiService>(`/services/${id}`, undefined);
+  const labels = Object.entries(value?.Spec.Labels ?? {});
+  const Labels = Object.fromEntries(labels.filter(([label]) => !invalidLabels.includes(label)));
+  return { spec: value && { ...value.Spec, Labels }, problem };
+}
+
+function Update({ service, tasks, close }: ActionProps): JSX.Element {
+  const { id, name } = service;
+  const { spec, problem } = useSpec(service);
+  const before = spec && templateOf(spec);
+  const image = useSignal<string | undefined>(undefined);
+  const environment = useSignal<string | undefined>(undefined);
+  if (spec === undefined || before === undefined) return <Waiting problem={problem} />;
+  const change = {
+    image: image.value ?? before.image,
+    environment: environment.value ?? before.environment,
+  };
+  const isSame = change.image === before.image && change.environment === before.environment;
+  return (
+    <ActionForm
+      title={`Update ${name}`}
+      explanation={explainReplacement(spec, tasks)}
+      submit="Update"
+      disabled={isSame || change.image.trim() === ""}
+      run={() => changeSpec(id, (current) => withTemplate(current, change))}
+      close={close}
+    >
+      <label>
+        Image
+        <input
+          type="text"
+          class="mono"
+          spellcheck={false}
+          value={change.image}
+          ref={focus}
+          onInput={({ currentTarget }) => {
+            image.value = currentTarget.value;
+          }}
+        />
+      </label>
+      <label>
+        Environment, a variable a line
+        <textarea
+          class="mono"
+          rows={4}
+          spellcheck={false}
+          value={change.environment}
+          onInput={({ currentTarget }) => {
+            environment.value = currentTarget.value;
+          }}
+        />
+      </label>
+    </ActionForm>
+  );
+}
+
+function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
+  const { id, name, version } = service;
+  const { spec, problem } = useSpec(service);
+  const history = useAnswer<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`, version);
+  const chosen = useSignal<number | undefined>(undefined);
+  if (spec === undefined || history.value === undefined)
+    return <Waiting problem={problem ?? history.problem} />;
+  const others = history.value.filter((one) => one.Version !== version);
+  const to = chosen.value ?? others[0]?.Version;
+  if (to === undefined)
+    return <Waiting problem="No earlier version is kept: this is the first one." />;
+  return (
+    <ActionForm
+      title={`Roll ${name} back`}
+      explanation={`${explainReplacement(spec, tasks)} The number of replicas stays.`}
+      submit={`Roll back to version ${to}`}
+      run={() => actOn(id, "rollback", { To: to })}
+      close={close}
+    >
+      <label>
+        To{" "}
+        <select
+          value={to}
+          ref={focus}
+          onChange={({ currentTarget }) => {
+            chosen.value = Number(currentTarget.value);
+          }}
+        >
+          {others.map((one) => (
+            <option key={one.Version} value={one.Version}>
+              version {one.Version}: {one.Image.split("@")[0]}
+            </option>
+          ))}
+        </select>
+      </label>
+    </ActionForm>
+  );
+}
+
+function Restart({ service, tasks, close }: ActionProps): JSX.Element {
+  const { id, name } = service;
+  const { spec, problem } = useSpec(service);
+  if (spec === undefined) return <Waiting problem={problem} />;
+  return (
+    <ActionForm
+      title={`Restart ${name}`}
+      explanation={explainReplacement(spec, tasks)}
+      submit="Restart"
+      run={() => actOn(id, "restart")}
+      close={close}
+    />
+  );
+}
+
+function Run({ service: { id, name }, close }: ActionProps): JSX.Element {
+  return (
+    <ActionForm
+      title={`Run ${name} now`}
+      explanation="Starts a run besides the schedule."
+      submit="Run now"
+      run={() => actOn(id, "run")}
+      close={close}
+    />
+  );
+}
+
+function PauseSchedule({ service: { id, name }, close }: ActionProps): JSX.Element {
+  const { value, problem } = useAnswer<Schedule>(`/skep/v1/schedules/${id}`, undefined);
+  if (value === undefined) return <Waiting problem={problem} />;
+  const next = value.NextRun === undefined ? 0 : Date.parse(value.NextRun) - Date.now();
+  const soon = next > 0 ? ` The next one would be in ${formatDuration(next)}.` : "";
+  return (
+    <ActionForm
+      title={`Schedule of ${name}`}
+      explanation={
+        value.Paused
+          ? "The job follows its schedule again, from the next run on."
+          : `Starts no runs until the schedule is resumed.${soon}`
+      }
+      submit={value.Paused ? "Resume" : "Pause"}
+      run={() => actOn(id, value.Paused ? "resume-schedule" : "pause-schedule")}
+      close={close}
+    />
+  );
+}
+
+function Waiting({ problem }: { readonly problem: string | undefined }): JSX.Element {
+  return <p class={problem === undefined ? "muted" : "problem"}>{problem ?? "Loading…"}</p>;
+}
+
+function focus(field: HTMLElement | null): void {
+  field?.focus();
+}

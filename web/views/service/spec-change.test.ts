@@ -1,0 +1,79 @@
+import { expect, test } from "vitest";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  explainReplacement,
+  explainScale,
+  templateOf,
+  withReplicas,
+  withTemplate,
+} from "./spec-change.ts";
+
+const web: ServiceSpec = {
+  Name: "web",
+  TaskTemplate: { ContainerSpec: { Image: "nginx:1.27@sha256:0", User: "www" }, ForceUpdate: 2 },
+  Mode: { Replicated: { Replicas: 3 } },
+};
+
+test("changes the image and the environment, and nothing else", () => {
+  const before = templateOf(web);
+  expect(withTemplate(web, before)).toEqual(web);
+  const change = { image: " docker.io/library/nginx ", environment: "A=1\n\nB=x y\n" };
+  expect(withTemplate(web, change).TaskTemplate).toEqual({
+    ContainerSpec: { Image: "nginx:latest", User: "www", Env: ["A=1", "B=x y"] },
+    ForceUpdate: 2,
+  });
+});
+
+test("a new tag drops the old image's digest, and keeps a new one", () => {
+  const imageAfter = (image: string): string =>
+    templateOf(withTemplate(web, { image, environment: "" })).image;
+  expect(imageAfter("nginx:1.28@sha256:0")).toBe("nginx:1.28");
+  expect(imageAfter("nginx:1.28@sha256:1")).toBe("nginx:1.28@sha256:1");
+});
+
+test("scales services and jobs", () => {
+  expect(withReplicas(web, 5)).toEqual({ ...web, Mode: { Replicated: { Replicas: 5 } } });
+  const job = { Mode: { ReplicatedJob: { MaxConcurrent: 2, TotalCompletions: 4 } } };
+  const scaled = { ReplicatedJob: { MaxConcurrent: 2, TotalCompletions: 6 } };
+  expect(withReplicas(job, 6).Mode).toEqual(scaled);
+});
+
+test.each([
+  [3, 5, "Starts 2 more tasks."],
+  [3, 4, "Starts 1 more task."],
+  [3, 1, "Stops 2 tasks of 3."],
+  [3, 0, "Stops all 3 tasks."],
+  [3, 3, "There are 3 replicas already."],
+])("from %i to %i: %s", (from, to, words) => {
+  expect(explainScale(from, to)).toBe(words);
+});
+
+test.each<[Partial<ServiceSpec>, string]>([
+  [
+    {},
+    "Replaces 4 tasks, 1 at a time. Old tasks stop first. If a new task fails, the update pauses.",
+  ],
+  [
+    {
+      UpdateConfig: {
+        Parallelism: 2,
+        Delay: 10e9,
+        Order: "start-first",
+        FailureAction: "rollback",
+      },
+      Labels: { "skep.update.canary": "10%", "skep.update.canary.wait": "10m" },
+    },
+    "Replaces 4 tasks, 2 at a time, 10 s apart. New tasks start before old ones stop. " +
+      "10% get it first, as a canary; the others wait until it has run well for 10m. " +
+      "If a new task fails, all go back to the version before.",
+  ],
+  [
+    { UpdateConfig: { FailureAction: "continue" }, Labels: { "skep.update.canary": "1" } },
+    "Replaces 4 tasks, at once. Old tasks stop first. One task gets it first, as a canary; " +
+      "the others wait until you promote it. If a new task fails, the update goes on.",
+  ],
+  [{ Mode: { ReplicatedJob: {} } }, "Runs the job again."],
+  [{ Mode: { GlobalJob: {} }, Labels: { "skep.cron": "@daily" } }, "The next run uses it."],
+])("%j: %s", (fields, words) => {
+  expect(explainReplacement({ ...web, ...fields }, 4)).toBe(words);
+});

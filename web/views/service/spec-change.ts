@@ -1,0 +1,99 @@
+/** Changes of a service's spec, and what they will do, in words. */
+
+import { taggedImage } from "../../../shared/domain/image-name.ts";
+import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
+import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { formatCount, formatDuration } from "../../format.ts";
+
+export interface TemplateChange {
+  readonly image: string;
+  /** `KEY=VALUE` a line. */
+  readonly environment: string;
+}
+
+export function templateOf({ TaskTemplate: template }: ServiceSpec): TemplateChange {
+  const { Image: image = "", Env: environment } = template?.ContainerSpec ?? {};
+  return { image, environment: (environment ?? []).join("\n") };
+}
+
+export function withTemplate(spec: ServiceSpec, change: TemplateChange): ServiceSpec {
+  const { TaskTemplate: template } = spec;
+  const before = templateOf(spec);
+  const image = change.image.trim();
+  const Env = change.environment.split("\n").filter((line) => line.trim() !== "");
+  const ContainerSpec = {
+    ...template?.ContainerSpec,
+    // An unchanged text keeps its digest, and the absence of a list.
+    ...(image !== before.image && { Image: newImage(image, before.image) }),
+    ...(Env.join("\n") !== before.environment && { Env }),
+  };
+  return { ...spec, TaskTemplate: { ...template, ContainerSpec } };
+}
+
+/** Whoever edits the tag and leaves the old digest behind it means the new tag. */
+function newImage(image: string, before: string): string {
+  const [name = "", digest] = image.split("@");
+  return taggedImage(digest === before.split("@")[1] ? name : image);
+}
+
+export function withReplicas(spec: ServiceSpec, replicas: number): ServiceSpec {
+  const { ReplicatedJob: job, Replicated: replicated } = spec.Mode ?? {};
+  return job === undefined
+    ? { ...spec, Mode: { Replicated: { ...replicated, Replicas: replicas } } }
+    : { ...spec, Mode: { ReplicatedJob: { ...job, TotalCompletions: replicas } } };
+}
+
+export function explainScale(from: number, to: number): string {
+  if (to === from) return `There are ${formatCount(from, "replica")} already.`;
+  if (to === 0) return `Stops all ${from === 1 ? "tasks" : formatCount(from, "task")}.`;
+  return to > from
+    ? `Starts ${formatCount(to - from, "more task", "more tasks")}.`
+    : `Stops ${formatCount(from - to, "task")} of ${from}.`;
+}
+
+const NANOS_A_MS = 1e6;
+const ON_FAILURE = {
+  pause: "the update pauses",
+  continue: "the update goes on",
+  rollback: "all go back to the version before",
+};
+
+/** How the tasks are replaced when the task template changes. */
+export function explainReplacement(spec: ServiceSpec, tasks: number): string {
+  const {
+    Mode: mode,
+    Labels: labels = {},
+    UpdateConfig: rules = DEFAULTS.service.UpdateConfig,
+  } = spec;
+  if (mode?.ReplicatedJob !== undefined || mode?.GlobalJob !== undefined)
+    return labels["skep.cron"] === undefined ? "Runs the job again." : "The next run uses it.";
+  const {
+    Parallelism: atOnce,
+    Delay: delay = 0,
+    Order: order,
+    FailureAction: action,
+  } = { ...DEFAULTS.update, ...rules };
+  const isAll = atOnce === 0 || atOnce >= tasks;
+  const steps = isAll ? "at once" : `${atOnce} at a time`;
+  const pause = delay > 0 && !isAll ? `, ${formatDuration(delay / NANOS_A_MS)} apart` : "";
+  // Only the managers know the cluster's policy for volumes.
+  const exception = mountsLocalVolume(spec) ? ", unless their volume allows only one writer" : "";
+  const turn =
+    order === "start-first"
+      ? `New tasks start before old ones stop${exception}.`
+      : "Old tasks stop first.";
+  const failure = `If a new task fails, ${ON_FAILURE[action]}.`;
+  const canary = canaryOf(labels);
+  return [`Replaces ${formatCount(tasks, "task")}, ${steps}${pause}.`, turn, canary, failure]
+    .filter(Boolean)
+    .join(" ");
+}
+
+function canaryOf(labels: Readonly<Record<string, string>>): string {
+  const size = labels["skep.update.canary"];
+  if (size === undefined) return "";
+  const wait = labels["skep.update.canary.wait"];
+  const first = size === "1" ? "One task gets" : `${size}${size.endsWith("%") ? "" : " tasks"} get`;
+  const then = wait === undefined ? "until you promote it" : `until it has run well for ${wait}`;
+  return `${first} it first, as a canary; the others wait ${then}.`;
+}

@@ -1,0 +1,65 @@
+/** The record of the shown hour, day or week. */
+import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { Timeline } from "../../../shared/live/protocol.ts";
+import { moment, setParams } from "../../address-client.ts";
+import { api, session } from "../../api-client.ts";
+import { connection, now, recentEvents } from "../../cluster.ts";
+import { momentAfter, type Range, type Window, windowOf, withNewEvents } from "./window.ts";
+
+/** The longest that anybody chose; a moment of the past may need a longer one. */
+export const range: Signal<Range> = signal("hour");
+
+/** A string, because a new object each second would wake every reader. */
+const windowKey = computed(() => JSON.stringify(windowOf(range.value, now.value, moment.value)));
+export const shownWindow: ReadonlySignal<Window> = computed(
+  () => JSON.parse(windowKey.value) as Window,
+);
+
+interface Fetched {
+  readonly window: Window;
+  readonly timeline: Timeline;
+}
+const fetched: Signal<Fetched | undefined> = signal(undefined);
+/** Why there is no timeline, in the API's words. */
+export const timelineProblem: Signal<string | undefined> = signal(undefined);
+
+export const timeline: ReadonlySignal<Timeline | undefined> = computed(() => {
+  if (fetched.value === undefined) return undefined;
+  return withNewEvents(fetched.value.timeline, fetched.value.window, recentEvents.value);
+});
+
+const isLost = computed(() => connection.value.kind === "lost");
+const hasClock = computed(() => now.value > 0);
+
+export function followTimeline(): void {
+  effect(() => {
+    const window = shownWindow.value;
+    // Fetched again when the connection is back.
+    if (session.value === undefined || isLost.value || !hasClock.value) return;
+    const until = new AbortController();
+    void fetchTimeline(window, until.signal);
+    return () => until.abort();
+  });
+}
+
+async function fetchTimeline(window: Window, signal: AbortSignal): Promise<void> {
+  const { fromMs, toMs, buckets } = window;
+  const path = `/skep/v1/live/timeline?from=${fromMs}&to=${toMs}&buckets=${buckets}`;
+  try {
+    const timeline = await api<Timeline>("GET", path, { signal });
+    fetched.value = { window, timeline };
+    timelineProblem.value = undefined;
+  } catch (error) {
+    if (!signal.aborted) timelineProblem.value = String((error as Error).message);
+  }
+}
+
+/** Shows the cluster as it was when the event before or after the shown moment happened. */
+export function stepToEvent(step: -1 | 1): void {
+  const events = timeline.peek()?.events ?? [];
+  const at = moment.peek() ?? Number.POSITIVE_INFINITY;
+  const moments = events.map(momentAfter);
+  const next = step < 0 ? moments.findLast((one) => one < at) : moments.find((one) => one > at);
+  if (next !== undefined) setParams({ at: String(next) });
+  else if (step > 0) setParams({ at: undefined });
+}

@@ -1,0 +1,67 @@
+import { expect, test } from "vitest";
+import type { Timeline, TimelineEvent } from "../../../shared/live/protocol.ts";
+import { bucketOf, gapsIn, positionOf, windowOf, withNewEvents } from "./window.ts";
+
+const HOUR = 3_600_000;
+const now = 1000 * HOUR + 12_345;
+const hour = windowOf("hour", now, undefined);
+
+test("a window ends at now, rounded up", () => {
+  expect(hour).toEqual({
+    range: "hour",
+    fromMs: 999 * HOUR + 30_000,
+    toMs: 1000 * HOUR + 30_000,
+    buckets: 120,
+  });
+});
+
+test.each([
+  [0.5, "hour"],
+  [2, "day"],
+  [30, "week"],
+  [500, "week"],
+])("a moment %d hours ago is shown within a %s", (hours, range) => {
+  expect(windowOf("hour", now, now - hours * HOUR).range).toBe(range);
+});
+
+test("positions stay within the window", () => {
+  expect(positionOf(hour, hour.fromMs + HOUR / 2)).toBe(0.5);
+  expect(positionOf(hour, 0)).toBe(0);
+  expect(bucketOf(hour, hour.toMs)).toBe(119);
+});
+
+const event = (id: string, atMs: number): TimelineEvent => ({ id, atMs, kind: "deploy", text: id });
+const none = new Array<number>(hour.buckets).fill(0);
+const timeline: Timeline = {
+  recordedFromMs: hour.fromMs,
+  gaps: [],
+  counts: { deploy: none.with(60, 1), failure: none, health: none, node: none, election: none },
+  events: [event("a", hour.fromMs + HOUR / 2)],
+};
+
+test("adds new events once, and skips known ones", () => {
+  const added = [event("old", hour.fromMs), event("a", hour.fromMs + HOUR / 2), event("b", now)];
+  const next = withNewEvents(timeline, hour, added);
+  expect(next.events.map(({ id }) => id)).toEqual(["a", "b"]);
+  expect(next.counts.deploy.reduce((a, b) => a + b)).toBe(2);
+  expect(next.counts.deploy[119]).toBe(1);
+});
+
+test("a later event replaces the one with its id, and counts what it adds", () => {
+  const again = { ...event("a", hour.fromMs + HOUR / 2), text: "a, and 2 more", count: 3 };
+  const next = withNewEvents(timeline, hour, [again]);
+  expect(next.events).toEqual([again]);
+  expect(next.counts.deploy[60]).toBe(3);
+});
+
+test("what was not recorded is a gap, as is the time before the record", () => {
+  const from = hour.fromMs + HOUR / 4;
+  const gaps = [
+    [from + HOUR / 4, from + HOUR / 2],
+    [0, 1],
+  ] as const;
+  expect(gapsIn({ ...timeline, recordedFromMs: from, gaps }, hour)).toEqual([
+    [0, 0.25],
+    [0.5, 0.75],
+  ]);
+});

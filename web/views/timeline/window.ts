@@ -1,0 +1,86 @@
+/** Which part of the record the timeline shows, and what is in it. */
+import type { Instant } from "../../../shared/clock.ts";
+import type { Timeline, TimelineEvent, TimelineKind } from "../../../shared/live/protocol.ts";
+
+export const RANGES = ["hour", "day", "week"] as const;
+export type Range = (typeof RANGES)[number];
+
+const HOUR_MS = 3_600_000;
+const SIZES: Readonly<Record<Range, { readonly bucketMs: number; readonly buckets: number }>> = {
+  hour: { bucketMs: 30_000, buckets: 120 },
+  day: { bucketMs: HOUR_MS / 6, buckets: 144 },
+  week: { bucketMs: HOUR_MS, buckets: 168 },
+};
+
+export interface Window {
+  readonly range: Range;
+  readonly fromMs: Instant;
+  readonly toMs: Instant;
+  readonly buckets: number;
+}
+
+/**
+ * Ends at now, rounded up, so that parts don't shift under the pointer.
+ * @param at a moment that has to be in it, where the record goes back that far
+ */
+export function windowOf(wanted: Range, now: Instant, at: Instant | undefined): Window {
+  const reaches = (range: Range): boolean => {
+    const { bucketMs, buckets } = SIZES[range];
+    return at === undefined || now - at < bucketMs * (buckets - 1);
+  };
+  const range = RANGES.slice(RANGES.indexOf(wanted)).find(reaches) ?? "week";
+  const { bucketMs, buckets } = SIZES[range];
+  const toMs = Math.ceil(now / bucketMs) * bucketMs;
+  return { range, fromMs: toMs - bucketMs * buckets, toMs, buckets };
+}
+
+/** The record puts changes within 200 ms together, under the time of the last. */
+const GROUPED_MS = 200;
+
+/** When the cluster can be seen with what the event tells. */
+export function momentAfter({ atMs }: TimelineEvent): Instant {
+  return atMs + GROUPED_MS;
+}
+
+/** From 0 at the window's start to 1 at its end. */
+export function positionOf({ fromMs, toMs }: Window, at: Instant): number {
+  return Math.min(1, Math.max(0, (at - fromMs) / (toMs - fromMs)));
+}
+
+export function bucketOf(window: Window, at: Instant): number {
+  return Math.min(window.buckets - 1, Math.floor(positionOf(window, at) * window.buckets));
+}
+
+/** Adds what happened since the timeline was fetched. An event with a known id replaces it. */
+export function withNewEvents(
+  timeline: Timeline,
+  window: Window,
+  added: readonly TimelineEvent[],
+): Timeline {
+  const oldest = timeline.events[0]?.atMs ?? window.fromMs;
+  const events = new Map(timeline.events.map((event) => [event.id, event]));
+  const counts = Object.fromEntries(
+    Object.entries(timeline.counts).map(([kind, count]) => [kind, [...count]]),
+  ) as Record<TimelineKind, number[]>;
+  for (const event of added) {
+    const { id, kind, atMs, count = 1 } = event;
+    // Older ones are counted already, but may not be among the newest that were listed.
+    if (atMs < oldest) continue;
+    const bucket = bucketOf(window, atMs);
+    const known = events.get(id);
+    const added = count - (known === undefined ? 0 : (known.count ?? 1));
+    counts[kind][bucket] = (counts[kind][bucket] ?? 0) + added;
+    events.set(id, event);
+  }
+  return { ...timeline, counts, events: [...events.values()].sort((a, b) => a.atMs - b.atMs) };
+}
+
+/** Parts of the window without a record, as positions. */
+export function gapsIn(
+  { recordedFromMs, gaps }: Timeline,
+  window: Window,
+): readonly (readonly [start: number, end: number])[] {
+  return [[0, recordedFromMs] as const, ...gaps]
+    .map(([from, to]) => [positionOf(window, from), positionOf(window, to)] as const)
+    .filter(([start, end]) => end > start);
+}

@@ -1,0 +1,170 @@
+/** Usage over time: of the cluster, or of the node or service that is chosen in the table. */
+import { useSignal } from "@preact/signals";
+import type { ComponentType, JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { UsageChart } from "../../../shared/live/protocol.ts";
+import { address, moment, setParams } from "../../address-client.ts";
+import { api } from "../../api-client.ts";
+import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
+import { formatBytes, formatCores } from "../../format.ts";
+import { describeLine, type PointedLine, type Quantity } from "./chart-data.ts";
+import { type ChartSubject, partName, subjectQuery } from "./chart-subject.ts";
+import type { LineChartProps } from "./line-chart.tsx";
+
+const HOUR = 3_600_000;
+const RANGES = {
+  "15 minutes": HOUR / 4,
+  "1 hour": HOUR,
+  "6 hours": 6 * HOUR,
+  "1 day": 24 * HOUR,
+  "1 week": 7 * 24 * HOUR,
+};
+type Range = keyof typeof RANGES;
+const POINTS = 240;
+const QUANTITIES = { cpu: "CPU", memoryBytes: "Memory" } as const;
+const FORMATS = {
+  cpu: (value: number) => `${formatCores(value)} cores`,
+  memoryBytes: formatBytes,
+};
+
+export function UsageHistory(): JSX.Element {
+  const range = useSignal<Range>("1 hour");
+  const subject = subjectOf(address.value.params);
+  const part = partName(subject);
+  const answer = useChart(subject, RANGES[range.value]);
+  return (
+    <section class="stack" aria-label="Over time">
+      <div class="row">
+        <h2 class="grow">{subject.id === "" ? "The whole cluster" : nameOf(subject.id)}</h2>
+        {part !== undefined && (
+          <label class="row switch">
+            <input
+              type="checkbox"
+              checked={subject.isSplit}
+              onChange={() => setParams({ each: subject.isSplit ? undefined : "1" })}
+            />
+            Each {part}
+          </label>
+        )}
+        <select
+          aria-label="Range"
+          value={range.value}
+          onChange={({ currentTarget }) => {
+            range.value = currentTarget.value as Range;
+          }}
+        >
+          {Object.keys(RANGES).map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+        {subject.id !== "" && (
+          <button type="button" onClick={() => setParams({ of: undefined })}>
+            Whole cluster
+          </button>
+        )}
+      </div>
+      {answer.problem !== undefined && <p class="problem">{answer.problem}</p>}
+      <Charts chart={answer.chart} />
+    </section>
+  );
+}
+
+function Charts({ chart }: { readonly chart: UsageChart | undefined }): JSX.Element {
+  const Chart = useLineChart();
+  const pointed = {
+    cpu: useSignal<PointedLine | undefined>(undefined),
+    memoryBytes: useSignal<PointedLine | undefined>(undefined),
+  };
+  const names = (chart?.lines ?? []).map(({ id }) => nameOf(id));
+  return (
+    <div class="charts">
+      {(Object.keys(QUANTITIES) as Quantity[]).map((quantity) => (
+        <figure key={quantity}>
+          <figcaption>
+            {QUANTITIES[quantity]}{" "}
+            <span class="muted">
+              {chart !== undefined && captionOf(chart, quantity, pointed[quantity].value)}
+            </span>
+          </figcaption>
+          {Chart !== undefined && chart !== undefined && (
+            <Chart
+              chart={chart}
+              quantity={quantity}
+              names={names}
+              format={quantity === "cpu" ? formatCores : formatBytes}
+              point={(line) => {
+                pointed[quantity].value = line;
+              }}
+              choose={(at) => setParams({ at: String(at) })}
+            />
+          )}
+        </figure>
+      ))}
+    </div>
+  );
+}
+
+function captionOf(
+  chart: UsageChart,
+  quantity: Quantity,
+  pointed: PointedLine | undefined,
+): string {
+  const format = FORMATS[quantity];
+  if (pointed !== undefined) return `${nameOf(pointed.id)}: ${format(pointed.value)}`;
+  const [first] = chart.lines;
+  const name = chart.lines.length > 1 ? `highest: ${nameOf(first?.id ?? "")}, ` : "";
+  return `${name}${describeLine(first, quantity, format)}`;
+}
+
+function subjectOf(params: Readonly<Record<string, string>>): ChartSubject {
+  const { of: id = "", each, by } = params;
+  const own = services.get(id) === undefined ? "node" : "service";
+  return {
+    kind: id === "" ? "cluster" : own,
+    id,
+    isSplit: each !== undefined,
+    by: by === "services" ? "service" : "node",
+  };
+}
+
+function nameOf(id: string): string {
+  const task = tasks.peek(id);
+  if (task !== undefined) return taskName(task);
+  return (nodes.get(id) ?? services.get(id))?.name ?? (id || "Cluster");
+}
+
+interface ChartAnswer {
+  readonly chart?: UsageChart;
+  readonly problem?: string;
+}
+
+/** Asks again when a new point would show. */
+function useChart(subject: ChartSubject, rangeMs: number): ChartAnswer {
+  const [answer, setAnswer] = useState<ChartAnswer>({});
+  const stepMs = rangeMs / POINTS;
+  const until = moment.value ?? Math.ceil(shownAt.value / stepMs) * stepMs;
+  const range = `from=${Math.round(until - rangeMs)}&to=${Math.round(until)}&points=${POINTS}`;
+  const path = `/skep/v1/live/usage?${range}&${subjectQuery(subject)}`;
+  // Without the state, an id could be a node's or a service's.
+  const isLoaded = nodes.ids.value.length > 0;
+  useEffect(() => {
+    if (!isLoaded) return;
+    const stop = new AbortController();
+    api<UsageChart>("GET", path, { signal: stop.signal }).then(
+      (chart) => setAnswer({ chart }),
+      (error: Error) => {
+        if (!stop.signal.aborted) setAnswer({ problem: error.message });
+      },
+    );
+    return () => stop.abort();
+  }, [path, isLoaded]);
+  return answer;
+}
+
+function useLineChart(): ComponentType<LineChartProps> | undefined {
+  const [Chart, setChart] = useState<ComponentType<LineChartProps>>();
+  useEffect(() => {
+    void import("./line-chart.tsx").then(({ LineChart }) => setChart(() => LineChart));
+  }, []);
+  return Chart;
+}

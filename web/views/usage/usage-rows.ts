@@ -1,0 +1,198 @@
+/** What nodes and services use, have reserved and may use at most; in cores and bytes. */
+import { isTerminal } from "../../../shared/domain/task-state.ts";
+import type { LiveNode, LiveService, LiveTask, Usage } from "../../../shared/live/protocol.ts";
+
+const COLUMNS = [
+  "name",
+  "tasks",
+  "cpu",
+  "cpu-reserved",
+  "cpu-limit",
+  "memory",
+  "memory-reserved",
+  "memory-limit",
+] as const;
+export type Column = (typeof COLUMNS)[number];
+
+export interface Amounts {
+  /** Undefined until the first sample. */
+  readonly used: number | undefined;
+  readonly reserved: number;
+  /** What the tasks may use together; undefined if one of them has no limit. */
+  readonly limit: number | undefined;
+  /** Of a node: what it has. */
+  readonly capacity?: number;
+}
+
+export interface UsageRow {
+  readonly id: string;
+  readonly name: string;
+  readonly tasks: number;
+  readonly cpu: Amounts;
+  readonly memory: Amounts;
+}
+
+type Measure = (id: string) => Usage | undefined;
+
+export function nodeRows(
+  nodes: readonly LiveNode[],
+  services: ReadonlyMap<string, LiveService>,
+  tasks: readonly LiveTask[],
+  usageOf: Measure,
+): readonly UsageRow[] {
+  const byNode = activeBy("node", tasks);
+  return nodes.map(({ id, name, cpus, memoryBytes }) => {
+    const own = byNode.get(id) ?? [];
+    const owners = own.flatMap((task) => services.get(task.service) ?? []);
+    const row = rowOf({ id, name }, own.length, owners, usageOf(id));
+    return {
+      ...row,
+      cpu: { ...row.cpu, capacity: cpus },
+      memory: { ...row.memory, capacity: memoryBytes },
+    };
+  });
+}
+
+export function serviceRows(
+  services: readonly LiveService[],
+  tasks: readonly LiveTask[],
+  usageOf: Measure,
+): readonly UsageRow[] {
+  const byService = activeBy("service", tasks);
+  return services.map((service) => {
+    const count = byService.get(service.id)?.length ?? 0;
+    return rowOf(service, count, new Array<LiveService>(count).fill(service), usageOf(service.id));
+  });
+}
+
+/** A task of `GET /skep/v1/top?by=task`. */
+export interface TopTask {
+  /** `web.1`, or `web.NODE_ID` */
+  readonly Name: string;
+  readonly Service?: string;
+  readonly Cpu: number;
+  readonly MemoryBytes: number;
+}
+
+export function taskRows(
+  top: readonly TopTask[],
+  services: readonly LiveService[],
+  nodes: readonly LiveNode[],
+): readonly UsageRow[] {
+  const byName = new Map(services.map((service) => [service.name, service]));
+  const hosts = new Map(nodes.map((node) => [node.id, node.name]));
+  return top.map(({ Name, Service: owner = "", Cpu: cpu, MemoryBytes: memory }) => {
+    const service = byName.get(owner);
+    const slot = Name.slice(owner.length + 1);
+    const name = `${owner}.${hosts.get(slot) ?? slot}`;
+    return rowOf({ id: name, name }, 1, service === undefined ? [] : [service], [cpu, memory]);
+  });
+}
+
+function activeBy(
+  key: "node" | "service",
+  tasks: readonly LiveTask[],
+): ReadonlyMap<string, readonly LiveTask[]> {
+  const groups = new Map<string, LiveTask[]>();
+  for (const task of tasks) {
+    if (isTerminal(task.state) || task.node === "") continue;
+    const group = groups.get(task[key]);
+    if (group === undefined) groups.set(task[key], [task]);
+    else group.push(task);
+  }
+  return groups;
+}
+
+/** @param owners the service of each task */
+function rowOf(
+  { id, name }: { readonly id: string; readonly name: string },
+  tasks: number,
+  owners: readonly LiveService[],
+  usage: Usage | undefined,
+): UsageRow {
+  const [cpu, memory] = usage ?? [];
+  return {
+    id,
+    name,
+    tasks,
+    cpu: {
+      used: cpu,
+      reserved: sum(owners.map(({ reservedCpus }) => reservedCpus)),
+      limit: limitOf(owners.map(({ limitCpus }) => limitCpus)),
+    },
+    memory: {
+      used: memory,
+      reserved: sum(owners.map(({ reservedBytes }) => reservedBytes)),
+      limit: limitOf(owners.map(({ limitBytes }) => limitBytes)),
+    },
+  };
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+function limitOf(limits: readonly number[]): number | undefined {
+  return limits.length === 0 || limits.includes(0) ? undefined : sum(limits);
+}
+
+const NEAR = 0.9;
+
+/** Whether what is used comes near to what there is, or may be. */
+export function isNearLimit({ used, limit, capacity }: Amounts): boolean {
+  const most = capacity ?? limit;
+  return used !== undefined && most !== undefined && used > most * NEAR;
+}
+
+/** The tasks may use more than the node has: then it slows them down, or ends some. */
+export function isOvercommitted({ reserved, limit, capacity }: Amounts): boolean {
+  return capacity !== undefined && (reserved > capacity || (limit ?? 0) > capacity);
+}
+
+export interface Order {
+  readonly column: Column;
+  readonly isDescending: boolean;
+}
+
+/** Like `cpu`, or `-cpu` with the highest first. */
+export function parseOrder(text: string | undefined): Order {
+  const isDescending = text?.startsWith("-") ?? true;
+  const name = text?.replace(/^-/, "");
+  return { column: COLUMNS.find((column) => column === name) ?? "cpu", isDescending };
+}
+
+export function sortRows(
+  rows: readonly UsageRow[],
+  { column, isDescending }: Order,
+): readonly UsageRow[] {
+  const direction = isDescending ? -1 : 1;
+  return rows.toSorted((a, b) => {
+    const [x, y] = [valueIn(a, column), valueIn(b, column)];
+    if (x === y) return a.name < b.name ? -1 : 1;
+    // What is not known comes last in both directions.
+    if (x === undefined) return 1;
+    if (y === undefined) return -1;
+    return x < y ? -direction : direction;
+  });
+}
+
+function valueIn(row: UsageRow, column: Column): number | string | undefined {
+  switch (column) {
+    case "name":
+      return row.name;
+    case "tasks":
+      return row.tasks;
+    case "cpu":
+      return row.cpu.used;
+    case "cpu-reserved":
+      return row.cpu.reserved;
+    case "cpu-limit":
+      return row.cpu.limit;
+    case "memory":
+      return row.memory.used;
+    case "memory-reserved":
+      return row.memory.reserved;
+    case "memory-limit":
+      return row.memory.limit;
+  }
+}
