@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { silentLogger } from "../shared/logger.ts";
-import { parseAddr } from "./listen-driver.ts";
+import { parseAddr } from "./http/listen-driver.ts";
 import { serveMetrics } from "./metrics-server.ts";
 import type { LocalNodeStatus } from "./node/lifecycle.ts";
 

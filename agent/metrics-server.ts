@@ -15,10 +15,10 @@ import type { AddressInfo } from "node:net";
 import { ClusterError, messageOf } from "../shared/errors.ts";
 import type { Logger } from "../shared/logger.ts";
 import { mergeExpositions } from "../shared/metrics.ts";
-import { limitConnections } from "./connection-limit-driver.ts";
 import { createPageGuard, type PageGuard } from "./engine-proxy/adapters/page-guard.ts";
 import { refusalOfSwarmRoute } from "./engine-proxy/swarm-info.ts";
-import { parseAddr } from "./listen-driver.ts";
+import { limitConnections } from "./http/connection-limit-driver.ts";
+import { parseAddr } from "./http/listen-driver.ts";
 import type { NodeLife } from "./node/lifecycle.ts";
 
 export interface MetricsServiceOptions {

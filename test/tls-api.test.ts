@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ConnectionOptions } from "node:tls";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { parseConfig } from "../agent/config.ts";
+import { parseConfig } from "../agent/config/config.ts";
 import { listenAll } from "../agent/host-driver.ts";
 import { ApiClient, targetFrom } from "../cli/api-client.ts";
 import { createRoot } from "../shared/node/pki.ts";

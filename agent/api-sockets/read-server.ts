@@ -15,7 +15,7 @@ import {
 import { readRefusal } from "../../shared/domain/api-access.ts";
 import { asClusterError } from "../../shared/errors.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
-import { HTTP_LIMITS, sendJson, sendRefusal, sendText } from "../engine-proxy/adapters/http.ts";
+import { HTTP_LIMITS, sendJson, sendRefusal, sendText } from "../http/messages-driver.ts";
 import type { ManagerReads } from "./manager-reads-driver.ts";
 
 export interface ReadServerOptions {

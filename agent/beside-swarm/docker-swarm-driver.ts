@@ -3,11 +3,11 @@ import { basename } from "node:path";
 import type { DockerSwarm } from "../../shared/network/beside-swarm.ts";
 import { readFileIfAny } from "../../shared/node/atomic-file.ts";
 import { hostNetworks } from "../../shared/node/host-networks.ts";
-import type { SkepdConfig } from "../config-schema.ts";
+import type { SkepdConfig } from "../config/config-schema.ts";
+import { EngineClient } from "../engine/client-driver.ts";
 import { NetCommands } from "../network/kernel/commands-driver.ts";
 import type { LinkView, RouteView } from "../network/kernel/links.ts";
 import type { EntryOptions } from "../node/entry-driver.ts";
-import { EngineClient } from "../runtime/docker/adapters/engine-client.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import {
   dockerSwarmOf,

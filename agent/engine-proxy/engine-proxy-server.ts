@@ -16,6 +16,19 @@ import { ClusterError } from "../../shared/errors.ts";
 import { liveSocketOf } from "../../shared/live/live-socket.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { endToEnd, forward } from "../http/forward-driver.ts";
+import {
+  HTTP_LIMITS,
+  hasBody,
+  keepBody,
+  readBody,
+  readDocument,
+  sendJson,
+  sendRefusal,
+} from "../http/messages-driver.ts";
+import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
+import { describeFailure, forwardUpgrade } from "../http/upgrade-driver.ts";
+import { Upstream } from "../http/upstream-driver.ts";
 import { answerAttachedCall } from "./adapters/attached-calls.ts";
 import {
   announce,
@@ -28,16 +41,6 @@ import {
   type ProxyParts,
   toManager,
 } from "./adapters/exchange.ts";
-import { endToEnd, forward } from "./adapters/forward.ts";
-import {
-  HTTP_LIMITS,
-  hasBody,
-  keepBody,
-  readBody,
-  readDocument,
-  sendJson,
-  sendRefusal,
-} from "./adapters/http.ts";
 import { answerImageCall, writeService } from "./adapters/image-calls.ts";
 import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/joint-calls.ts";
 import { toLiveState } from "./adapters/live-state.ts";
@@ -49,9 +52,6 @@ import { createPageGuard } from "./adapters/page-guard.ts";
 import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { type Narrow, narrowTo } from "./adapters/task-container.ts";
-import { describeFailure, forwardUpgrade } from "./adapters/upgrade.ts";
-import { readUpgradeBody } from "./adapters/upgrade-body.ts";
-import { Upstream } from "./adapters/upstream.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
   concernsSwarm,

@@ -14,7 +14,7 @@ import {
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import { findPoolProblem } from "../address-pools.ts";
+import { findPoolProblem } from "../config/address-pools.ts";
 import type {
   InitRequest,
   ReconnectRequest,

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readUpgradeBody } from "./adapters/upgrade-body.ts";
+import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
 import { engine } from "./testing/answers.ts";
 import { type ProxyForTest, proxyForTest } from "./testing/fakes.ts";
 

@@ -7,7 +7,7 @@ import type { Logger } from "../../shared/logger.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import type { Rng } from "../../shared/rng.ts";
-import { Upstream } from "../engine-proxy/adapters/upstream.ts";
+import { Upstream } from "../http/upstream-driver.ts";
 import type { ManagerAddr } from "../node/lifecycle.ts";
 
 export interface ClusterContentOptions {

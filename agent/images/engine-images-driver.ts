@@ -1,8 +1,8 @@
 /** Pushes the images of this node's engine for other nodes, and removes those that they gave it. */
 import { ClusterError } from "../../shared/errors.ts";
 import type { Digest } from "../../shared/ids.ts";
-import { type EngineClient, jsonLines } from "../runtime/docker/adapters/engine-client.ts";
-import { imagePath, parseImageReference } from "../runtime/docker/image-reference.ts";
+import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
+import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import { isOwn, pushRepository } from "./image-names.ts";
 import type { Registry } from "./registry-server.ts";
 

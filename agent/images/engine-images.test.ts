@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import type { EngineClient } from "../runtime/docker/adapters/engine-client.ts";
+import type { EngineClient } from "../engine/client-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";
 import type { Registry } from "./registry-server.ts";
 

@@ -1,6 +1,6 @@
 /** Names of the images that a node's engine takes from its own skepd. */
 import type { Digest } from "../../shared/ids.ts";
-import { parseImageReference } from "../runtime/docker/image-reference.ts";
+import { parseImageReference } from "../engine/image-reference.ts";
 
 /** Engines trust registries on loopback without TLS. */
 const HOST = "127.0.0.1";

@@ -17,8 +17,8 @@ import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import { type Content, ContentStore, imagesIn } from "../../shared/node/images/content-store.ts";
 import { Slots } from "../../shared/node/slots.ts";
-import type { EngineClient } from "../runtime/docker/adapters/engine-client.ts";
-import { parseImageReference } from "../runtime/docker/image-reference.ts";
+import type { EngineClient } from "../engine/client-driver.ts";
+import { parseImageReference } from "../engine/image-reference.ts";
 import type { ClusterImageSource } from "../runtime/docker/pull-driver.ts";
 import type { ClusterContent } from "./cluster-content-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";

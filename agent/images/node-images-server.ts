@@ -7,7 +7,7 @@ import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
-import { readDocument, sendJson } from "../engine-proxy/adapters/http.ts";
+import { readDocument, sendJson } from "../http/messages-driver.ts";
 import type { Images } from "./images-driver.ts";
 import { ageOf, skewOf } from "./name-report.ts";
 

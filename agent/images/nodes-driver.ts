@@ -4,8 +4,8 @@ import type { NodeId } from "../../shared/ids.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { openNodeStream } from "../engine-proxy/adapters/node-stream.ts";
-import { Upstream } from "../engine-proxy/adapters/upstream.ts";
+import { openNodeStream } from "../http/node-stream-driver.ts";
+import { Upstream } from "../http/upstream-driver.ts";
 import type { NodeLife } from "../node/lifecycle.ts";
 import { contentOf } from "./cluster-content-driver.ts";
 

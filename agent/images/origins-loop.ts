@@ -7,8 +7,8 @@ import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
-import { type EngineClient, jsonLines } from "../runtime/docker/adapters/engine-client.ts";
-import { imagePath } from "../runtime/docker/image-reference.ts";
+import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
+import { imagePath } from "../engine/image-reference.ts";
 import type { NameReport } from "./name-report.ts";
 import {
   applySighting,

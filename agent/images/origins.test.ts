@@ -5,7 +5,7 @@ import { PassThrough, Readable } from "node:stream";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
-import type { EngineClient, EngineRequest } from "../runtime/docker/adapters/engine-client.ts";
+import type { EngineClient, EngineRequest } from "../engine/client-driver.ts";
 import { Origins } from "./origins-loop.ts";
 
 const ID = `sha256:${"1".repeat(64)}`;

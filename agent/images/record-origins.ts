@@ -4,7 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
-import { parseImageReference } from "../runtime/docker/image-reference.ts";
+import { parseImageReference } from "../engine/image-reference.ts";
 import { isPushName } from "./image-names.ts";
 import {
   isLocal,

@@ -20,8 +20,8 @@ import {
   startOf,
 } from "../../shared/node/images/content-server.ts";
 import type { Content, ContentStore, Upload } from "../../shared/node/images/content-store.ts";
-import { HTTP_LIMITS } from "../engine-proxy/adapters/http.ts";
-import { encodeAuth } from "../runtime/docker/adapters/engine-client.ts";
+import { encodeAuth } from "../engine/client-driver.ts";
+import { HTTP_LIMITS } from "../http/messages-driver.ts";
 
 export interface RegistryOptions {
   readonly store: ContentStore;

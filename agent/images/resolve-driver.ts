@@ -8,7 +8,7 @@ import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { parseImageReference } from "../runtime/docker/image-reference.ts";
+import { parseImageReference } from "../engine/image-reference.ts";
 import {
   type Candidate,
   chooseImage,

@@ -4,7 +4,7 @@ import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import { conform, list, object, refuse, show, string } from "../../shared/document.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import { isImageId, parseImageReference } from "../runtime/docker/image-reference.ts";
+import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import { HOST_IMAGE } from "../runtime/process/process-plan.ts";
 import { describe, toUse } from "./choose-image.ts";
 import { type Platform, platformsOf, type Resolution, wordOf } from "./resolution.ts";

@@ -1,6 +1,6 @@
 /** Chooses the node's network driver: the kernel's, the host's, or none. */
 import { join } from "node:path";
-import type { SkepdConfig } from "../config-schema.ts";
+import type { SkepdConfig } from "../config/config-schema.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { HostNetwork } from "./host/host-network-driver.ts";
 import { KernelNetwork, type KernelNetworkOptions } from "./kernel/kernel-network-driver.ts";

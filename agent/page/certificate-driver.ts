@@ -8,7 +8,7 @@ import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { createServerCertificate } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
-import { pemOf } from "../saved-text.ts";
+import { pemOf } from "../config/saved-text.ts";
 
 const DAY_MS = 86_400_000;
 const RENEW_BEFORE_MS = 30 * DAY_MS;

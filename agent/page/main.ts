@@ -8,7 +8,7 @@ import { systemClock } from "../../shared/node/clock.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";
 import { PageUpstream } from "../../shared/node/page-server/upstream.ts";
-import { listen, parseAddr } from "../listen-driver.ts";
+import { listen, parseAddr } from "../http/listen-driver.ts";
 import { ClusterLogins, type UiTokens } from "./cluster-logins-loop.ts";
 import { refusalOfPage } from "./page-address.ts";
 import type { FromPage, PageThreadOptions, ToPage } from "./page-messages.ts";

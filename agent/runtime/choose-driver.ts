@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Clock } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
-import { connectionErrorOf, EngineClient } from "./docker/adapters/engine-client.ts";
+import { connectionErrorOf, EngineClient } from "../engine/client-driver.ts";
 import { DockerRuntime } from "./docker/docker-driver.ts";
 import type { ClusterImageSource } from "./docker/pull-driver.ts";
 import { TaskFiles } from "./files-driver.ts";

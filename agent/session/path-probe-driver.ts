@@ -1,6 +1,6 @@
 /** Finds the moment at which packets reach a manager again, with fresh TCP handshakes. */
 import { connect, type Socket } from "node:net";
-import { parseAddr } from "../listen-driver.ts";
+import { parseAddr } from "../http/listen-driver.ts";
 
 const EVERY_MS = 250;
 /** Before the kernel repeats the first packet, which would hide that it was lost. */

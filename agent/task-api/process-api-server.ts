@@ -12,16 +12,16 @@ import type { Logger } from "../../shared/logger.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
+import { containerCallOf } from "../engine-proxy/container-calls.ts";
 import {
   HTTP_LIMITS,
   readDocument,
   sendEmpty,
   sendJson,
   sendRefusal,
-} from "../engine-proxy/adapters/http.ts";
-import { describeFailure } from "../engine-proxy/adapters/upgrade.ts";
-import { readUpgradeBody } from "../engine-proxy/adapters/upgrade-body.ts";
-import { containerCallOf } from "../engine-proxy/container-calls.ts";
+} from "../http/messages-driver.ts";
+import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
+import { describeFailure } from "../http/upgrade-driver.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import type { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import type { LogRequest, Observed } from "../runtime/runtime.ts";

@@ -9,6 +9,9 @@ import {
 } from "../../../shared/network/engine-names.ts";
 import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
 import { givenFiltersOf } from "../../../shared/node/docker-query.ts";
+import { forward } from "../../http/forward-driver.ts";
+import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import {
   addressesAsked,
   aliasesAsked,
@@ -33,10 +36,7 @@ import {
   engineTarget,
   type ProxyParts,
 } from "./exchange.ts";
-import { forward } from "./forward.ts";
-import { readDocument, sendJson } from "./http.ts";
 import { createContainer, forwardContainerCreate, isOurs, listOf } from "./joint-calls.ts";
-import type { EnginePing, Upstream } from "./upstream.ts";
 
 type Attached = Awaited<ReturnType<ContainerAttachments["attach"]>>;
 

@@ -10,6 +10,8 @@ import {
 import { ClusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { forward } from "../../http/forward-driver.ts";
+import type { EnginePing, Upstream, UpstreamAddress } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import type { Attachments } from "../../network/attachments/attachments-loop.ts";
 import type { Finding } from "../../network/doctor/finding.ts";
@@ -17,9 +19,7 @@ import { type NodeLife, swarmHeader } from "../../node/lifecycle.ts";
 import type { NodePage } from "../../page/node-page-driver.ts";
 import { buildPruneQuery, loweredTarget } from "../lowering.ts";
 import type { HostInfo } from "../swarm-info.ts";
-import { forward } from "./forward.ts";
 import type { PageGuard } from "./page-guard.ts";
-import type { EnginePing, Upstream, UpstreamAddress } from "./upstream.ts";
 
 const SETTLE_MS = 3_000;
 

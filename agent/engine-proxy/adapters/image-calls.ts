@@ -1,9 +1,11 @@
 /** Answers calls about images, and gives each service that is written its image. */
 import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { encodeImageName } from "../../engine/image-reference.ts";
+import { endToEnd } from "../../http/forward-driver.ts";
+import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
-import { encodeImageName } from "../../runtime/docker/image-reference.ts";
 import type { ImageCall } from "../destination.ts";
 import { refusalOfSwarmRoute } from "../swarm-info.ts";
 import {
@@ -14,8 +16,6 @@ import {
   type ProxyParts,
   toManager,
 } from "./exchange.ts";
-import { endToEnd } from "./forward.ts";
-import { readDocument, sendJson } from "./http.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
 const REGISTRY_TIMEOUT_MS = 30_000;

@@ -4,6 +4,9 @@ import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../../shared/dock
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { eventFormatOf } from "../../../shared/event-stream.ts";
 import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
+import { endToEnd, forward } from "../../http/forward-driver.ts";
+import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import type { Upstream } from "../../http/upstream-driver.ts";
 import {
   type LoweredCreate,
   lowerContainerCreate,
@@ -19,10 +22,7 @@ import {
   type ProxyParts,
   toManager,
 } from "./exchange.ts";
-import { endToEnd, forward } from "./forward.ts";
-import { readDocument, sendJson } from "./http.ts";
 import { headersOfRead, sendLines } from "./raised-answers.ts";
-import type { Upstream } from "./upstream.ts";
 
 /** Leaves out the local bridges of overlays, since the manager lists the overlays. */
 export async function mergeNetworks(parts: ProxyParts, exchange: Exchange): Promise<void> {

@@ -2,12 +2,12 @@
 import { isBefore } from "../../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { Upstream } from "../../http/upstream-driver.ts";
 import { PREDEFINED } from "../attachable.ts";
 import { loweredTarget } from "../lowering.ts";
 import { decodedName, isNamed } from "../network-name.ts";
 import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { idOf, isOurs } from "./joint-calls.ts";
-import type { Upstream } from "./upstream.ts";
 
 export type Owner = "engine" | "swarm";
 

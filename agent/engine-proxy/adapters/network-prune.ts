@@ -3,6 +3,8 @@ import { ClusterError } from "../../../shared/errors.ts";
 import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
 import { type Filters, givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { NETWORK_PRUNE_FILTERS, untilOf } from "../../../shared/node/prune-filter.ts";
+import { sendJson } from "../../http/messages-driver.ts";
+import type { Upstream } from "../../http/upstream-driver.ts";
 import { adding, withFilters } from "../engine-filters.ts";
 import { loweredTarget } from "../lowering.ts";
 import { type ListedNetwork, networksToPrune } from "../network-prune.ts";
@@ -13,9 +15,7 @@ import {
   engineOf,
   type ProxyParts,
 } from "./exchange.ts";
-import { sendJson } from "./http.ts";
 import { isOurs, listOf, NETWORK_LABEL, textOf } from "./joint-calls.ts";
-import type { Upstream } from "./upstream.ts";
 
 /** In use, or already removed. */
 const STAYS: readonly number[] = [403, 404, 409];

@@ -10,6 +10,8 @@ import {
 } from "../../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
+import type { EnginePing } from "../../http/upstream-driver.ts";
 import type { NodeCall } from "../destination.ts";
 import { loweredTarget } from "../lowering.ts";
 import {
@@ -21,8 +23,6 @@ import {
 } from "../node-requests.ts";
 import { hostInfo, refusalOfSwarmRoute, renderSwarmInfo } from "../swarm-info.ts";
 import { announce, type Exchange, engineOf, type ProxyParts, toManager } from "./exchange.ts";
-import { readDocument, sendEmpty, sendJson, sendText } from "./http.ts";
-import type { EnginePing } from "./upstream.ts";
 
 const MANAGER_TIMEOUT_MS = 5_000;
 

@@ -1,12 +1,12 @@
 /** Asks an older engine, and answers a newer client as `raising.ts` says. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
+import { endToEnd, relay } from "../../http/forward-driver.ts";
+import { sendJson } from "../../http/messages-driver.ts";
+import type { Upstream } from "../../http/upstream-driver.ts";
 import type { Raising } from "../raising.ts";
 import type { Exchange } from "./exchange.ts";
-import { endToEnd, relay } from "./forward.ts";
-import { sendJson } from "./http.ts";
 import { mergeLines } from "./merge-lines.ts";
-import type { Upstream } from "./upstream.ts";
 
 export async function answerRaised(
   exchange: Exchange,

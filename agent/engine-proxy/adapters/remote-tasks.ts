@@ -5,6 +5,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { ApiVersion } from "../../../shared/docker-api.ts";
+import { endToEnd, forward } from "../../http/forward-driver.ts";
+import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import { openNodeStream } from "../../http/node-stream-driver.ts";
+import { forwardUpgrade } from "../../http/upgrade-driver.ts";
+import { Upstream } from "../../http/upstream-driver.ts";
 import {
   type ContainerCall,
   containerCallOf,
@@ -15,12 +20,7 @@ import {
 import { loweredTarget } from "../lowering.ts";
 import { raisingOf } from "../raising.ts";
 import { clientOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
-import { endToEnd, forward } from "./forward.ts";
-import { readDocument, sendJson } from "./http.ts";
-import { openNodeStream } from "./node-stream.ts";
 import { answerRaised } from "./raised-answers.ts";
-import { forwardUpgrade } from "./upgrade.ts";
-import { Upstream } from "./upstream.ts";
 
 /** The task's node may run the previous release, which refuses a newer version. */
 const NODE_API_VERSION: ApiVersion = { major: 1, minor: 51 };

@@ -1,12 +1,12 @@
 /** Runs `docker volume prune`, also on engines that can't spare named volumes. */
 import type { ApiVersion } from "../../../shared/docker-api.ts";
 import { ClusterError } from "../../../shared/errors.ts";
+import { forward } from "../../http/forward-driver.ts";
+import { sendJson } from "../../http/messages-driver.ts";
+import type { Upstream } from "../../http/upstream-driver.ts";
 import { anonymousVolumes } from "../anonymous-volumes.ts";
 import { loweredTarget, planVolumePrune } from "../lowering.ts";
 import type { Exchange } from "./exchange.ts";
-import { forward } from "./forward.ts";
-import { sendJson } from "./http.ts";
-import type { Upstream } from "./upstream.ts";
 
 export async function pruneVolumes(
   exchange: Exchange,

@@ -1,7 +1,7 @@
 /** Answers of the fake engine and manager. */
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { Duplex } from "node:stream";
-import { readUpgradeBody } from "../adapters/upgrade-body.ts";
+import { readUpgradeBody } from "../../http/upgrade-body-driver.ts";
 
 export const engine: RequestListener = (request, response) => {
   const path = request.url ?? "";

@@ -12,13 +12,9 @@ import type { NetworkId, NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import type { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import { type EngineClient, EngineError, jsonLines } from "../../engine/client-driver.ts";
 import { atSomeManager } from "../../node/adapters/ca-client.ts";
 import type { JoinedNode } from "../../node/lifecycle.ts";
-import {
-  type EngineClient,
-  EngineError,
-  jsonLines,
-} from "../../runtime/docker/adapters/engine-client.ts";
 import type { ContainerNetwork } from "../../runtime/runtime.ts";
 import { ReconcileLoop } from "../kernel/reconcile-loop.ts";
 import type { NetworkModel, OverlayNetwork } from "../model.ts";

@@ -8,7 +8,7 @@ import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
-import { type EngineClient, EngineError } from "../../runtime/docker/adapters/engine-client.ts";
+import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { NetworkModel } from "../model.ts";
 import { containerNames, type InspectedContainer } from "./container-names.ts";
 import type { ListedContainer, Match } from "./plan-attachments.ts";

@@ -1,5 +1,5 @@
 /** Reads a container's names on the engine's own networks. */
-import { type EngineClient, EngineError } from "../../runtime/docker/adapters/engine-client.ts";
+import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { LocalNetwork } from "../names/resolve.ts";
 import { localNetwork, localNetworksOf, type NamedEndpoint, namesOf } from "./local-names.ts";
 import type { ListedContainer } from "./plan-attachments.ts";

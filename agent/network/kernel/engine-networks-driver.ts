@@ -1,7 +1,7 @@
 /** Adopts, creates, replaces and removes the engine's network for each overlay. */
 import type { Logger } from "../../../shared/logger.ts";
 import { isOverlayId } from "../../../shared/network/engine-names.ts";
-import { EngineClient, EngineError } from "../../runtime/docker/adapters/engine-client.ts";
+import { EngineClient, EngineError } from "../../engine/client-driver.ts";
 import { cmd } from "./command-text.ts";
 import type { NetCommands } from "./commands-driver.ts";
 import {

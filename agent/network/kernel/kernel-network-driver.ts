@@ -8,8 +8,8 @@ import type { Logger } from "../../../shared/logger.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { EngineError } from "../../engine/client-driver.ts";
 import type { JoinedNode } from "../../node/lifecycle.ts";
-import { EngineError } from "../../runtime/docker/adapters/engine-client.ts";
 import {
   type ContainerNetworking,
   type RunnableTask,

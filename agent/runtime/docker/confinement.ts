@@ -1,6 +1,7 @@
 /** Reads how an engine sets containers apart from the host's files: by labels, and by other ids. */
+
+import type { EngineInfo } from "../../engine/engine-types.ts";
 import { TaskRejected } from "../runtime.ts";
-import type { EngineInfo } from "./engine-types.ts";
 
 export interface IdRange {
   readonly container: number;

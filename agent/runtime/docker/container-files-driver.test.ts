@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import type { EngineClient } from "../../engine/client-driver.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
-import type { EngineClient } from "./adapters/engine-client.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 
 const { signal } = new AbortController();

@@ -1,8 +1,9 @@
 /** Places a task's secrets and configs so that its container can read them, however it is confined. */
 import { existsSync } from "node:fs";
+import type { EngineClient } from "../../engine/client-driver.ts";
+import type { EngineContainer, EngineInfo } from "../../engine/engine-types.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
-import type { EngineClient } from "./adapters/engine-client.ts";
 import {
   type Confinement,
   confinementFrom,
@@ -11,7 +12,6 @@ import {
   ownedOnHost,
   type PodmanContainer,
 } from "./confinement.ts";
-import type { EngineContainer, EngineInfo } from "./engine-types.ts";
 import type { PlacedFile } from "./file-mounts.ts";
 
 type Client = Pick<EngineClient, "call" | "isPodman">;

@@ -11,8 +11,8 @@ import {
 } from "../../../shared/domain/spec.ts";
 import { taskName } from "../../../shared/domain/task-name.ts";
 import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-local.ts";
+import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
-import { speaks } from "./address.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
 import { securityOptions } from "./security-options.ts";
 

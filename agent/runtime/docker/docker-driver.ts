@@ -7,6 +7,17 @@ import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
+import { speaks } from "../../engine/address.ts";
+import { asRejection, EngineClient, EngineError } from "../../engine/client-driver.ts";
+import type {
+  EngineContainer,
+  EngineEvent,
+  EngineInfo,
+  EngineListItem,
+  EngineNetwork,
+  EnginePlugin,
+  EngineStats,
+} from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import { readUsage } from "../../stats/cgroup-usage-driver.ts";
@@ -22,8 +33,6 @@ import {
   TaskRejected,
   type UsageSample,
 } from "../runtime.ts";
-import { asRejection, EngineClient, EngineError } from "./adapters/engine-client.ts";
-import { speaks } from "./address.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 import {
   type ContainerPlan,
@@ -33,15 +42,6 @@ import {
   taskTemplate,
 } from "./container-plan.ts";
 import { EngineLife } from "./engine-life-driver.ts";
-import type {
-  EngineContainer,
-  EngineEvent,
-  EngineInfo,
-  EngineListItem,
-  EngineNetwork,
-  EnginePlugin,
-  EngineStats,
-} from "./engine-types.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { HealthChecks } from "./health-checks-driver.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";

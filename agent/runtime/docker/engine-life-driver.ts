@@ -3,8 +3,8 @@
  * finished. dockerd creates its default bridge at each start, unless containers still run.
  */
 import type { Clock, Instant } from "../../../shared/clock.ts";
-import type { EngineClient } from "./adapters/engine-client.ts";
-import type { EngineNetwork } from "./engine-types.ts";
+import type { EngineClient } from "../../engine/client-driver.ts";
+import type { EngineNetwork } from "../../engine/engine-types.ts";
 
 export class EngineLife {
   readonly #client: Pick<EngineClient, "call">;

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from "vitest";
 import type { TaskId } from "../../../shared/ids.ts";
-import { negotiateApi, parseEngineAddress } from "./address.ts";
-import type { EnginePlugin } from "./engine-types.ts";
-import { localName, parseImageReference, pullQuery } from "./image-reference.ts";
+import { negotiateApi, parseEngineAddress } from "../../engine/address.ts";
+import type { EnginePlugin } from "../../engine/engine-types.ts";
+import { localName, parseImageReference, pullQuery } from "../../engine/image-reference.ts";
 import { frameDecoder, hasAttributes, lineDecoder, parseTimestamp } from "./log-frames.ts";
 import { descriptionFrom, observedFrom } from "./observed.ts";
 

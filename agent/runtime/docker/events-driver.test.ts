@@ -4,8 +4,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../../../shared/logger.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { eventually } from "../../../test/lib/wait.ts";
+import { EngineClient } from "../../engine/client-driver.ts";
 import type { RuntimeEvent } from "../runtime.ts";
-import { EngineClient } from "./adapters/engine-client.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
 

@@ -8,11 +8,11 @@ import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import { connectionErrorOf, type EngineClient, jsonLines } from "../../engine/client-driver.ts";
+import type { EngineEvent } from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import type { RuntimeEvent } from "../runtime.ts";
-import { connectionErrorOf, type EngineClient, jsonLines } from "./adapters/engine-client.ts";
 import { TASK_LABEL } from "./container-plan.ts";
-import type { EngineEvent } from "./engine-types.ts";
 import { healthFrom, taskOfLabels } from "./observed.ts";
 
 const ACTIONS = ["start", "kill", "die", "oom", "health_status", "destroy", "pause", "unpause"];

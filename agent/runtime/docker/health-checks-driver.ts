@@ -8,10 +8,10 @@ import type { HealthConfig } from "../../../shared/domain/spec.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
+import type { EngineClient } from "../../engine/client-driver.ts";
 import { planHealth } from "../../health/health.ts";
 import { HealthLoop, type ProbeOutcome } from "../../health/health-loop.ts";
 import type { Observed } from "../runtime.ts";
-import type { EngineClient } from "./adapters/engine-client.ts";
 
 /** Podman checks this path, too. */
 const SYSTEMD = "/run/systemd/system";

@@ -2,8 +2,8 @@
  * Creates the swarm's node-local networks for their first task, and removes them after the last.
  */
 import type { TaskId } from "../../../shared/ids.ts";
+import { asRejection, type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { NodeLocalNetwork } from "../runtime.ts";
-import { asRejection, type EngineClient, EngineError } from "./adapters/engine-client.ts";
 import { engineNameOf } from "./container-plan.ts";
 
 export class NodeLocalNetworks {

@@ -2,18 +2,18 @@
 import type { Instant } from "../../../shared/clock.ts";
 import type { GenericResource, NodeDescription, Port } from "../../../shared/domain/objects.ts";
 import type { TaskId } from "../../../shared/ids.ts";
+import { splitKeyValue } from "../../../shared/key-value.ts";
 import { overlayOfEngineNetwork } from "../../../shared/network/engine-names.ts";
 import { parseSubnet } from "../../../shared/network/subnet.ts";
-import { splitKeyValue } from "../../key-value.ts";
-import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
-import { TASK_LABEL } from "./container-plan.ts";
 import type {
   EngineContainer,
   EngineInfo,
   EngineNetwork,
   EnginePlugin,
   EngineStats,
-} from "./engine-types.ts";
+} from "../../engine/engine-types.ts";
+import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
+import { TASK_LABEL } from "./container-plan.ts";
 
 export function taskOfLabels(
   labels: Readonly<Record<string, string>> | null | undefined,

@@ -5,16 +5,21 @@
 
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
-import { TaskRejected } from "../runtime.ts";
-import { type EngineClient, EngineError, encodeAuth, jsonLines } from "./adapters/engine-client.ts";
-import type { EnginePullLine } from "./engine-types.ts";
+import {
+  type EngineClient,
+  EngineError,
+  encodeAuth,
+  jsonLines,
+} from "../../engine/client-driver.ts";
+import type { EnginePullLine } from "../../engine/engine-types.ts";
 import {
   imagePath,
   isImageId,
   localName,
   parseImageReference,
   pullQuery,
-} from "./image-reference.ts";
+} from "../../engine/image-reference.ts";
+import { TaskRejected } from "../runtime.ts";
 import { PullProgress } from "./pull-progress.ts";
 
 /** Longest silence during a pull. */

@@ -1,5 +1,5 @@
 /** Sums up how much of an image has arrived, from the lines of the engine's answer. */
-import type { EnginePullLine } from "./engine-types.ts";
+import type { EnginePullLine } from "../../engine/engine-types.ts";
 
 interface Layer {
   readonly received: number;

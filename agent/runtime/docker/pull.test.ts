@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { EngineClient } from "./adapters/engine-client.ts";
+import type { EngineClient } from "../../engine/client-driver.ts";
 import { ImagePuller } from "./pull-driver.ts";
 
 test("a long pull reports less and less often, since each report is a write of all managers", async () => {

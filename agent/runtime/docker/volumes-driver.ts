@@ -8,8 +8,8 @@ import {
   markedIdentity,
   UNMARKED,
 } from "../../../shared/domain/volume-identity.ts";
-import type { EngineClient } from "./adapters/engine-client.ts";
-import { speaks } from "./address.ts";
+import { speaks } from "../../engine/address.ts";
+import type { EngineClient } from "../../engine/client-driver.ts";
 
 interface EngineVolume {
   readonly Driver?: string;

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Dockerode from "dockerode";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { EngineClient } from "../../../agent/runtime/docker/adapters/engine-client.ts";
+import { EngineClient } from "../../../agent/engine/client-driver.ts";
 import { DockerRuntime } from "../../../agent/runtime/docker/docker-driver.ts";
 import { TaskFiles } from "../../../agent/runtime/files-driver.ts";
 import {

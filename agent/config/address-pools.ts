@@ -1,5 +1,5 @@
 /** Checks the address pools that `swarm init` and skepd's flags name. */
-import { type IpNetwork, overlap, parseCidr } from "../shared/ip.ts";
+import { type IpNetwork, overlap, parseCidr } from "../../shared/ip.ts";
 
 const DEFAULT_SUBNET_SIZE = 24;
 /** Smaller networks have no room for tasks. */

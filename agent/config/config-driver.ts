@@ -1,10 +1,10 @@
 /** Reads the files that skepd's options name, and checks them before skepd changes anything. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { messageOf } from "../shared/errors.ts";
+import { messageOf } from "../../shared/errors.ts";
+import { socketGroup } from "../host-driver.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
 import { ConfigRefusal, refusal } from "./config-values.ts";
-import { socketGroup } from "./host-driver.ts";
 import { pemOf } from "./saved-text.ts";
 
 type TextKey = {

@@ -1,5 +1,5 @@
 /** Parses the engine's address, and negotiates its API version. */
-import { isBefore, parseApiVersion } from "../../../shared/docker-api.ts";
+import { isBefore, parseApiVersion } from "../../shared/docker-api.ts";
 
 export type EngineAddress =
   | { readonly kind: "unix"; readonly path: string }

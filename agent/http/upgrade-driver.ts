@@ -4,10 +4,10 @@
  */
 import { type IncomingMessage, type OutgoingHttpHeaders, request, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import { endToEnd } from "./forward.ts";
-import { readUpgradeBody } from "./upgrade-body.ts";
-import type { Upstream } from "./upstream.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { endToEnd } from "./forward-driver.ts";
+import { readUpgradeBody } from "./upgrade-body-driver.ts";
+import type { Upstream } from "./upstream-driver.ts";
 
 /** Resolves when the connection is a pipe, or was refused. */
 export async function forwardUpgrade(

@@ -2,8 +2,8 @@
 import { Agent, type IncomingMessage, type OutgoingHttpHeaders, request } from "node:http";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
-import { type ApiVersion, parseApiVersion } from "../../../shared/docker-api.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
+import { type ApiVersion, parseApiVersion } from "../../shared/docker-api.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
 
 export type UpstreamAddress =
   | { readonly kind: "unix"; readonly path: string }

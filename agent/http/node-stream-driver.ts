@@ -1,8 +1,8 @@
 /** Opens a connection to another node's skepd, through the local manager. */
 import { type IncomingMessage, request } from "node:http";
 import type { Duplex } from "node:stream";
-import { TASK_STREAM_PATH } from "../../../shared/docker-api.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { TASK_STREAM_PATH } from "../../shared/docker-api.ts";
+import { ClusterError } from "../../shared/errors.ts";
 
 /**
  * @param socketPath of the local manager

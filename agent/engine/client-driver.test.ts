@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import { TaskRejected } from "../../runtime.ts";
-import { asRejection, EngineClient, EngineError, jsonLines } from "./engine-client.ts";
+import { TaskRejected } from "../runtime/runtime.ts";
+import { asRejection, EngineClient, EngineError, jsonLines } from "./client-driver.ts";
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 

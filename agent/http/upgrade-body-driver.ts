@@ -4,9 +4,9 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { ClusterError } from "../../../shared/errors.ts";
-import { BodySplitter, type Framing, type SplitBody } from "../body-framing.ts";
-import { BODY_TIMEOUT_MS, hasBody, MAX_DOCUMENT_BYTES, readBody } from "./http.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import { BodySplitter, type Framing, type SplitBody } from "./body-framing.ts";
+import { BODY_TIMEOUT_MS, hasBody, MAX_DOCUMENT_BYTES, readBody } from "./messages-driver.ts";
 
 /** Older versions leave the body's bytes on the socket. */
 const NODE_READS_THE_BODY = Number.parseInt(process.versions.node, 10) >= 26;

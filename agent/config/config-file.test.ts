@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
-import { createServerCertificate } from "../shared/node/pki.ts";
+import { createServerCertificate } from "../../shared/node/pki.ts";
 import { addressPools, type ConfigSources, parseConfig } from "./config.ts";
 import { checkOnMachine, readConfigFile } from "./config-driver.ts";
 import { parseConfigJson } from "./config-json.ts";

@@ -7,8 +7,8 @@ import {
   type ServerResponse,
 } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { hasBody, isRead, readBody } from "./http.ts";
-import type { Upstream } from "./upstream.ts";
+import { hasBody, isRead, readBody } from "./messages-driver.ts";
+import type { Upstream } from "./upstream-driver.ts";
 
 /** See RFC 9110, 7.6.1. */
 const HOP_BY_HOP: ReadonlySet<string> = new Set([

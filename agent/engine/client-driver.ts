@@ -6,9 +6,9 @@
 import { setMaxListeners } from "node:events";
 import * as http from "node:http";
 import { text } from "node:stream/consumers";
-import { ClusterError, messageOf } from "../../../../shared/errors.ts";
-import { TaskRejected } from "../../runtime.ts";
-import { type EngineAddress, negotiateApi, parseEngineAddress } from "../address.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { TaskRejected } from "../runtime/runtime.ts";
+import { type EngineAddress, negotiateApi, parseEngineAddress } from "./address.ts";
 
 /** The engine's refusal of a request. */
 export class EngineError extends ClusterError {
