@@ -5,8 +5,8 @@ import { readFileIfAny } from "../../shared/node/atomic-file.ts";
 import { hostNetworks } from "../../shared/node/host-networks.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import { EngineClient } from "../engine/client-driver.ts";
-import { NetCommands } from "../network/kernel/commands-driver.ts";
-import type { LinkView, RouteView } from "../network/kernel/links.ts";
+import { NetCommands } from "../network/kernel/commands/commands-driver.ts";
+import type { LinkView, RouteView } from "../network/kernel/commands/links.ts";
 import type { EntryOptions } from "../node/entry-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import {

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { NetCommands } from "../../agent/network/kernel/commands-driver.ts";
+import { NetCommands } from "../../agent/network/kernel/commands/commands-driver.ts";
 import type { Peer, Topology } from "../../agent/network/kernel/topology.ts";
 import { tunnelAbility } from "../../agent/network/tunnel/ability-driver.ts";
 import { tunnelAddress } from "../../agent/network/tunnel/tunnel-address.ts";

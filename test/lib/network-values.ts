@@ -1,6 +1,6 @@
 /** Typed network values for tests. */
 import { decodeNetworkState } from "../../agent/network/decode-state.ts";
-import { type CommandText, cmd } from "../../agent/network/kernel/command-text.ts";
+import { type CommandText, cmd } from "../../agent/network/kernel/commands/command-text.ts";
 import type { NetworkUpdate } from "../../agent/network/model.ts";
 import { parseUpdate } from "../../agent/network/parse-rows.ts";
 import type { skep } from "../../proto/messages.ts";

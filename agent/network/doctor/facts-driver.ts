@@ -5,8 +5,12 @@ import { messageOf } from "../../../shared/errors.ts";
 import { bareHost, portOf } from "../../../shared/host-port.ts";
 import type { NodeId } from "../../../shared/ids.ts";
 import type { BesideSwarm } from "../../../shared/network/beside-swarm.ts";
-import { type CommandOutcome, enterProcess, NetCommands } from "../kernel/commands-driver.ts";
-import type { LinkView } from "../kernel/links.ts";
+import {
+  type CommandOutcome,
+  enterProcess,
+  NetCommands,
+} from "../kernel/commands/commands-driver.ts";
+import type { LinkView } from "../kernel/commands/links.ts";
 import { bridgeName, vxlanName } from "../kernel/names.ts";
 import { isIpv6 } from "../kernel/topology.ts";
 import type { NetworkModel } from "../model.ts";

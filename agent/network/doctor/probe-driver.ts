@@ -1,8 +1,8 @@
 /** Sends probes from the host's network namespace, and from those of containers. */
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { Slots } from "../../../shared/node/slots.ts";
-import type { CommandText } from "../kernel/command-text.ts";
-import { enterProcess, NetCommands } from "../kernel/commands-driver.ts";
+import type { CommandText } from "../kernel/commands/command-text.ts";
+import { enterProcess, NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { NetworkModel } from "../model.ts";
 import type { TaskProcess } from "../network.ts";
 import { namespaceInode } from "../network-namespace-driver.ts";

@@ -12,7 +12,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { makeOwnFolder } from "../../../shared/node/own-folder.ts";
 import type { ContainerNetworking } from "../../runtime/runtime.ts";
 import { Forwards } from "../../sockets/forwards-driver.ts";
-import { Ownership } from "../kernel/owner-driver.ts";
+import { Ownership } from "../kernel/host/owner-driver.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";

@@ -10,10 +10,10 @@ import { networkNamespaceOf } from "../network-namespace-driver.ts";
 import { removeSharedKeys } from "../tunnel/key-store-driver.ts";
 import { TunnelSpace } from "../tunnel/space-driver.ts";
 import { Tunnel } from "../tunnel/tunnel-driver.ts";
-import { enterProcess, NetCommands } from "./commands-driver.ts";
-import { EngineNetworks } from "./engine-networks-driver.ts";
-import { HostPlane } from "./host-plane-driver.ts";
-import { Ownership } from "./owner-driver.ts";
+import { enterProcess, NetCommands } from "./commands/commands-driver.ts";
+import { HostPlane } from "./host/host-plane-driver.ts";
+import { Ownership } from "./host/owner-driver.ts";
+import { EngineNetworks } from "./overlay/engine-networks-driver.ts";
 
 /** Enough for a free lock on a busy machine. */
 const OWN_BOUND_MS = 2_000;

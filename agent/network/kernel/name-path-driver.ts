@@ -1,12 +1,12 @@
 /** Leads containers' queries to the name server: see plan-name-path.ts. */
-import { type CommandText, cmd, identifier } from "./command-text.ts";
-import type { NetCommands } from "./commands-driver.ts";
-import type { LinkView } from "./links.ts";
-import { wholeScript } from "./live-tables.ts";
+import { type CommandText, cmd, identifier } from "./commands/command-text.ts";
+import type { NetCommands } from "./commands/commands-driver.ts";
+import type { LinkView } from "./commands/links.ts";
 import { NAMES_TABLE } from "./names.ts";
-import { removeTable } from "./nft-table.ts";
+import { wholeScript } from "./nft/live-tables.ts";
+import { removeTable } from "./nft/nft-table.ts";
+import type { OverlayPlan } from "./overlay/plan-overlay.ts";
 import { ANSWERS, planNamePath } from "./plan-name-path.ts";
-import type { OverlayPlan } from "./plan-overlay.ts";
 
 export interface NameServerLink {
   /** The host's end of the link, once the server listens. Empty: the server did not start. */

@@ -1,5 +1,5 @@
 /** Names of devices, tables and chains in the kernel. */
-import { type CommandText, cmd, identifier } from "./command-text.ts";
+import { type CommandText, cmd, identifier } from "./commands/command-text.ts";
 
 /** The kernel allows 15 characters. */
 const ID_PART = 12;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { IpAddress } from "../../../shared/ip.ts";
 import type { IpSubnet } from "../../../shared/network/subnet.ts";
-import { cmd, identifier } from "./command-text.ts";
-import type { NftChain } from "./nft-table.ts";
+import { cmd, identifier } from "./commands/command-text.ts";
+import type { NftChain } from "./nft/nft-table.ts";
 import { planNamePath, unansweredChains } from "./plan-name-path.ts";
 
 const subnet = (base: string, prefix: number) => ({

@@ -3,11 +3,11 @@
  * of their own (../names/sockets). Packets move from device to device, so the server needs no port
  * of the host and no rule in the host's firewall.
  */
-import { type CommandText, cmd, joined } from "./command-text.ts";
-import { familyOf, WORDS } from "./families.ts";
+import { type CommandText, cmd, joined } from "./commands/command-text.ts";
 import { NAMES_TABLE } from "./names.ts";
-import { baseChain, emptyTable, type NftChain, type NftTable, named } from "./nft-table.ts";
-import type { OverlayPlan } from "./plan-overlay.ts";
+import { familyOf, WORDS } from "./nft/families.ts";
+import { baseChain, emptyTable, type NftChain, type NftTable, named } from "./nft/nft-table.ts";
+import type { OverlayPlan } from "./overlay/plan-overlay.ts";
 
 type NamedOverlay = Pick<OverlayPlan, "bridge" | "ingress" | "subnets" | "ways">;
 

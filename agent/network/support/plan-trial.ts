@@ -3,16 +3,16 @@
  * Checking them shows whether this host's nft and kernel take Skep's rules.
  */
 import type { Port } from "../../../shared/domain/objects.ts";
-import { type CommandText, cmd, joined } from "../kernel/command-text.ts";
-import { withIngressIpv6 } from "../kernel/ingress-ipv6.ts";
-import { type NftSet, type NftTable, renderTable } from "../kernel/nft-table.ts";
-import { planEntryZones } from "../kernel/plan-entry-zones.ts";
-import { planGuard } from "../kernel/plan-guard.ts";
-import { NO_MESH, planMesh } from "../kernel/plan-mesh.ts";
+import { type CommandText, cmd, joined } from "../kernel/commands/command-text.ts";
+import { resolverChains, resolverOf } from "../kernel/container/plan-resolver.ts";
+import { NO_VIRTUAL, planVirtual, STICKY_LABEL } from "../kernel/container/plan-virtual.ts";
+import { withIngressIpv6 } from "../kernel/mesh/ingress-ipv6.ts";
+import { planEntryZones } from "../kernel/mesh/plan-entry-zones.ts";
+import { NO_MESH, planMesh } from "../kernel/mesh/plan-mesh.ts";
+import { type NftSet, type NftTable, renderTable } from "../kernel/nft/nft-table.ts";
+import { planGuard } from "../kernel/overlay/plan-guard.ts";
+import { planOverlay } from "../kernel/overlay/plan-overlay.ts";
 import { planNamePath } from "../kernel/plan-name-path.ts";
-import { planOverlay } from "../kernel/plan-overlay.ts";
-import { resolverChains, resolverOf } from "../kernel/plan-resolver.ts";
-import { NO_VIRTUAL, planVirtual, STICKY_LABEL } from "../kernel/plan-virtual.ts";
 import { type Topology, topologyOf } from "../kernel/topology.ts";
 import { NetworkModel } from "../model.ts";
 import { TAKE_QUERIES } from "../names/sockets/plan-namespace.ts";

@@ -2,7 +2,7 @@
 import { release } from "node:os";
 import { messageOf } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
-import { NetCommands } from "../kernel/commands-driver.ts";
+import { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { describeNftRefusal } from "./nft-refusal.ts";
 import { planTrial, type TrialScope } from "./plan-trial.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { silentLogger } from "../../../shared/logger.ts";
-import { NetCommands } from "../kernel/commands-driver.ts";
+import { NetCommands } from "../kernel/commands/commands-driver.ts";
 import { describeNftRefusal } from "./nft-refusal.ts";
 import { planTrial } from "./plan-trial.ts";
 import { NetworkSupport } from "./support-driver.ts";

@@ -2,7 +2,7 @@
 import { closeSync, openSync } from "node:fs";
 import { messageOf } from "../../../shared/errors.ts";
 import { findCommand } from "../installed-driver.ts";
-import type { NetCommands } from "../kernel/commands-driver.ts";
+import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { TunnelKind } from "./plan-tunnel.ts";
 
 export type TunnelAbility =

@@ -5,7 +5,7 @@
 import type { IpAddress } from "../../../shared/ip.ts";
 import type { WireguardKey } from "../../../shared/network/values.ts";
 import { groupBy } from "../group-by.ts";
-import { type CommandText, cmd, identifier } from "../kernel/command-text.ts";
+import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";
 import { tunnelAddress } from "./tunnel-address.ts";
 import { type Keyring, type KeySlot, keysOf, SESSION_MS } from "./wireguard-keys.ts";

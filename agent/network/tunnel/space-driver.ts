@@ -4,9 +4,9 @@
  * tunnels.
  */
 import { rmSync } from "node:fs";
-import { type CommandText, cmd, filePath, identifier } from "../kernel/command-text.ts";
-import { NetCommands } from "../kernel/commands-driver.ts";
-import type { LinkView } from "../kernel/links.ts";
+import { type CommandText, cmd, filePath, identifier } from "../kernel/commands/command-text.ts";
+import { NetCommands } from "../kernel/commands/commands-driver.ts";
+import type { LinkView } from "../kernel/commands/links.ts";
 import { isVxlan } from "../kernel/names.ts";
 import { tunnelNamespace } from "./plan-tunnel.ts";
 

@@ -3,9 +3,9 @@ import type { Clock } from "../../../shared/clock.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { parseIpAddress } from "../../../shared/ip.ts";
 import type { WireguardKey } from "../../../shared/network/values.ts";
-import { type CommandText, cmd, identifier } from "../kernel/command-text.ts";
-import type { NetCommands } from "../kernel/commands-driver.ts";
-import type { LinkView } from "../kernel/links.ts";
+import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
+import type { NetCommands } from "../kernel/commands/commands-driver.ts";
+import type { LinkView } from "../kernel/commands/links.ts";
 import {
   birthOf,
   type DevicePlan,

@@ -1,19 +1,19 @@
 /** Runs the product's network drivers with a given nft, and network namespaces as containers. */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { filePath } from "../../../agent/network/kernel/command-text.ts";
-import { NetCommands } from "../../../agent/network/kernel/commands-driver.ts";
-import { keepConnections } from "../../../agent/network/kernel/connections-driver.ts";
-import { HostPlane } from "../../../agent/network/kernel/host-plane-driver.ts";
-import { withIngressIpv6 } from "../../../agent/network/kernel/ingress-ipv6.ts";
+import { filePath } from "../../../agent/network/kernel/commands/command-text.ts";
+import { NetCommands } from "../../../agent/network/kernel/commands/commands-driver.ts";
+import { keepConnections } from "../../../agent/network/kernel/connections/connections-driver.ts";
+import { NO_VIRTUAL, planVirtual } from "../../../agent/network/kernel/container/plan-virtual.ts";
+import { HostPlane } from "../../../agent/network/kernel/host/host-plane-driver.ts";
+import { withIngressIpv6 } from "../../../agent/network/kernel/mesh/ingress-ipv6.ts";
 import { ZONES_TABLE } from "../../../agent/network/kernel/names.ts";
-import { removeTable, renderTable } from "../../../agent/network/kernel/nft-table.ts";
+import { removeTable, renderTable } from "../../../agent/network/kernel/nft/nft-table.ts";
 import {
   macOf,
   type OverlayPlan,
   planOverlay,
-} from "../../../agent/network/kernel/plan-overlay.ts";
-import { NO_VIRTUAL, planVirtual } from "../../../agent/network/kernel/plan-virtual.ts";
+} from "../../../agent/network/kernel/overlay/plan-overlay.ts";
 import { type Topology, topologyOf } from "../../../agent/network/kernel/topology.ts";
 import { NetworkModel } from "../../../agent/network/model.ts";
 import type { skep } from "../../../proto/messages.ts";

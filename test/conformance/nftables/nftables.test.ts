@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { macOf } from "../../../agent/network/kernel/plan-overlay.ts";
+import { macOf } from "../../../agent/network/kernel/overlay/plan-overlay.ts";
 import { debianRoot } from "../../lib/hosts/debian.ts";
 import { BOOKWORM, FORKY, TRIXIE } from "../../lib/hosts/engines.ts";
 import { Lan, Station } from "../../lib/hosts/lan.ts";

@@ -8,8 +8,8 @@ import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { messageOf } from "../../../../shared/errors.ts";
-import { identifier } from "../../kernel/command-text.ts";
-import { NetCommands } from "../../kernel/commands-driver.ts";
+import { identifier } from "../../kernel/commands/command-text.ts";
+import { NetCommands } from "../../kernel/commands/commands-driver.ts";
 import { linkLines, TAKE_QUERIES } from "./plan-namespace.ts";
 
 const DNS_PORT = 53;

@@ -3,7 +3,7 @@
  * every query that arrives there, whichever bridge's address the client asked. No client sees the
  * namespace's own addresses.
  */
-import { type CommandText, cmd } from "../../kernel/command-text.ts";
+import { type CommandText, cmd } from "../../kernel/commands/command-text.ts";
 
 /** Reserved for this kind of use (RFC 7600, RFC 6666), so no network of the cluster has them. */
 const OWN_ADDRESSES = { v4: cmd`192.0.0.8`, v6: cmd`100::1` } as const;

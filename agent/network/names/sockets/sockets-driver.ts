@@ -7,8 +7,8 @@ import { Socket } from "node:dgram";
 import { once } from "node:events";
 import { Server } from "node:net";
 import { packageFile } from "../../../../shared/node/package-file.ts";
-import { cmd } from "../../kernel/command-text.ts";
-import { NetCommands } from "../../kernel/commands-driver.ts";
+import { cmd } from "../../kernel/commands/command-text.ts";
+import { NetCommands } from "../../kernel/commands/commands-driver.ts";
 import { namesDevice } from "../../kernel/names.ts";
 
 const PROGRAM = packageFile("dist/agent/network/names/sockets/main.js");

@@ -1,0 +1,177 @@
+/** Runs the system's network commands in one network namespace. */
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { ClusterError } from "../../../../shared/errors.ts";
+import type { WireguardKey } from "../../../../shared/network/values.ts";
+import { type CommandText, cmd, joined } from "./command-text.ts";
+
+const BOUND_MS = 30_000;
+const MAX_ERROR_BYTES = 4000;
+
+type Input = CommandText | WireguardKey | "";
+
+export interface CommandOutcome {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export interface NetCommandsOptions {
+  /** Tells our changes from others'. */
+  readonly onStart?: (pid: number) => void;
+  /** Replaces `nft` in PATH. */
+  readonly nft?: string;
+}
+
+export class NetCommands {
+  /** Such as `nsenter --net=…`. */
+  readonly enter: readonly string[];
+  readonly #options: NetCommandsOptions;
+
+  constructor(enter: readonly string[], options: NetCommandsOptions = {}) {
+    this.enter = enter;
+    this.#options = options;
+  }
+
+  async nft(script: CommandText, signal: AbortSignal): Promise<void> {
+    if (script === "") return;
+    await this.must("nft", ["-f", "-"], signal, script);
+  }
+
+  /** Empty: no such chain. */
+  async rulesOf(table: CommandText, chain: string, signal: AbortSignal): Promise<string> {
+    const { stdout } = await this.run("nft", ["list", "chain", ...table.split(" "), chain], signal);
+    return stdout;
+  }
+
+  /** Ignores what already exists or is already gone. */
+  async ip(lines: readonly CommandText[], signal: AbortSignal): Promise<void> {
+    // `-6` is an option of the whole batch.
+    const sixth = lines
+      .filter((line) => line.startsWith("-6 "))
+      .map((line) => line.slice(3) as CommandText);
+    const others = lines.filter((line) => !line.startsWith("-6 "));
+    await this.#batch("ip", [], others, signal);
+    await this.#batch("ip", ["-6"], sixth, signal);
+  }
+
+  async bridge(lines: readonly CommandText[], signal: AbortSignal): Promise<void> {
+    await this.#batch("bridge", [], lines, signal);
+  }
+
+  async #batch(
+    command: string,
+    flags: readonly string[],
+    lines: readonly CommandText[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (lines.length === 0) return;
+    const input = cmd`${joined(lines, "\n")}\n`;
+    const { stderr } = await this.run(command, [...flags, "-force", "-batch", "-"], signal, input);
+    const serious = stderr
+      .split("\n")
+      .filter((line) => line !== "" && !/^Command failed /.test(line) && !HARMLESS.test(line));
+    if (serious.length > 0) throw failed(command, serious.join("; "));
+  }
+
+  /** Reads what a command prints with `-json`. */
+  async list<Row>(
+    command: "ip" | "bridge",
+    args: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly Row[]> {
+    return rowsIn(await this.must(command, ["-json", ...args], signal));
+  }
+
+  /** As `list`, but empty if the command fails. Rejects if it can't be started. */
+  async listIfAny<Row>(
+    command: "ip",
+    args: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly Row[]> {
+    return rowsIn((await this.run(command, ["-json", ...args], signal)).stdout);
+  }
+
+  /** Returns standard output; throws the command's error text. */
+  async must(
+    command: string,
+    args: readonly string[],
+    signal: AbortSignal,
+    input: Input = "",
+  ): Promise<string> {
+    const { code, stdout, stderr } = await this.run(command, args, signal, input);
+    if (code === 0) return stdout;
+    throw failed([command, ...args].join(" "), stderr.trim() || `exit status ${code}`);
+  }
+
+  /** Calls `onLine` for each line that a monitor prints, until it ends or `signal` aborts. */
+  async follow(
+    command: "ip" | "nft",
+    args: readonly string[],
+    onLine: (line: string) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const [first = "", ...rest] = [...this.enter, command, ...args];
+    const child = spawn(first, rest, {
+      stdio: ["ignore", "pipe", "ignore"],
+      env: ENV,
+      signal,
+    });
+    createInterface(child.stdout).on("line", onLine);
+    await new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
+  }
+
+  /** Exit status 127: not installed, as with `nsenter`. */
+  run(
+    command: string,
+    args: readonly string[],
+    signal: AbortSignal,
+    input: Input = "",
+  ): Promise<CommandOutcome> {
+    signal.throwIfAborted();
+    const { nft = "nft", onStart } = this.#options;
+    const [first = "", ...rest] = [...this.enter, command === "nft" ? nft : command, ...args];
+    return new Promise((resolve, reject) => {
+      // `exec` would wait for a pipe that a grandchild holds.
+      const child = spawn(first, rest, { stdio: "pipe", env: ENV, timeout: BOUND_MS });
+      if (child.pid !== undefined) onStart?.(child.pid);
+      const out: Buffer[] = [];
+      const err: Buffer[] = [];
+      child.stdout.on("data", (part: Buffer) => out.push(part));
+      child.stderr.on("data", (part: Buffer) => err.push(part));
+      child.on("error", (error: NodeJS.ErrnoException) => {
+        if (error.code !== "ENOENT") return reject(failed(command, error.message));
+        resolve({ code: 127, stdout: "", stderr: `${first}: command not found` });
+      });
+      child.on("close", (code) => {
+        const text = (parts: Buffer[]): string => Buffer.concat(parts).toString("utf8");
+        const stderr = text(err).slice(0, MAX_ERROR_BYTES);
+        resolve({ code: code ?? -1, stdout: text(out), stderr });
+      });
+      // The command may end early; its exit status says why.
+      child.stdin.on("error", () => {});
+      child.stdin.end(input);
+    });
+  }
+}
+
+/** For `NetCommands`: enters a process's network namespace. Undefined: stays in this one. */
+export function enterProcess(pid: number | string | undefined): readonly string[] {
+  return pid === undefined ? [] : ["nsenter", `--net=/proc/${pid}/ns/net`];
+}
+
+function rowsIn<Row>(text: string): readonly Row[] {
+  return JSON.parse(text.trim() || "[]") as readonly Row[];
+}
+
+const HARMLESS = /File exists|No such file|No such process|Cannot find|ENOENT|does not exist/i;
+
+const ENV: NodeJS.ProcessEnv = {
+  ...process.env,
+  LC_ALL: "C",
+  PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`,
+};
+
+function failed(command: string, why: string): ClusterError {
+  return new ClusterError("UNAVAILABLE", `${command}: ${why}`);
+}

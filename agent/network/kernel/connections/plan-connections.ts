@@ -1,0 +1,166 @@
+/**
+ * Makes TCP connections that this namespace rewrites behave as direct ones do. They depend on their
+ * conntrack entries, which the kernel by default forgets after a minute in a half-closed state, and
+ * after five minutes with a full window.
+ *
+ * INVARIANT: the table is never replaced, only its rules are. Connections lose their timeouts with
+ * the object that has them, and their zones with the sets.
+ */
+import { type CommandText, cmd, joined } from "../commands/command-text.ts";
+import { CONNECTIONS_TABLE, MARK_FORWARDED, MARK_MASK } from "../names.ts";
+import { eachFamily, FAMILIES, type Family, WORDS } from "../nft/families.ts";
+import { baseChain, type NftChain, named } from "../nft/nft-table.ts";
+
+/** Five days and an hour. */
+export const IDLE_SECONDS = 435_600;
+/**
+ * A sender repeats what is not acknowledged at least every two minutes, and gives up after about
+ * fifteen. More time would only keep an entry for each peer that vanished.
+ */
+export const UNACKNOWLEDGED_SECONDS = 1_200;
+
+/**
+ * `retrans` also covers a full window. Because it is no shorter than the states' own timeouts, the
+ * kernel takes `unack` for repeated data. It evicts closing connections when its table is full.
+ */
+const POLICY = joined(
+  [
+    ...[cmd`established`, cmd`fin_wait`, cmd`close_wait`, cmd`retrans`].map(
+      (state) => cmd`${state}: ${IDLE_SECONDS}`,
+    ),
+    ...[cmd`unack`, cmd`last_ack`].map((state) => cmd`${state}: ${UNACKNOWLEDGED_SECONDS}`),
+  ],
+  ", ",
+);
+const LAST = cmd`meta l4proto tcp ct timeout set "lasting"`;
+
+/** The packet mark of a SYN whose old entry leads to a task that is not ready. */
+const MARK_STALE = 0x5d000000;
+const SECOND_ZONE = 65_535;
+
+/**
+ * Rules that mark such a SYN, for a table with the sets `ready_v4` and `ready_v6`. They must come
+ * after conntrack and before NAT, where only an old entry has a destination.
+ * @param ours matches the connections that the table balances
+ */
+export function markStale(ours: (family: Family) => CommandText): readonly CommandText[] {
+  return FAMILIES.map((family) => {
+    const { nft, protocol, suffix } = WORDS[family];
+    const known = cmd`tcp flags & (syn | ack) == syn ct status dnat meta nfproto ${protocol}`;
+    const gone = cmd`ct reply ${nft} saddr != @ready_${suffix}`;
+    return cmd`${known} ${ours(family)} ${gone} meta mark set ${MARK_STALE}`;
+  });
+}
+
+/** Of the chain with the rules of `markStale`. */
+export const STALE_PRIORITY: CommandText = cmd`-150`;
+
+function forFlows(
+  rule: (flow: CommandText, set: CommandText) => CommandText,
+): readonly CommandText[] {
+  return eachFamily(({ nft, suffix }) =>
+    rule(cmd`${nft} saddr . tcp sport . ${nft} daddr . tcp dport`, cmd`@again_${suffix}`),
+  );
+}
+
+/**
+ * A client may use its port again while the old entry still leads to a task that has gone. No rule
+ * can remove an entry, so the SYN is dropped, and its repetition begins in another zone.
+ */
+function renewal(hook: CommandText): Readonly<Record<string, NftChain>> {
+  const zone = cmd`ct original zone set ${SECOND_ZONE}`;
+  return {
+    // Before all other zones, since the first one counts.
+    [`zone_${hook}`]: baseChain(
+      cmd`filter hook ${hook} priority -310`,
+      forFlows((flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ${zone}`),
+    ),
+    [`stale_${hook}`]: baseChain(cmd`filter hook ${hook} priority -140`, [
+      cmd`meta mark ${MARK_STALE} goto renew`,
+    ]),
+  };
+}
+
+const RENEW: NftChain = {
+  rules: [
+    ...forFlows((flow, set) => cmd`${flow} ${set} delete ${set} { ${flow} } drop`),
+    ...forFlows((flow, set) => cmd`add ${set} { ${flow} } drop`),
+  ],
+};
+
+const AGAIN = eachFamily(({ type, suffix }) => {
+  const key = cmd`${type} . inet_service . ${type} . inet_service`;
+  const limits = cmd`flags dynamic, timeout; timeout ${IDLE_SECONDS}s; size 65535`;
+  return cmd`again_${suffix} { type ${key}; ${limits}; }`;
+});
+
+/** May run any number of times. */
+function scriptOf(
+  sets: readonly CommandText[],
+  chains: ReadonlyMap<CommandText, NftChain>,
+): CommandText {
+  const table = CONNECTIONS_TABLE;
+  const lines = [
+    cmd`add table ${table}`,
+    cmd`add ct timeout ${table} lasting { protocol tcp; policy = { ${POLICY} }; }`,
+    ...sets.map((set) => cmd`add set ${table} ${set}`),
+    ...[...chains].flatMap(([name, { hook, rules }]) => [
+      cmd`add chain ${table} ${name}${hook === undefined ? cmd`` : cmd` { ${hook} }`}`,
+      cmd`flush chain ${table} ${name}`,
+      ...rules.map((rule) => cmd`add rule ${table} ${name} ${rule}`),
+    ]),
+  ];
+  return cmd`${joined(lines, "\n")}\n`;
+}
+
+/** Only a connection's first packet passes a chain of the type nat. Before all masquerading. */
+const NEW_LEAVING = cmd`nat hook postrouting priority 80`;
+
+export const CONTAINER_CONNECTIONS: CommandText = scriptOf(
+  AGAIN,
+  named({
+    renew: RENEW,
+    ...renewal(cmd`output`),
+    begun: baseChain(NEW_LEAVING, [cmd`ct status dnat ${LAST}`]),
+  }),
+);
+
+/**
+ * Makes a container's conntrack accept packets outside the window, as late copies are. It would not
+ * rewrite them otherwise, and they would draw a reset. The setting is the namespace's own.
+ */
+export const BE_LIBERAL = "/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal";
+
+const INVALID = cmd`ct state invalid meta l4proto tcp`;
+const FORWARDED = cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`;
+const PUBLISHED = cmd`meta l4proto tcp ct status dnat add @published { ct original proto-dst }`;
+
+/**
+ * The host keeps its settings, so it drops our invalid packets before they draw a reset. The rules
+ * collect the published ports, because those of host mode are the engine's.
+ */
+export const HOST_CONNECTIONS: CommandText = scriptOf(
+  [...AGAIN, cmd`published { type inet_service; flags dynamic; size 65536; }`],
+  named({
+    renew: RENEW,
+    ...renewal(cmd`prerouting`),
+    ...renewal(cmd`output`),
+    ours: { rules: [PUBLISHED, LAST] },
+    begun: baseChain(NEW_LEAVING, [
+      cmd`oifname "skb*" goto ours`,
+      cmd`${FORWARDED} goto ours`,
+      cmd`ct status dnat meta oifkind "bridge" goto ours`,
+      cmd`iifname "skb*" ${LAST}`,
+    ]),
+    begun_here: baseChain(cmd`nat hook input priority 80`, [
+      cmd`${FORWARDED} goto ours`,
+      cmd`iifname "skb*" ${LAST}`,
+      cmd`tcp dport @published ${LAST}`,
+    ]),
+    // Before a firewall, which may answer with a reset too.
+    invalid_here: baseChain(cmd`filter hook input priority -10`, [
+      cmd`${INVALID} iifname "skb*" drop`,
+      cmd`${INVALID} tcp dport @published drop`,
+    ]),
+  }),
+);

@@ -1,0 +1,330 @@
+/**
+ * Programs the network namespaces of this agent's containers: virtual addresses and reply routes.
+ */
+import { messageOf } from "../../../../shared/errors.ts";
+import type { TaskId } from "../../../../shared/ids.ts";
+import type { Logger } from "../../../../shared/logger.ts";
+import { SerialQueue } from "../../../../shared/node/slots.ts";
+import type { TaskProcess } from "../../network.ts";
+import { namespaceInode } from "../../network-namespace-driver.ts";
+import { withOwnTask } from "../../own-service.ts";
+import type { LeftOut } from "../../parse-rows.ts";
+import { cmd } from "../commands/command-text.ts";
+import { enterProcess, NetCommands } from "../commands/commands-driver.ts";
+import type { LinkView, RouteView } from "../commands/links.ts";
+import { keepConnections } from "../connections/connections-driver.ts";
+import { CONNECTIONS_TABLE, TABLE } from "../names.ts";
+import { diffTable, type NftTable, removeTable, renderTable } from "../nft/nft-table.ts";
+import type { EngineNetworks } from "../overlay/engine-networks-driver.ts";
+import type { OverlayPlan } from "../overlay/plan-overlay.ts";
+import { isIpv6, type Topology, type TopologyMember } from "../topology.ts";
+import { type ContainerRoute, planRoutes, routeWords } from "./plan-container-routes.ts";
+import { ANNOUNCE, planHardware } from "./plan-hardware.ts";
+import { ASK, askedServers, ROUTE_LOOPBACK, resolverChains, resolverOf } from "./plan-resolver.ts";
+import { NO_VIRTUAL, planVirtual, type VirtualPlan } from "./plan-virtual.ts";
+
+/** Has one task per network that the container was attached to separately. */
+interface Container {
+  readonly pid: number;
+  readonly namespace: number;
+  readonly commands: NetCommands;
+  readonly tasks: Set<TaskId>;
+  plan: VirtualPlan;
+  /** Null: unknown. */
+  table: NftTable | null;
+  /** `words`: what LOOK prints for the plan `key`. Undefined: unknown. */
+  interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
+  stopping: boolean;
+  /** Serializes changes to the namespace. */
+  readonly turns: SerialQueue;
+}
+
+export interface InForce {
+  readonly overlays: readonly OverlayPlan[];
+  readonly topology: Topology;
+  /** Members by task. */
+  readonly placesOf: ReadonlyMap<string, readonly TopologyMember[]>;
+}
+
+/** The exit status says whether our table is whole. */
+const LOOK = `ip link show; ip -4 route show; ip -6 route show; nft list chain ${TABLE} balance | grep -q vmap`;
+
+/**
+ * If a container connects to a virtual address before our table exists, TCP waits for a hardware
+ * address. Setting and deleting one makes TCP resend its packet, which the table then directs.
+ */
+const LET_GO = [
+  "ip neigh show nud incomplete | while read -r to _ device _; do",
+  'ip neigh replace "$to" lladdr 02:00:00:00:00:00 dev "$device"; ip neigh del "$to" dev "$device";',
+  "done; true",
+].join(" ");
+
+/** Run nft with and without the setting that name queries need. */
+const ASKING = `echo 1 > ${ROUTE_LOOPBACK}; nft -f - && { ${LET_GO}; }`;
+const CLEAR = `echo 0 > ${ROUTE_LOOPBACK}; nft -f -`;
+
+/** Concurrent changes; each is a short process. */
+const WIDTH = 4;
+
+export class ContainerPlane {
+  /** By the namespace's inode. */
+  readonly #containers = new Map<number, Container>();
+  /** Tasks whose health check connects to their service's virtual address. */
+  readonly #selfChecking = new Set<string>();
+  readonly #engine: Pick<EngineNetworks, "nameServersOf">;
+  readonly #logger: Logger;
+
+  constructor(engine: Pick<EngineNetworks, "nameServersOf">, logger: Logger) {
+    this.#engine = engine;
+    this.#logger = logger;
+  }
+
+  add(taskId: TaskId, pid: number): void {
+    const namespace = namespaceInode(pid);
+    const known = namespace === undefined ? undefined : this.#containers.get(namespace);
+    if (known?.tasks.has(taskId) === true && known.pid === pid) return;
+    this.#leave(taskId);
+    if (namespace === undefined) return;
+    // The kernel reuses inodes.
+    if (known !== undefined && this.#alive(known)) {
+      known.tasks.add(taskId);
+      return;
+    }
+    const commands = new NetCommands(enterProcess(pid));
+    const fresh = {
+      plan: NO_VIRTUAL,
+      table: null,
+      interfaces: undefined,
+      turns: new SerialQueue(),
+    };
+    const tasks = new Set([taskId]);
+    this.#containers.set(namespace, { pid, namespace, commands, tasks, stopping: false, ...fresh });
+  }
+
+  checksItself(taskId: TaskId): void {
+    this.#selfChecking.add(taskId);
+  }
+
+  stopping(taskId: TaskId): void {
+    const container = this.#of(taskId);
+    if (container !== undefined) container.stopping = true;
+  }
+
+  #of(taskId: TaskId): Container | undefined {
+    return [...this.#containers.values()].find(({ tasks }) => tasks.has(taskId));
+  }
+
+  /** Returns true if `apply` must clean the container. */
+  remove(taskId: TaskId): boolean {
+    this.#selfChecking.delete(taskId);
+    return this.#leave(taskId);
+  }
+
+  #leave(taskId: TaskId): boolean {
+    let left = false;
+    for (const [namespace, container] of this.#containers) {
+      if (!container.tasks.delete(taskId) || container.tasks.size > 0) continue;
+      if (this.#alive(container)) left = true;
+      else this.#containers.delete(namespace);
+    }
+    return left;
+  }
+
+  get programmed(): readonly TaskProcess[] {
+    return [...this.#containers.values()]
+      .filter((one) => one.table !== null && !one.stopping && this.#alive(one))
+      .flatMap(({ tasks, pid }) => [...tasks].map((taskId) => ({ taskId, pid })));
+  }
+
+  get size(): number {
+    return this.#containers.size;
+  }
+
+  /**
+   * Looks for changes that nothing reports, such as another default route. Returns true if `apply`
+   * has work.
+   */
+  async verify(signal: AbortSignal): Promise<boolean> {
+    let missing = false;
+    await this.#each(async (container) => {
+      // In turn, because a container's table counts as unknown while a change is written.
+      if (await container.turns.run(() => this.#isDamaged(container, signal))) missing = true;
+    });
+    return missing;
+  }
+
+  async #isDamaged(container: Container, signal: AbortSignal): Promise<boolean> {
+    const { table, interfaces, commands } = container;
+    const known = table !== null && interfaces !== undefined;
+    if (!known || container.stopping || !this.#alive(container)) return false;
+    const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal);
+    if (container.stopping || !this.#alive(container)) return false;
+    if (code !== 0) container.table = null;
+    if (!interfaces.words.every((one) => stdout.includes(one))) container.interfaces = undefined;
+    return container.table === null || container.interfaces === undefined;
+  }
+
+  /**
+   * Programs a new task's container at once, since its first connections wait for this.
+   * @returns false if the task is unknown yet, or a command failed
+   */
+  async applyTo(taskId: TaskId, inForce: InForce, signal: AbortSignal): Promise<boolean> {
+    const container = this.#of(taskId);
+    if (container === undefined) return false;
+    const own = inForce.placesOf.get(taskId) ?? [];
+    const there = own.every(({ overlayId }) => inForce.overlays.some(({ id }) => id === overlayId));
+    if (own.length === 0 || !there) return false;
+    try {
+      await this.#applyOne(container, inForce, signal);
+      return true;
+    } catch (error) {
+      this.#logger.debug({ taskId, err: messageOf(error) }, "could not program a new container");
+      return false;
+    }
+  }
+
+  /** Returns failures by task. */
+  async apply(inForce: InForce, signal: AbortSignal): Promise<ReadonlyMap<TaskId, LeftOut>> {
+    const failures = await this.#each((container) => this.#applyOne(container, inForce, signal));
+    signal.throwIfAborted();
+    return new Map(
+      failures.flatMap(([{ tasks }, error]) =>
+        [...tasks].map((id) => [id, { row: `task ${id}`, why: messageOf(error) }] as const),
+      ),
+    );
+  }
+
+  async #each(
+    visit: (container: Container) => Promise<void>,
+  ): Promise<readonly (readonly [Container, unknown])[]> {
+    const waiting = [...this.#containers.values()];
+    const failures: (readonly [Container, unknown])[] = [];
+    const work = async (): Promise<void> => {
+      for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+        try {
+          await visit(next);
+        } catch (error) {
+          if (!this.#alive(next)) this.#containers.delete(next.namespace);
+          else failures.push([next, error]);
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: WIDTH }, work));
+    return failures;
+  }
+
+  #alive({ pid, namespace }: Container): boolean {
+    return namespaceInode(pid) === namespace;
+  }
+
+  async removeAll(signal: AbortSignal): Promise<void> {
+    const [failure] = await this.#each((container) => this.#clear(container, signal));
+    if (failure !== undefined) throw failure[1];
+  }
+
+  async #clear({ commands, table, namespace }: Container, signal: AbortSignal): Promise<void> {
+    // Null: never written to, and maybe the host's namespace.
+    const script = cmd`${removeTable(TABLE)}${removeTable(CONNECTIONS_TABLE)}`;
+    if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, script);
+    this.#containers.delete(namespace);
+  }
+
+  #applyOne(container: Container, inForce: InForce, signal: AbortSignal): Promise<void> {
+    return container.turns.run(() => this.#change(container, inForce, signal));
+  }
+
+  async #change(
+    container: Container,
+    { topology, overlays, placesOf }: InForce,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { pid, commands, tasks } = container;
+    if (!this.#alive(container)) return;
+    if (tasks.size === 0) {
+      await this.#clear(container, signal);
+      return;
+    }
+    const places = [...tasks].flatMap((taskId) => placesOf.get(taskId) ?? []);
+    const networkIds = new Set(places.map(({ networkId }) => networkId));
+    const overlayIds = new Set(places.map(({ overlayId }) => overlayId));
+    // On no cluster network: this may be the host's namespace.
+    if (networkIds.size === 0) return;
+    const routes = planRoutes(overlays, overlayIds);
+    const key = JSON.stringify([routes, places.map(({ id, addresses }) => [id, addresses])]);
+    if (container.interfaces?.key !== key) {
+      container.interfaces = undefined;
+      const links = await commands.list<LinkView>("ip", ["addr", "show"], signal);
+      const addresses = await this.#address(commands, places, links, signal);
+      const words = [...addresses, ...(await this.#route(commands, routes, links, signal))];
+      container.interfaces = { key, words };
+    }
+    const [salt = ""] = tasks;
+    const members = withOwnTask(topology.members, places, this.#selfChecking.has(salt));
+    const plan = planVirtual(
+      { topology: { ...topology, members }, networkIds, salt },
+      container.plan,
+    );
+    const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
+    const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
+    const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
+    const before = container.table;
+    // Before the first connection. The host's table fails alike, and the doctor reports that.
+    const refusal = before === null ? await keepConnections(commands, signal) : undefined;
+    if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
+    const script = before === null ? renderTable(table) : diffTable(before, table);
+    container.table = null;
+    const asks = asking.size > 0 && before?.chains.has(ASK) !== true;
+    if (asks) await commands.must("sh", ["-c", ASKING], signal, script);
+    else await commands.nft(script, signal);
+    container.table = table;
+    container.plan = plan;
+    this.#logger.debug({ tasks: [...tasks], bytes: script.length }, "set virtual addresses");
+  }
+
+  /** Sets the hardware addresses that other nodes send to. */
+  async #address(
+    commands: NetCommands,
+    places: readonly TopologyMember[],
+    links: readonly LinkView[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    const planned = planHardware(places, links);
+    const wrong = planned.filter((one) => one.wrong);
+    if (wrong.length > 0) {
+      await commands.run("sysctl", ["-q", "-e", "-w", ...ANNOUNCE], signal);
+      await commands.ip(
+        wrong.map(({ device, mac }) => cmd`link set dev ${device} address ${mac}`),
+        signal,
+      );
+    }
+    return planned.map(({ mac }) => mac);
+  }
+
+  async #route(
+    commands: NetCommands,
+    routes: readonly ContainerRoute[],
+    links: readonly LinkView[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    if (routes.length === 0) return [];
+    const seen = await commands.list<RouteView>("ip", ["route", "show"], signal);
+    const devices = links
+      .filter(({ ifname }) => ifname !== "lo")
+      .map(({ ifname, mtu = 0 }) => ({
+        name: ifname,
+        subnets: seen.flatMap(({ dev, dst, gateway }) =>
+          dev === ifname && dst !== undefined && gateway === undefined ? [dst] : [],
+        ),
+        mtu,
+      }));
+    const words = routes.flatMap((route) => routeWords(route, devices) ?? []);
+    await commands.ip(
+      words.map((one) =>
+        // An engine's route may have a better metric than the default 1024.
+        isIpv6(one) ? cmd`-6 route replace ${one} metric 1` : cmd`route replace ${one}`,
+      ),
+      signal,
+    );
+    return words;
+  }
+}

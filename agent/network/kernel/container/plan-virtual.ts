@@ -1,0 +1,187 @@
+/**
+ * Plans a container's virtual addresses: connections to a service go to a ready task, or are
+ * refused at once.
+ */
+import type { IpAddress } from "../../../../shared/ip.ts";
+import { groupBy } from "../../group-by.ts";
+import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
+import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
+import { TABLE } from "../names.ts";
+import { Balancer, type BalancerSlots, zoneOf } from "../nft/balancer.ts";
+import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
+import {
+  baseChain,
+  emptyTable,
+  type NftChain,
+  type NftSet,
+  type NftTable,
+  named,
+  nftMap,
+  nftSet,
+} from "../nft/nft-table.ts";
+import { byId, type Topology, type TopologyMember, type TopologyService } from "../topology.ts";
+
+export const STICKY_LABEL = "skep.lb.sticky";
+
+export interface VirtualPlan {
+  readonly table: NftTable;
+  readonly slots: BalancerSlots;
+}
+
+export interface DesiredVirtualIps {
+  readonly topology: Topology;
+  readonly networkIds: ReadonlySet<string>;
+  /** Differs between containers. */
+  readonly salt: string;
+}
+
+export const NO_VIRTUAL: VirtualPlan = { table: emptyTable(TABLE), slots: new Map() };
+
+export function planVirtual(
+  { topology, networkIds, salt }: DesiredVirtualIps,
+  before: VirtualPlan,
+): VirtualPlan {
+  const balancer = new Balancer(before.slots, salt);
+  const ready = topology.members.filter((one) => one.ready && networkIds.has(one.networkId));
+  const backends = groupBy(ready, (one) => `${one.serviceId}/${one.networkId}`);
+  const virtualIps = topology.services.flatMap((service) =>
+    service.virtualIps
+      .filter(({ networkId }) => networkIds.has(networkId))
+      .map(({ networkId, addr }) => {
+        const own = backends.get(`${service.id}/${networkId}`) ?? [];
+        return planVirtualIp(addr, networkId, service, own, balancer);
+      }),
+  );
+  const sets = FAMILIES.flatMap((family) => [...addressSets(family, virtualIps)]);
+  const chains = virtualIps.flatMap(({ chain, rules }) =>
+    rules.length === 0 ? [] : [[chain, { rules }] as const],
+  );
+  return {
+    table: {
+      name: TABLE,
+      sets: new Map([...balancer.sets, ...sets, ...readySets(ready)]),
+      chains: new Map([...chains, ...CHAINS]),
+    },
+    slots: balancer.slots,
+  };
+}
+
+/** The sets that `markStale` needs. */
+export function readySets(ready: readonly TopologyMember[]): ReadonlyMap<CommandText, NftSet> {
+  const all = ready.flatMap(({ hostAddr, addresses }) => (hostAddr === "" ? addresses : hostAddr));
+  const of = (family: Family): NftSet =>
+    nftSet(
+      cmd`type ${WORDS[family].type}`,
+      all.filter((address) => familyOf(address) === family),
+    );
+  return named({ ready_v4: of("v4"), ready_v6: of("v6") });
+}
+
+interface VirtualIp {
+  readonly addr: IpAddress;
+  readonly chain: CommandText;
+  /** Empty: no backend. */
+  readonly rules: readonly CommandText[];
+  /** Ends conntrack's memory of datagrams' destinations when backends change. */
+  readonly zone: number;
+}
+
+export const isSticky = (service: TopologyService): boolean =>
+  !["", "false", "0", "off", "no"].includes(service.labels[STICKY_LABEL] ?? "");
+
+function planVirtualIp(
+  addr: IpAddress,
+  networkId: string,
+  service: TopologyService,
+  backends: readonly TopologyMember[],
+  balancer: Balancer,
+): VirtualIp {
+  const family = familyOf(addr);
+  const { nft } = WORDS[family];
+  const stick = isSticky(service) ? cmd`${nft} saddr` : undefined;
+  const key = identifier(`${family}_${service.id.slice(0, 25)}_${networkId.slice(0, 8)}`);
+  const own = backends
+    .flatMap(({ addresses }) => addresses)
+    .filter((address) => familyOf(address) === family);
+  // Processes on a host's network have their own ports.
+  const hosted = backends.flatMap(({ hostAddr, hostPorts }) => {
+    if (hostAddr === "" || familyOf(hostAddr) !== family) return [];
+    return hostPorts.map(({ protocol, targetPort, publishedPort }) => ({
+      ...{ protocol, targetPort, id: cmd`${protocol}_${targetPort}` },
+      target: cmd`${hostAddr} . ${publishedPort}`,
+    }));
+  });
+  const ports = [...new Map(hosted.map((port) => [port.id, port])).values()];
+  const rules = ports.sort(byId).flatMap(({ id, protocol, targetPort }) => {
+    const there = hosted.filter((one) => one.id === id).map(({ target }) => target);
+    const targets = [...own.map((address) => cmd`${address} . ${targetPort}`), ...there];
+    const type = cmd`${nft} daddr . ${protocol} dport`;
+    const { picks } = balancer.add(cmd`h_${key}_${id}`, type, targets, stick);
+    return picks.map((pick) => cmd`${protocol} dport ${targetPort} dnat ${nft} to ${pick}`);
+  });
+  if (own.length > 0) {
+    const targets = own.map((address) => cmd`${address}`);
+    const { picks } = balancer.add(cmd`b_${key}`, cmd`${nft} daddr`, targets, stick);
+    rules.push(...picks.map((pick) => cmd`dnat ${nft} to ${pick}`));
+  }
+  const zone = zoneOf([...own, ...hosted.map(({ target }) => target)].toSorted().join());
+  return { addr, chain: cmd`s_${key}`, rules, zone };
+}
+
+function addressSets(
+  family: Family,
+  virtualIps: readonly VirtualIp[],
+): ReadonlyMap<CommandText, NftSet> {
+  const { nft, type, suffix } = WORDS[family];
+  const own = virtualIps.filter(({ addr }) => familyOf(addr) === family);
+  const served = own.filter(({ rules }) => rules.length > 0);
+  return named({
+    [`zones_${suffix}`]: nftMap(
+      cmd`typeof ${nft} daddr : ct zone`,
+      served.map(({ addr, zone }) => [cmd`${addr}`, cmd`${zone}`]),
+    ),
+    [`virtual_${suffix}`]: nftMap(
+      cmd`type ${type} : verdict`,
+      served.map(({ addr, chain }) => [cmd`${addr}`, cmd`goto ${chain}`]),
+    ),
+    [`all_${suffix}`]: nftSet(
+      cmd`type ${type}`,
+      own.map(({ addr }) => addr),
+    ),
+  });
+}
+
+/** Not 0, the zone of connections that began before this table. */
+const TCP_ZONE = cmd`1`;
+
+const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
+  zones: baseChain(cmd`filter hook output priority -300`, [
+    ...eachFamily(
+      ({ nft, suffix }) =>
+        cmd`meta l4proto udp ct original zone set ${nft} daddr map @zones_${suffix}`,
+    ),
+    // A container may connect before this table exists. In another zone, its retry a second
+    // later reaches a task.
+    ...eachFamily(
+      ({ nft, suffix }) =>
+        cmd`meta l4proto tcp ${nft} daddr @all_${suffix} ct original zone set ${TCP_ZONE}`,
+    ),
+  ]),
+  stale: baseChain(
+    cmd`filter hook output priority ${STALE_PRIORITY}`,
+    markStale((family) => cmd`${WORDS[family].nft} daddr @all_${WORDS[family].suffix}`),
+  ),
+  // Before the engine's, at -100.
+  balance: baseChain(
+    cmd`nat hook output priority -110`,
+    eachFamily(({ nft, suffix }) => cmd`${nft} daddr vmap @virtual_${suffix}`),
+  ),
+  // Nothing rewrites an invalid packet. A reset would end its connection.
+  refuse: {
+    rules: [cmd`ct state invalid drop`, cmd`meta l4proto tcp reject with tcp reset`, cmd`reject`],
+  },
+  nobody: baseChain(
+    cmd`filter hook output priority 0`,
+    eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto refuse`),
+  ),
+});

@@ -1,0 +1,21 @@
+/** Parses the addresses that the managers gave a task. */
+import type { NetworkAttachment } from "../../../../shared/domain/objects.ts";
+import type { NetworkId } from "../../../../shared/ids.ts";
+import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
+import { TaskRejected } from "../../../runtime/runtime.ts";
+
+export interface TaskAddresses {
+  readonly networkId: NetworkId;
+  readonly addresses: readonly IpAddress[];
+}
+
+/** A task on its host's network has none. */
+export function parseTaskAddresses(given: readonly NetworkAttachment[]): readonly TaskAddresses[] {
+  return given.flatMap(({ networkId, addresses: cidrs }) => {
+    const addresses = cidrs.flatMap((cidr) => parseIpAddress(cidr.split("/")[0] ?? "") ?? []);
+    if (addresses.length < cidrs.length) {
+      throw new TaskRejected(`network ${networkId}: ${cidrs.join(", ")}: expected IP addresses`);
+    }
+    return addresses.length === 0 ? [] : [{ networkId, addresses }];
+  });
+}

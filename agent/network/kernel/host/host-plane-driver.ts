@@ -1,0 +1,303 @@
+/**
+ * Programs the host's data plane: VXLAN devices, their guard and entries, published ports, and the
+ * engine's filters. Only one agent of the network host, the owner, does this.
+ */
+import { messageOf } from "../../../../shared/errors.ts";
+import type { Logger } from "../../../../shared/logger.ts";
+import type { LeftOut } from "../../parse-rows.ts";
+import type { TunnelSpace } from "../../tunnel/space-driver.ts";
+import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
+import type { NetCommands } from "../commands/commands-driver.ts";
+import {
+  bridgeState,
+  entriesThere,
+  type ForwardView,
+  groupEntries,
+  type LinkView,
+  type NeighbourView,
+  type SeenEntries,
+  straightPorts,
+  vxlanState,
+} from "../commands/links.ts";
+import { Mesh } from "../mesh/mesh-driver.ts";
+import { NamePath } from "../name-path-driver.ts";
+import { isVxlan, RETURNS_TABLE, TABLE } from "../names.ts";
+import { HostFilter } from "../overlay/filter-driver.ts";
+import { Guard } from "../overlay/guard-driver.ts";
+import { hostSettings } from "../overlay/plan-filter.ts";
+import {
+  addVxlan,
+  createBridge,
+  diffEntries,
+  type OverlayPlan,
+  placeVxlan,
+  rightBridge,
+  type SeenOverlayEntries,
+} from "../overlay/plan-overlay.ts";
+import type { Topology } from "../topology.ts";
+import type { BridgePort, Removed } from "../watch/monitor-line.ts";
+
+export interface HostPlaneOptions {
+  readonly commands: NetCommands;
+  readonly networkHost: string;
+  readonly tunnels: Pick<TunnelSpace, "commands" | "host">;
+  readonly portsOf: (
+    overlay: OverlayPlan,
+    links: readonly LinkView[],
+    signal: AbortSignal,
+  ) => Promise<readonly string[]>;
+  readonly logger: Logger;
+}
+
+export interface HostFailures {
+  readonly overlays: readonly (LeftOut & { readonly id: string })[];
+  readonly services: readonly LeftOut[];
+}
+
+export class HostPlane {
+  readonly names: NamePath;
+  readonly #commands: NetCommands;
+  readonly #tunnels: HostPlaneOptions["tunnels"];
+  readonly #portsOf: HostPlaneOptions["portsOf"];
+  readonly #logger: Logger;
+  readonly #filter: HostFilter;
+  readonly #mesh: Mesh;
+  readonly #guard: Guard;
+  /** From the last call, in force or not. */
+  #wanted: readonly OverlayPlan[] = [];
+  /** Entries in force. Absent: unknown. */
+  readonly #entries = new Map<string, SeenOverlayEntries>();
+  /** Ports that `addPort` handled since the last full check. */
+  readonly #hairpin = new Set<CommandText>();
+  #settings = "";
+
+  constructor({ commands, networkHost, tunnels, portsOf, logger }: HostPlaneOptions) {
+    this.#commands = commands;
+    this.#tunnels = tunnels;
+    this.#portsOf = portsOf;
+    this.#logger = logger;
+    this.names = new NamePath(commands);
+    this.#filter = new HostFilter(commands, logger);
+    this.#mesh = new Mesh(commands, networkHost, logger);
+    this.#guard = new Guard(commands, tunnels.commands, networkHost);
+  }
+
+  async apply(
+    overlays: readonly OverlayPlan[],
+    topology: Topology,
+    signal: AbortSignal,
+  ): Promise<HostFailures> {
+    this.#wanted = overlays;
+    // Before the devices, so that strangers' frames never get in.
+    await this.#guard.apply(overlays, topology, signal);
+    const failed: HostFailures["overlays"][number][] = [];
+    for (const overlay of overlays) {
+      try {
+        await this.#applyOverlay(overlay, signal);
+      } catch (error) {
+        if (signal.aborted) throw error;
+        this.#entries.delete(overlay.id);
+        const { id, name } = overlay;
+        failed.push({ id, row: `network ${name}`, why: messageOf(error) });
+      }
+    }
+    await this.#applySettings(overlays, signal);
+    // Before the mesh's table, which keeps queries from a server of release 0.2.0.
+    const unnamed = await this.#applyNames(overlays, signal);
+    const services = await this.#mesh.apply(overlays, topology, signal);
+    await this.#filter.apply(overlays, signal);
+    for (const id of this.#entries.keys()) {
+      if (!overlays.some((overlay) => overlay.id === id)) this.#entries.delete(id);
+    }
+    return { overlays: failed, services: [...services, ...unnamed] };
+  }
+
+  /** Returns the failure. Networks and published ports work without names. */
+  async #applyNames(
+    overlays: readonly OverlayPlan[],
+    signal: AbortSignal,
+  ): Promise<readonly LeftOut[]> {
+    try {
+      await this.names.apply(overlays, signal);
+      return [];
+    } catch (error) {
+      if (signal.aborted) throw error;
+      return [{ row: "names", why: messageOf(error) }];
+    }
+  }
+
+  /** The next `apply` restores what is missing. */
+  async verify(
+    overlays: readonly OverlayPlan[],
+    topology: Topology,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const links = await this.#links(signal);
+    const seen = await this.#seenEntries(signal);
+    for (const overlay of overlays) {
+      const right =
+        vxlanState(overlay, links) === "right" && bridgeState(overlay, links) === "right";
+      if (right) this.#entries.set(overlay.id, entriesThere(overlay, seen));
+      else this.#entries.delete(overlay.id);
+    }
+    const ingress = overlays.find((overlay) => overlay.ingress)?.bridge ?? "";
+    await this.#enableHairpin(straightPorts(ingress, links), signal);
+    this.#hairpin.clear();
+    const asked = await this.#commands.rulesOf(TABLE, "asked", signal);
+    const returning = await this.#commands.rulesOf(RETURNS_TABLE, "returning", signal);
+    const isRight = asked.includes("vmap") && (ingress === "" || returning.includes("@ways"));
+    if (!isRight) this.#mesh.forget();
+    if (overlays.length > 0) await this.#mesh.connections.verify(signal);
+    await this.#guard.verify(overlays, signal);
+    await this.#filter.verify(signal);
+    await this.names.verify(signal);
+    this.#settings = "";
+    await this.#mesh.lookForPorts(topology, signal);
+  }
+
+  async addPort({ port, bridge }: BridgePort, signal: AbortSignal): Promise<void> {
+    const isIngress = this.#wanted.some((overlay) => overlay.ingress && overlay.bridge === bridge);
+    if (!isIngress || this.#hairpin.has(port)) return;
+    this.#hairpin.add(port);
+    try {
+      await this.#enableHairpin([port], signal);
+    } catch (error) {
+      // The port has gone, or the next check finds it.
+      this.#logger.debug({ port, err: messageOf(error) }, "no hairpin mode on a port");
+    }
+  }
+
+  /** A published port may lead a container to itself. */
+  async #enableHairpin(ports: readonly CommandText[], signal: AbortSignal): Promise<void> {
+    const lines = ports.map((port) => cmd`link set ${port} type bridge_slave hairpin on`);
+    await this.#commands.ip(lines, signal);
+  }
+
+  forgetTables(): void {
+    this.#mesh.forget();
+    this.#guard.forget();
+    this.names.forget();
+  }
+
+  forgetEntries(): void {
+    this.#entries.clear();
+    this.names.forget();
+  }
+
+  /** Such as `80/tcp`. */
+  get taken(): readonly string[] {
+    return this.#mesh.taken;
+  }
+
+  /** Returns true if `apply` has a port to open. */
+  lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
+    return this.#mesh.lookForFreedPorts(signal);
+  }
+
+  /** What this kernel can't do. */
+  get leftOut(): readonly LeftOut[] {
+    return this.#mesh.connections.leftOut;
+  }
+
+  /** Says whether a removed item is still wanted: our own removals are reported too. */
+  lacks(removed: Removed): boolean {
+    return this.#wanted.some(({ bridge, vxlan, entries }) => {
+      if (removed.kind === "neighbour") {
+        return removed.device === bridge && entries.neighbours.has(removed.address);
+      }
+      return removed.device === vxlan && entries.forwards.has(removed.mac);
+    });
+  }
+
+  #links(signal: AbortSignal): Promise<readonly LinkView[]> {
+    return this.#commands.list("ip", ["-d", "addr", "show"], signal);
+  }
+
+  async #seenEntries(signal: AbortSignal): Promise<SeenEntries> {
+    const ask = ["neigh", "show", "nud", "permanent"];
+    const neighbours = await this.#commands.list<NeighbourView>("ip", ask, signal);
+    const forwards = await this.#commands.list<ForwardView>("bridge", ["fdb", "show"], signal);
+    return groupEntries(forwards, neighbours);
+  }
+
+  async #applyOverlay(overlay: OverlayPlan, signal: AbortSignal): Promise<void> {
+    let before = this.#entries.get(overlay.id);
+    if (before === overlay.entries) return;
+    if (before === undefined) {
+      await this.#ensureDevices(overlay, signal);
+      // Stale entries would misdirect an address's next owner.
+      before = entriesThere(overlay, await this.#seenEntries(signal));
+    }
+    const { ip, bridge } = diffEntries(overlay, before);
+    await this.#commands.ip(ip, signal);
+    await this.#commands.bridge(bridge, signal);
+    this.#entries.set(overlay.id, overlay.entries);
+  }
+
+  async #ensureDevices(overlay: OverlayPlan, signal: AbortSignal): Promise<void> {
+    const links = await this.#links(signal);
+    const bridge = bridgeState(overlay, links);
+    if (bridge === "absent") {
+      // Podman makes a bridge when the first container starts; Docker's was removed.
+      const ports = await this.#portsOf(overlay, links, signal);
+      if (ports.length > 0) {
+        this.#logger.warn({ network: overlay.name, ports }, "recreating a removed bridge");
+      }
+      await this.#commands.ip(createBridge(overlay, ports), signal);
+      this.#settings = "";
+      this.names.forget();
+    } else if (bridge === "astray") {
+      // Each new address makes the kernel forget the bridge's neighbours.
+      await this.#commands.ip(rightBridge(overlay), signal);
+    }
+    const state = vxlanState(overlay, links);
+    if (state === "other") await this.#commands.ip([cmd`link del ${overlay.vxlan}`], signal);
+    if (state === "other" || state === "absent") {
+      const maker = overlay.encrypted ? this.#tunnels.commands : this.#commands;
+      await maker.ip([addVxlan(overlay, this.#tunnels.host)], signal);
+    }
+    const place = placeVxlan(overlay);
+    if (state !== "right") await this.#commands.ip(place.ip, signal);
+    await this.#commands.bridge(place.bridge, signal);
+  }
+
+  async #applySettings(overlays: readonly OverlayPlan[], signal: AbortSignal): Promise<void> {
+    const settings = hostSettings(overlays);
+    if (overlays.length === 0 || settings.join() === this.#settings) return;
+    await this.#loadBridgeFilter(signal);
+    const { stderr } = await this.#commands.run("sysctl", ["-q", "-e", "-w", ...settings], signal);
+    if (stderr.trim() !== "")
+      this.#logger.warn({ err: stderr.trim() }, "could not apply network settings");
+    this.#settings = settings.join();
+  }
+
+  /** Bridged packets pass no filter without this module. */
+  async #loadBridgeFilter(signal: AbortSignal): Promise<void> {
+    const load = `[ -e /proc/sys/net/bridge ] || modprobe br_netfilter`;
+    const { code, stderr } = await this.#commands.run("sh", ["-c", load], signal);
+    if (code === 0) return;
+    const err = stderr.trim();
+    this.#logger.warn({ err }, "no br_netfilter: published ports answer only on some nodes");
+  }
+
+  async removeDevices(keep: readonly OverlayPlan[], signal: AbortSignal): Promise<void> {
+    const links = await this.#commands.list<LinkView>("ip", ["link", "show"], signal);
+    const gone = links.filter(
+      ({ ifname }) => isVxlan(ifname) && !keep.some((overlay) => overlay.vxlan === ifname),
+    );
+    await this.#commands.ip(
+      gone.map(({ ifname }) => cmd`link del ${identifier(ifname)}`),
+      signal,
+    );
+  }
+
+  async removeAll(signal: AbortSignal): Promise<void> {
+    await this.#mesh.removeAll(signal);
+    await this.#filter.removeAll(signal);
+    await this.names.removeAll(signal);
+    await this.removeDevices([], signal);
+    // After the devices that it guards.
+    await this.#guard.removeAll(signal);
+    this.#entries.clear();
+  }
+}

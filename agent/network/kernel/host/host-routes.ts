@@ -1,0 +1,54 @@
+/**
+ * Finds networks that would cut this host off: an overlay with the subnet of the machines' own
+ * network would capture packets to the host's router, managers and peers.
+ */
+import { contains, parseCidr, parseIp } from "../../../../shared/ip.ts";
+import type { Overlay } from "../../segments.ts";
+import type { LinkView, RouteView } from "../commands/links.ts";
+import { isOverlayDevice } from "../names.ts";
+
+/** Address → its role. */
+export type HostRoutes = ReadonlyMap<string, string>;
+
+/**
+ * Leaves out workers: they report their own addresses, and could block a network for others
+ * (leave-out.ts).
+ */
+export function hostRoutes(
+  links: readonly LinkView[],
+  routes: readonly RouteView[],
+  managers: readonly string[],
+): HostRoutes {
+  const ways = new Map<string, string>();
+  for (const addr of managers) ways.set(addr, "a manager");
+  for (const { gateway, dev = "" } of routes) {
+    if (gateway !== undefined && !isOverlayDevice(dev)) ways.set(gateway, "a router");
+  }
+  for (const { ifname, addr_info } of links) {
+    if (isOverlayDevice(ifname)) continue;
+    for (const { local = "" } of addr_info ?? []) ways.set(local, `this host's own, of ${ifname}`);
+  }
+  return ways;
+}
+
+/** Devices with an advertised router: see keepRouters. */
+export function advertisedDevices(routes: readonly RouteView[]): readonly string[] {
+  const heard = routes.filter(({ dst, protocol }) => dst === "default" && protocol === "ra");
+  return [...new Set(heard.flatMap(({ dev }) => dev ?? []))];
+}
+
+/** Undefined: the overlay can be on this host. */
+export function blockedBy(
+  { subnets }: Pick<Overlay, "subnets">,
+  ways: HostRoutes,
+): string | undefined {
+  for (const { subnet } of subnets) {
+    const cidr = parseCidr(subnet);
+    for (const [text, what] of ways) {
+      const address = parseIp(text);
+      if (cidr === undefined || address === undefined || !contains(cidr, address)) continue;
+      return `its subnet ${subnet} would take ${text} (${what}) away from this host`;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,59 @@
+/**
+ * Derives an IPv6 address from each ingress address, so that published ports answer on IPv6.
+ * Managers assign only IPv4, as Swarm does: API clients such as Prometheus would take a second
+ * address for a second target.
+ */
+import { formatIp, type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
+import { parseSubnet } from "../../../../shared/network/subnet.ts";
+import type { NetworkSubnet } from "../../model.ts";
+import type { Overlay } from "../../segments.ts";
+import { isIpv6, type Topology } from "../topology.ts";
+
+/** The same in all clusters, since only nodes' bridges use it (RFC 4193). */
+const PREFIX = 0xfd53_6b65_7000n << 80n;
+const PREFIX_BITS = 96;
+const MTU_OPTION = "com.docker.network.driver.mtu";
+const LEAST_MTU = 1280;
+
+export function ingressIpv6(ipv4: IpAddress): IpAddress | undefined {
+  return parseIpAddress(within(ipv4));
+}
+
+function within(ipv4: string): string {
+  return formatIp({ bits: PREFIX | (parseIp(ipv4)?.bits ?? 0n), width: 128 });
+}
+
+/** Skips networks with an IPv6 subnet, or with an MTU too small for IPv6. */
+export function withIngressIpv6(topology: Topology): Topology {
+  const ingress = topology.networks.find((network) => network.ingress);
+  if (ingress === undefined || ingress.subnets.some(({ subnet }) => isIpv6(subnet)))
+    return topology;
+  if (Number(ingress.options[MTU_OPTION] ?? LEAST_MTU) < LEAST_MTU) return topology;
+  const both = (addresses: readonly IpAddress[]): readonly IpAddress[] => [
+    ...addresses,
+    ...addresses.flatMap((address) => ingressIpv6(address) ?? []),
+  ];
+  return {
+    ...topology,
+    networks: topology.networks.map((one) => (one === ingress ? withSubnets(one) : one)),
+    peers: topology.peers.map((peer) => ({
+      ...peer,
+      gateways: peer.gateways.map((one) =>
+        one.overlayId === ingress.id ? { ...one, addresses: both(one.addresses) } : one,
+      ),
+    })),
+    members: topology.members.map((one) =>
+      one.networkId === ingress.id ? { ...one, addresses: both(one.addresses) } : one,
+    ),
+  };
+}
+
+function withSubnets(ingress: Overlay): Overlay {
+  const derived = ingress.subnets.flatMap(({ subnet: ipv4, gateway }): readonly NetworkSubnet[] => {
+    const [start = "", prefix = ""] = ipv4.split("/");
+    const subnet = parseSubnet(`${within(start)}/${PREFIX_BITS + Number(prefix)}`);
+    const own = gateway === "" ? "" : ingressIpv6(gateway);
+    return subnet === undefined || own === undefined ? [] : [{ subnet, gateway: own }];
+  });
+  return { ...ingress, subnets: [...ingress.subnets, ...derived] };
+}

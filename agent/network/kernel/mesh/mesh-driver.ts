@@ -1,0 +1,123 @@
+/** Applies the plan of published ports: see plan-mesh.ts. */
+import type { Logger } from "../../../../shared/logger.ts";
+import { listeningPorts } from "../../../sockets/listening-ports.ts";
+import type { LeftOut } from "../../parse-rows.ts";
+import type { CommandText } from "../commands/command-text.ts";
+import type { NetCommands } from "../commands/commands-driver.ts";
+import { HostConnections } from "../connections/connections-driver.ts";
+import { LiveNftTables, wholeScript } from "../nft/live-tables.ts";
+import type { OverlayPlan } from "../overlay/plan-overlay.ts";
+import type { Topology, TopologyService } from "../topology.ts";
+import { findRefused } from "./find-refused.ts";
+import { meshPorts } from "./mesh-ports.ts";
+import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
+
+/** Leaves out connections, of which a busy host has many. */
+const NO_PEER = ":0000 0[7A] ";
+const SOCKETS = ["tcp", "tcp6", "udp", "udp6"].map((name) => `/proc/net/${name}`);
+
+export class Mesh {
+  readonly connections: HostConnections;
+  readonly #commands: NetCommands;
+  readonly #networkHost: string;
+  readonly #logger: Logger;
+  readonly #tables: LiveNftTables;
+  #plan: MeshPlan = NO_MESH;
+  #refused: ReadonlySet<string> = new Set();
+  #taken: ReadonlySet<CommandText> = new Set();
+
+  constructor(commands: NetCommands, networkHost: string, logger: Logger) {
+    this.#commands = commands;
+    this.connections = new HostConnections(commands);
+    this.#tables = new LiveNftTables(commands);
+    this.#networkHost = networkHost;
+    this.#logger = logger;
+  }
+
+  /** Returns the services that failed. */
+  async apply(
+    overlays: readonly OverlayPlan[],
+    topology: Topology,
+    signal: AbortSignal,
+  ): Promise<readonly LeftOut[]> {
+    if (overlays.length > 0) await this.connections.apply(signal);
+    const known = this.#plan.ports;
+    if ([...meshPorts(topology)].some((port) => !known.has(port)))
+      await this.lookForPorts(topology, signal);
+    const planFor = (services: readonly TopologyService[]): MeshPlan => {
+      const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken: this.#taken };
+      return planMesh({ ...here, topology: { ...topology, services }, overlays }, this.#plan);
+    };
+    const usable = (): readonly TopologyService[] =>
+      topology.services.filter(({ id }) => !this.#refused.has(id));
+    try {
+      await this.#write(planFor(usable()), signal);
+    } catch (error) {
+      const refused = await findRefused(usable(), (some) => this.#accepts(planFor(some), signal));
+      if (refused === undefined || refused.length === 0) throw error;
+      this.#refused = new Set([...this.#refused, ...refused.map(({ id }) => id)]);
+      await this.#write(planFor(usable()), signal);
+    }
+    return topology.services
+      .filter(({ id }) => this.#refused.has(id))
+      .map(({ name }) => ({ row: `service ${name}`, why: "nft refuses its published ports" }));
+  }
+
+  async #write(plan: MeshPlan, signal: AbortSignal): Promise<void> {
+    await this.#tables.write([plan.table, plan.returns], signal);
+    this.#plan = plan;
+  }
+
+  async #accepts({ table, returns }: MeshPlan, signal: AbortSignal): Promise<boolean> {
+    const script = wholeScript([table, returns]);
+    const { code } = await this.#commands.run("nft", ["-c", "-f", "-"], signal, script);
+    return code === 0;
+  }
+
+  /** The next `apply` rewrites the tables and retries refused services. */
+  forget(): void {
+    this.#tables.forget();
+    this.connections.forget();
+    this.#refused = new Set();
+  }
+
+  /** Such as `80/tcp`. */
+  get taken(): readonly string[] {
+    return [...this.#taken].map((key) => key.split(" . ").toReversed().join("/")).toSorted();
+  }
+
+  /** Other programs keep their ports. */
+  async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
+    const wanted = meshPorts(topology);
+    const listening = wanted.size === 0 ? new Set() : await this.#listening(signal);
+    const taken = new Set([...wanted].filter((port) => listening.has(port)));
+    for (const port of taken) {
+      if (this.#taken.has(port)) continue;
+      this.#logger.warn(
+        { port: port.replace(" . ", "/") },
+        "a published port is in use on this host: other nodes answer on it, this one does not",
+      );
+    }
+    this.#taken = taken;
+  }
+
+  /** Returns true if `apply` has a port to open. It may run during an `apply`. */
+  async lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
+    const before = this.#taken;
+    const listening = await this.#listening(signal);
+    const freed = new Set([...before].filter((port) => !listening.has(port)));
+    this.#taken = new Set([...this.#taken].filter((port) => !freed.has(port)));
+    return freed.size > 0;
+  }
+
+  async #listening(signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const { stdout } = await this.#commands.run("grep", [NO_PEER, ...SOCKETS], signal);
+    return listeningPorts(stdout);
+  }
+
+  async removeAll(signal: AbortSignal): Promise<void> {
+    this.#tables.forget();
+    await this.#write(NO_MESH, signal);
+    await this.connections.removeAll(signal);
+  }
+}

@@ -1,0 +1,412 @@
+/**
+ * Plans the host's nftables table, which leads published ports to ready tasks on any node.
+ *
+ * The entry node rewrites only the destination, so that the task sees the client's address. Replies
+ * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
+ */
+import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
+import { groupBy } from "../../group-by.ts";
+import { type CommandText, cmd, joined } from "../commands/command-text.ts";
+import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
+import { isSticky, readySets } from "../container/plan-virtual.ts";
+import { MARK_FORWARDED, MARK_MASK, MARK_MASQUERADED, MARK_RETURN, TABLE } from "../names.ts";
+import { Balancer, type BalancerSlots, slotMap, zoneOf } from "../nft/balancer.ts";
+import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
+import {
+  baseChain,
+  emptyTable,
+  type NftChain,
+  type NftSet,
+  type NftTable,
+  named,
+  nftMap,
+  nftSet,
+} from "../nft/nft-table.ts";
+import type { OverlayPlan } from "../overlay/plan-overlay.ts";
+import { unansweredChains } from "../plan-name-path.ts";
+import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
+import {
+  asGroups,
+  layoutOf,
+  type MeshPort,
+  meshPorts,
+  type PortGroup,
+  publishedBy,
+} from "./mesh-ports.ts";
+import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
+
+export const CLIENT_IP_LABEL = "skep.ingress.client-ip";
+/** The host's address to publish ingress ports on, such as `127.0.0.1`. */
+export const ADDRESS_LABEL = "skep.publish.address";
+
+export interface MeshPlan {
+  readonly table: NftTable;
+  readonly returns: NftTable;
+  /** Includes taken ports. */
+  readonly ports: ReadonlySet<CommandText>;
+  readonly slots: BalancerSlots;
+}
+
+export interface DesiredMesh {
+  readonly topology: Topology;
+  readonly overlays: readonly OverlayPlan[];
+  /** Ports that other programs listen on. */
+  readonly taken: ReadonlySet<string>;
+  readonly networkHost: string;
+  readonly salt: string;
+}
+
+export const NO_MESH: MeshPlan = {
+  table: emptyTable(TABLE),
+  returns: NO_RETURNS.table,
+  ports: new Set(),
+  slots: new Map(),
+};
+
+export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
+  const { topology, overlays, networkHost } = desired;
+  const ports = meshPorts(topology);
+  if (overlays.length === 0) return { ...NO_MESH, ports };
+  const ingress = overlays.find((overlay) => overlay.ingress);
+  const balancer = new Balancer(before.slots, desired.salt);
+  const ready = topology.members.filter((one) => one.ready && one.networkId === ingress?.id);
+  const open = openPorts(desired, ready, balancer);
+  const returns = planReturnRoutes(ingress, topology, networkHost);
+  const chains = open.flatMap(({ name, rules, zones }) => [
+    [cmd`p_${name}`, { rules }] as const,
+    ...(zones.length === 0 ? [] : [[cmd`z_${name}`, { rules: zones }] as const]),
+  ]);
+  return {
+    table: {
+      name: TABLE,
+      sets: new Map([...balancer.sets, ...hostSets(open, overlays, returns), ...readySets(ready)]),
+      chains: new Map([
+        ...chains,
+        ...rangeChains(open),
+        ...hostChains(overlays, ingress),
+        ...unansweredChains(overlays),
+      ]),
+    },
+    returns: returns.table,
+    ports,
+    slots: balancer.slots,
+  };
+}
+
+/** Published ports that have a ready task and share a chain. */
+interface OpenPorts {
+  readonly ports: PortGroup;
+  /** Empty: all addresses of the host. */
+  readonly at: IpAddress | "";
+  /** Such as `tcp_80`, or `tcp_80_etc` for several. */
+  readonly name: CommandText;
+  readonly rules: readonly CommandText[];
+  /** Give each backend of datagrams a conntrack zone. */
+  readonly zones: readonly CommandText[];
+}
+
+function openPorts(
+  { topology, taken }: DesiredMesh,
+  ready: readonly TopologyMember[],
+  balancer: Balancer,
+): readonly OpenPorts[] {
+  const backends = groupBy(ready, ({ serviceId }) => serviceId);
+  return topology.services.flatMap((service) => {
+    const at = addressOf(service);
+    // Not an address: publish nowhere rather than everywhere.
+    if (at === undefined) return [];
+    const members = backends.get(service.id) ?? [];
+    const isFree = ({ key }: MeshPort): boolean => !taken.has(key);
+    const free = publishedBy(service).flatMap((group) =>
+      group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
+    );
+    return groupsOf(free, members).flatMap((ports) => {
+      const open = planGroup(service, ports, members, balancer);
+      // Without a ready task, the host itself refuses at once.
+      return open.rules.length === 0 ? [] : [{ ports, at, ...open }];
+    });
+  });
+}
+
+/**
+ * The kernel finds a map by walking a list, so 10,000 ports with a map each take a minute to load.
+ * Only processes need one for each port, because each process listens on other ports.
+ */
+function groupsOf(
+  byProtocol: readonly PortGroup[],
+  members: readonly TopologyMember[],
+): readonly PortGroup[] {
+  const hasProcesses = members.some(({ hostAddr }) => hostAddr !== "");
+  return hasProcesses ? byProtocol.flat().map((port) => [port]) : byProtocol;
+}
+
+function planGroup(
+  service: TopologyService,
+  ports: PortGroup,
+  members: readonly TopologyMember[],
+  balancer: Balancer,
+): Pick<OpenPorts, "name" | "rules" | "zones"> {
+  const [port] = ports;
+  const isShared = ports.length > 1;
+  const name = cmd`${port.protocol}_${port.publishedPort}${isShared ? cmd`_etc` : cmd``}`;
+  const { unshifted, targets: elements } = layoutOf(ports);
+  const portMap = cmd`type inet_service : inet_service`;
+  if (isShared) balancer.sets.set(cmd`t_${name}`, { kind: "map", type: portMap, elements });
+  const masked = ["off", "false", "0", "no"].includes(service.labels[CLIENT_IP_LABEL] ?? "");
+  const mark = masked ? MARK_MASQUERADED : MARK_FORWARDED;
+  const rules: CommandText[] = [];
+  const zones: CommandText[] = [];
+  for (const family of FAMILIES) {
+    const targets = isShared ? addressesOf(members, family) : targetsOf(members, port, family);
+    if (targets.length === 0) continue;
+    const { nft, protocol, suffix } = WORDS[family];
+    const map = cmd`b_${suffix}_${name}`;
+    const type = isShared ? cmd`${nft} daddr` : cmd`${nft} daddr . ${port.protocol} dport`;
+    const stick = stickTo(port, isSticky(service), family);
+    const { by, picks } = balancer.add(map, type, targets, stick);
+    const match = cmd`meta nfproto ${protocol} meta l4proto ${port.protocol}`;
+    for (const pick of picks) {
+      const to = isShared ? cmd`${pick} : ${port.protocol} dport map @t_${name}` : pick;
+      const dnat = cmd`ct mark set ${mark} dnat ${nft} to`;
+      for (const range of unshifted) {
+        rules.push(cmd`${match} ${port.protocol} dport ${range} ${dnat} ${pick}`);
+      }
+      rules.push(cmd`${match} ${dnat} ${to}`);
+    }
+    if (port.protocol !== "udp") continue;
+    // Conntrack keeps sending datagrams to their first destination, even after that has gone. A
+    // zone per backend ends this.
+    const backends = balancer.slots.get(map) ?? [];
+    const numbers = backends.map((target) => cmd`${zoneOf(target)}`);
+    balancer.sets.set(cmd`z_${map}`, slotMap(cmd`ct zone`, numbers));
+    zones.push(cmd`meta nfproto ${protocol} ct original zone set ${by} map @z_${map}`);
+  }
+  return { name, rules, zones };
+}
+
+/** Each listed port's key, with the jump to its group's chain. */
+function* jumps(
+  groups: readonly OpenPorts[],
+  chain: CommandText,
+  keyOf: (port: MeshPort) => CommandText,
+): Iterable<readonly [CommandText, CommandText]> {
+  for (const group of groups) {
+    const jump = cmd`goto ${chain}_${group.name}`;
+    for (const port of layoutOf(group.ports).listed) yield [keyOf(port), jump];
+  }
+}
+
+/** Long ranges take a rule each instead of an element for each port. */
+function rangeChains(groups: readonly OpenPorts[]): ReadonlyMap<CommandText, NftChain> {
+  const rules = (some: readonly OpenPorts[], chain: CommandText): readonly CommandText[] =>
+    some.flatMap(({ ports, at, name }) => {
+      const here =
+        at === "" ? cmd`fib daddr type local` : cmd`${WORDS[familyOf(at)].nft} daddr ${at}`;
+      return layoutOf(ports).ranges.map(
+        (range) => cmd`${ports[0].protocol} dport ${range} ${here} goto ${chain}_${name}`,
+      );
+    });
+  const zoned = groups.filter(({ zones }) => zones.length > 0);
+  return named({
+    ranges: { rules: rules(groups, cmd`p`) },
+    zones_of_ranges: { rules: rules(zoned, cmd`z`) },
+  });
+}
+
+function hostSets(
+  groups: readonly OpenPorts[],
+  overlays: readonly OverlayPlan[],
+  { marks }: ReturnRoutes,
+): ReadonlyMap<CommandText, NftSet> {
+  const gateways = overlays.flatMap(({ subnets }) => subnets.map(({ gateway }) => gateway));
+  const portsAt = (family: Family): NftSet =>
+    nftMap(
+      cmd`type ${WORDS[family].type} . inet_proto . inet_service : verdict`,
+      groups.flatMap(({ ports, at, name }) =>
+        at === "" || familyOf(at) !== family
+          ? []
+          : layoutOf(ports).listed.map(
+              ({ key }) => [cmd`${at} . ${key}`, cmd`goto p_${name}`] as const,
+            ),
+      ),
+    );
+  const gatewaysOf = (family: Family): NftSet =>
+    nftSet(
+      cmd`type ${WORDS[family].type}`,
+      gateways.filter((gateway) => familyOf(gateway) === family),
+    );
+  const anywhere = groups.filter(({ at }) => at === "");
+  const zoned = groups.filter(({ zones }) => zones.length > 0);
+  return named({
+    ports: nftMap(
+      cmd`type inet_proto . inet_service : verdict`,
+      jumps(anywhere, cmd`p`, ({ key }) => key),
+    ),
+    ports_v4: portsAt("v4"),
+    ports_v6: portsAt("v6"),
+    own_v4: gatewaysOf("v4"),
+    own_v6: gatewaysOf("v6"),
+    zones: nftMap(
+      cmd`type inet_service : verdict`,
+      jumps(zoned, cmd`z`, ({ publishedPort }) => cmd`${publishedPort}`),
+    ),
+    peers: nftMap(cmd`type ether_addr : mark`, marks),
+  });
+}
+
+function hostChains(
+  overlays: readonly OverlayPlan[],
+  ingress: OverlayPlan | undefined,
+): ReadonlyMap<CommandText, NftChain> {
+  const lookups = [
+    cmd`ip daddr . meta l4proto . th dport vmap @ports_v4`,
+    cmd`ip6 daddr . meta l4proto . th dport vmap @ports_v6`,
+    // Replies can't return to ::1 from a bridge. Clients then try 127.0.0.1.
+    cmd`ip6 daddr ::1 return`,
+    cmd`fib daddr type local meta l4proto . th dport vmap @ports`,
+    cmd`goto ranges`,
+  ];
+  const stale = markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`);
+  // All packets pass here, so the cheapest match comes first.
+  const zone = cmd`meta l4proto udp ct state != untracked fib daddr type local udp dport vmap @zones`;
+  const inRanges = cmd`meta l4proto udp ct state != untracked goto zones_of_ranges`;
+  // Containers must not reach the host's loopback addresses.
+  const lockOut = ingress ? [cmd`iifname "${ingress.bridge}" ip daddr 127.0.0.0/8 drop`] : [];
+  // Only our networks may reach the bridges' addresses.
+  const strangers = eachFamily(
+    ({ nft, suffix }) => cmd`iifname != "skb*" iifname != "lo" ${nft} daddr @own_${suffix} drop`,
+  );
+  const sources = [...(ingress ? leaving(ingress) : []), ...overlays.flatMap(egress)];
+  return named({
+    // Before the engine's, at -100.
+    asked: baseChain(cmd`nat hook prerouting priority -110`, lookups),
+    asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
+    early: baseChain(cmd`filter hook prerouting priority -300`, [zone, ...lockOut, inRanges]),
+    early_here: baseChain(cmd`filter hook output priority -300`, [zone, inRanges]),
+    returning: baseChain(
+      cmd`filter hook prerouting priority ${STALE_PRIORITY}`,
+      ingress ? [...stale, ...returning(ingress)] : [],
+    ),
+    stale_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, stale),
+    outsiders: { rules: [cmd`ct status dnat accept`, cmd`drop`] },
+    here: baseChain(cmd`filter hook input priority 0`, strangers),
+    forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
+    // Before the engine's masquerading, at 100.
+    leaving: baseChain(cmd`nat hook postrouting priority 90`, sources),
+  });
+}
+
+function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
+  const forwarded = cmd`ct mark and ${MARK_MASK} != ${MARK_FORWARDED}`;
+  return [
+    // Keeps out LAN machines that route to containers through this host.
+    cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
+    // Nothing rewrites an invalid reply, so it would draw a reset from the client.
+    ...overlays
+      .filter(({ ingress }) => ingress)
+      .map(({ bridge }) => cmd`ct state invalid iifname "${bridge}" oifname != "${bridge}" drop`),
+    ...overlays.flatMap(({ bridge, internal, ways }) => {
+      const own = bridgesOf([bridge, ...ways.map((way) => way.bridge)]);
+      if (internal) {
+        return [
+          cmd`iifname "${bridge}" oifname != ${own} drop`,
+          cmd`oifname "${bridge}" iifname != ${own} drop`,
+        ];
+      }
+      // Isolates overlays, whatever the engine does for IPv6.
+      return cmd`iifname "${bridge}" oifname "skb*" oifname != ${own} ${forwarded} ct state new drop`;
+    }),
+  ];
+}
+
+function egress({ internal, subnets }: OverlayPlan): readonly CommandText[] {
+  if (internal) return [];
+  return subnets.map(({ subnet }) => {
+    const { nft } = WORDS[familyOf(subnet)];
+    return cmd`${nft} saddr ${subnet} oifname != "skb*" fib saddr type != local masquerade`;
+  });
+}
+
+function bridgesOf(bridges: readonly CommandText[]): CommandText {
+  const quoted = bridges.toSorted().map((bridge) => cmd`"${bridge}"`);
+  return quoted.length === 1 ? joined(quoted, ", ") : cmd`{ ${joined(quoted, ", ")} }`;
+}
+
+/** Empty: all of the host's. */
+function addressOf({ labels }: TopologyService): IpAddress | "" | undefined {
+  const text = labels[ADDRESS_LABEL] ?? "";
+  return text === "" || parseIp(text)?.bits === 0n ? "" : parseIpAddress(text);
+}
+
+/** Undefined: round-robin. */
+function stickTo(port: PublishedPort, sticky: boolean, family: Family): CommandText | undefined {
+  const client = cmd`${WORDS[family].nft} saddr`;
+  if (sticky) return client;
+  return port.protocol === "udp" ? cmd`${client} . udp sport` : undefined;
+}
+
+function addressesOf(members: readonly TopologyMember[], family: Family): readonly CommandText[] {
+  const all = members.flatMap(({ addresses }) => addresses);
+  return all.filter((address) => familyOf(address) === family).map((address) => cmd`${address}`);
+}
+
+function targetsOf(
+  members: readonly TopologyMember[],
+  port: PublishedPort,
+  family: Family,
+): readonly CommandText[] {
+  const fits = (address: IpAddress): boolean => familyOf(address) === family;
+  return members.flatMap(({ hostAddr, addresses, hostPorts }) => {
+    if (hostAddr === "") {
+      return addresses.filter(fits).map((address) => cmd`${address} . ${port.targetPort}`);
+    }
+    if (!fits(hostAddr)) return [];
+    return hostPorts
+      .filter((one) => one.protocol === port.protocol && one.targetPort === port.targetPort)
+      .map((one) => cmd`${hostAddr} . ${one.publishedPort}`);
+  });
+}
+
+function subnetsOf(ingress: OverlayPlan, family: Family): CommandText | undefined {
+  const subnets = ingress.subnets
+    .map(({ subnet }) => subnet)
+    .filter((subnet) => familyOf(subnet) === family);
+  if (subnets.length === 0) return undefined;
+  // A comparison is faster than a set.
+  const all = joined(subnets, ", ");
+  return subnets.length === 1 ? all : cmd`{ ${all} }`;
+}
+
+/** All packets pass here, so rare matches come last. */
+function returning(ingress: OverlayPlan): readonly CommandText[] {
+  const mine = cmd`ct mark and ${MARK_MASK} == ${MARK_RETURN}`;
+  const marks = FAMILIES.flatMap((family) => {
+    const own = subnetsOf(ingress, family);
+    if (own === undefined) return [];
+    const { nft } = WORDS[family];
+    return cmd`ct state new ${nft} saddr != ${own} ct mark set ether saddr map @peers`;
+  });
+  return [
+    cmd`iifname != "${ingress.bridge}" accept`,
+    cmd`ct direction reply ${mine} meta mark set ct mark accept`,
+    ...marks,
+  ];
+}
+
+function leaving(ingress: OverlayPlan): readonly CommandText[] {
+  const { bridge } = ingress;
+  const forwarded = cmd`ct mark ${MARK_FORWARDED}`;
+  const rules = [
+    cmd`ct mark ${MARK_MASQUERADED} masquerade`,
+    // Processes on other hosts can't reply through this node.
+    cmd`${forwarded} oifname != { "${bridge}", "lo" } masquerade`,
+    cmd`${forwarded} ip saddr 127.0.0.0/8 masquerade`,
+  ];
+  for (const family of FAMILIES) {
+    const own = subnetsOf(ingress, family);
+    if (own === undefined) continue;
+    // Another task would answer a task directly.
+    rules.push(cmd`${forwarded} ${WORDS[family].nft} saddr ${own} masquerade`);
+  }
+  return rules;
+}

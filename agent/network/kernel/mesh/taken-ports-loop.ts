@@ -1,0 +1,37 @@
+/**
+ * Opens a published port soon after another program has given it up. Nothing reports that, so the
+ * loop polls, but only while a port is taken.
+ */
+import type { Clock, Instant } from "../../../../shared/clock.ts";
+import { messageOf } from "../../../../shared/errors.ts";
+import type { Logger } from "../../../../shared/logger.ts";
+import { Reconciler } from "../../../../shared/node/reconciler.ts";
+import type { HostPlane } from "../host/host-plane-driver.ts";
+import type { ReconcileLoop } from "../reconcile-loop.ts";
+
+export interface TakenPortsOptions {
+  readonly host: Pick<HostPlane, "taken" | "lookForFreedPorts">;
+  readonly passes: Pick<ReconcileLoop, "next">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const POLL_MS = 750;
+
+/** The caller wakes it after each pass. */
+export function watchTakenPorts(options: TakenPortsOptions): Pick<Reconciler, "wake"> {
+  const { host, passes, clock, logger, signal } = options;
+  let lookedAt = Number.NEGATIVE_INFINITY;
+  const pass = async (): Promise<Instant | null> => {
+    if (host.taken.length === 0) return null;
+    if (Math.abs(clock.now() - lookedAt) >= POLL_MS) {
+      lookedAt = clock.now();
+      if (await host.lookForFreedPorts(signal)) await passes.next(signal);
+    }
+    return lookedAt + POLL_MS;
+  };
+  const onFailure = (error: unknown): void =>
+    logger.debug({ err: messageOf(error) }, "could not look for taken ports");
+  return new Reconciler({ clock, signal, pass, onFailure, retryMs: POLL_MS });
+}

@@ -1,0 +1,158 @@
+/** Adopts, creates, replaces and removes the engine's network for each overlay. */
+import type { Logger } from "../../../../shared/logger.ts";
+import { isOverlayId } from "../../../../shared/network/engine-names.ts";
+import { EngineClient, EngineError } from "../../../engine/client-driver.ts";
+import { cmd } from "../commands/command-text.ts";
+import type { NetCommands } from "../commands/commands-driver.ts";
+import { nameServersIn } from "../name-servers-driver.ts";
+import { bridgeName, NETWORK_LABEL } from "../names.ts";
+import {
+  type BridgeNetwork,
+  DOCKER_NETWORKS,
+  type EngineFirewall,
+  LIBPOD_NETWORKS,
+  type NetworkApi,
+  sameNetwork,
+  usesNftables,
+} from "./engine-network.ts";
+import type { OverlayPlan } from "./plan-overlay.ts";
+
+interface ContainerView {
+  readonly State?: { readonly Pid?: number };
+}
+
+/** `made`: has a new bridge. `kept`: differs from the plan, but is in use. */
+export type Ensured =
+  | { readonly kind: "made" | "there" | "kept" }
+  | { readonly kind: "refused"; readonly reason: string };
+
+type MadeNetwork = Pick<BridgeNetwork, "id" | "overlayId">;
+
+export class EngineNetworks {
+  readonly #client: EngineClient;
+  readonly #commands: NetCommands;
+  readonly #logger: Logger;
+  #usesNftables: boolean | undefined;
+
+  constructor(engine: string, commands: NetCommands, logger: Logger) {
+    this.#client = new EngineClient(engine);
+    this.#commands = commands;
+    this.#logger = logger;
+  }
+
+  async #api(signal: AbortSignal): Promise<NetworkApi> {
+    return (await this.#client.isPodman(signal)) ? LIBPOD_NETWORKS : DOCKER_NETWORKS;
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  async nameServersOf(pid: number, signal: AbortSignal): Promise<readonly string[]> {
+    return (await this.#api(signal)).keepsNameServers ? nameServersIn(pid) : [];
+  }
+
+  /** Throws only if the engine doesn't answer. */
+  async ensure(overlay: OverlayPlan, signal: AbortSignal): Promise<Ensured> {
+    this.#usesNftables ??= usesNftables(
+      await this.#client.call<EngineFirewall>("GET", "/info", {}, signal),
+    );
+    const plan = { ...overlay, unfiltered: this.#usesNftables };
+    const existing = await this.#inspect(plan.engineName, signal);
+    if (existing !== undefined) {
+      if (sameNetwork(existing, plan)) return { kind: "there" };
+      if (existing.containers.length > 0) {
+        this.#logger.warn(
+          { network: plan.name },
+          "the engine's network differs from the plan, but stays, because containers use it",
+        );
+        return { kind: "kept" };
+      }
+      await this.remove({ id: existing.id, overlayId: plan.id }, signal);
+    }
+    const api = await this.#api(signal);
+    try {
+      await this.#client.call("POST", api.createPath, { body: api.body(plan) }, signal);
+      return { kind: "made" };
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      // Another agent may have been faster; the engine then refuses the subnet.
+      if (error.status === 409) return { kind: "there" };
+      const other = await this.#inspect(plan.engineName, signal);
+      if (other !== undefined && sameNetwork(other, plan)) return { kind: "there" };
+      return { kind: "refused", reason: error.message };
+    }
+  }
+
+  async list(signal: AbortSignal): Promise<readonly MadeNetwork[]> {
+    const query = { filters: JSON.stringify({ label: [NETWORK_LABEL] }) };
+    const found = await this.#client.call<readonly unknown[]>(
+      "GET",
+      "/networks",
+      { query },
+      signal,
+    );
+    return found.map(DOCKER_NETWORKS.read).filter(({ overlayId }) => isOverlayId(overlayId));
+  }
+
+  /** False: containers still use it. */
+  async remove({ id, overlayId }: MadeNetwork, signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.#client.call("DELETE", `/networks/${encodeURIComponent(id)}`, {}, signal);
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      if (error.status !== 404) return false;
+    }
+    // Podman leaves a bridge that it didn't make, or that has our VXLAN device in it.
+    await this.#commands.ip([cmd`link del ${bridgeName(overlayId)}`], signal);
+    return true;
+  }
+
+  async removeFromAll(network: MadeNetwork, signal: AbortSignal): Promise<void> {
+    const path = `/networks/${encodeURIComponent(network.id)}/disconnect`;
+    const containers = (await this.#inspect(network.id, signal))?.containers ?? [];
+    for (const { id: Container } of containers) {
+      try {
+        const body = { Container, Force: true };
+        await this.#client.call("POST", path, { body }, signal);
+      } catch (error) {
+        // The container has ended.
+        if (!(error instanceof EngineError)) throw error;
+        this.#logger.debug(
+          { container: Container, err: error.message },
+          "could not disconnect a container",
+        );
+      }
+    }
+    await this.remove(network, signal);
+  }
+
+  async containers(
+    plan: OverlayPlan,
+    signal: AbortSignal,
+  ): Promise<readonly { readonly pid: number; readonly addresses: readonly string[] }[]> {
+    const network = await this.#inspect(plan.engineName, signal);
+    const found: { readonly pid: number; readonly addresses: readonly string[] }[] = [];
+    for (const { id, addresses } of network?.containers ?? []) {
+      const path = `/containers/${encodeURIComponent(id)}/json`;
+      const pid = (await this.#getIfAny<ContainerView>(path, signal))?.State?.Pid ?? 0;
+      if (pid > 0) found.push({ pid, addresses });
+    }
+    return found;
+  }
+
+  async #inspect(name: string, signal: AbortSignal): Promise<BridgeNetwork | undefined> {
+    const api = await this.#api(signal);
+    const document = await this.#getIfAny<object>(api.inspectPath(name), signal);
+    return document && api.read(document);
+  }
+
+  async #getIfAny<T>(path: string, signal: AbortSignal): Promise<T | undefined> {
+    try {
+      return await this.#client.call<T>("GET", path, {}, signal);
+    } catch (error) {
+      if (error instanceof EngineError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+}

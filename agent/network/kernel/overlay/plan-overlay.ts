@@ -1,0 +1,241 @@
+/**
+ * Plans what an overlay needs on this node: the engine's network, the VXLAN device in its bridge,
+ * and an entry for each remote address. Nothing is learned or flooded, so other addresses are
+ * unreachable.
+ */
+import type { IpAddress } from "../../../../shared/ip.ts";
+import { engineNetworkName } from "../../../../shared/network/engine-names.ts";
+import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../../shared/network/mac.ts";
+import type { NetworkSubnet } from "../../model.ts";
+import type { Overlay } from "../../segments.ts";
+import { encryptedMtu } from "../../tunnel/plan-tunnel.ts";
+import { tunnelAddress } from "../../tunnel/tunnel-address.ts";
+import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
+import { bridgeName, vxlanName } from "../names.ts";
+import { isIpv6, type Peer, type Topology } from "../topology.ts";
+
+interface Way {
+  readonly bridge: CommandText;
+  readonly subnets: Overlay["subnets"];
+}
+
+interface OverlaySubnet extends NetworkSubnet {
+  readonly gateway: IpAddress;
+}
+
+export interface OverlayPlan extends Omit<Overlay, "subnets" | "options" | "dataPathPort"> {
+  readonly engineName: string;
+  readonly bridge: CommandText;
+  readonly vxlan: CommandText;
+  readonly port: number;
+  readonly mtu: number;
+  /** Peers derive it from the gateway address. */
+  readonly mac: MacAddress;
+  readonly subnets: readonly OverlaySubnet[];
+  /** Empty: the kernel chooses. */
+  readonly local: IpAddress | "";
+  readonly entries: OverlayEntries;
+  /** Other segments, which this host routes to. */
+  readonly ways: readonly Way[];
+}
+
+export interface OverlayEntries {
+  /** Remote address → hardware address. */
+  readonly neighbours: ReadonlyMap<IpAddress, MacAddress>;
+  /** Hardware address → underlay or tunnel address. */
+  readonly forwards: ReadonlyMap<MacAddress, IpAddress>;
+  /** Hardware address → permitted sources of its VXLAN packets. */
+  readonly origins: ReadonlyMap<MacAddress, readonly IpAddress[]>;
+}
+
+export interface Underlay {
+  readonly networkHost: string;
+  readonly address: IpAddress | "";
+  readonly mtu: number;
+  readonly ipv6: boolean;
+}
+
+const DEFAULT_PORT = 4789;
+/** Outer IP, UDP and VXLAN headers, and the inner Ethernet header. */
+const VXLAN_BYTES = { v4: 50, v6: 70 };
+const SMALLEST_MTU = 1280;
+const MTU_OPTION = "com.docker.network.driver.mtu";
+
+/** Null: this node has no address yet. */
+export function planOverlay(
+  overlay: Overlay,
+  topology: Topology,
+  underlay: Underlay,
+): OverlayPlan | null {
+  const subnets = overlay.subnets.flatMap(({ subnet, gateway }) =>
+    gateway === "" ? [] : [{ subnet, gateway }],
+  );
+  if (subnets.length === 0 || overlay.vni === 0) return null;
+  const { id, networkId, name, vni, internal, ingress, encrypted } = overlay;
+  return {
+    ...{ id, networkId, name, vni, internal, ingress, encrypted, subnets },
+    engineName: engineNetworkName(id),
+    bridge: bridgeName(id),
+    vxlan: vxlanName(id),
+    port: overlay.dataPathPort || DEFAULT_PORT,
+    mtu: mtuOf(overlay, underlay),
+    mac: macOf(subnets.map(({ gateway }) => gateway)),
+    local: encrypted ? "" : underlay.address,
+    entries: entriesOf(overlay, topology, underlay.networkHost),
+    ways: topology.networks
+      .filter((other) => other.networkId === networkId && other.id !== id)
+      .map((other) => ({ bridge: bridgeName(other.id), subnets: other.subnets })),
+  };
+}
+
+function mtuOf(overlay: Overlay, underlay: Underlay): number {
+  const asked = Number(overlay.options[MTU_OPTION] ?? "");
+  if (Number.isInteger(asked) && asked > 0) return asked;
+  const overIpv6 = isIpv6(underlay.address);
+  if (overlay.encrypted) return Math.max(SMALLEST_MTU, encryptedMtu(underlay.mtu, overIpv6));
+  const overhead = overIpv6 ? VXLAN_BYTES.v6 : VXLAN_BYTES.v4;
+  return Math.max(SMALLEST_MTU, underlay.mtu - overhead);
+}
+
+/** An interface's IPv4 address, if any, decides its hardware address. */
+export function macOf(addresses: readonly IpAddress[]): MacAddress {
+  const ipv4 = addresses.filter((address) => !isIpv6(address)).toSorted()[0];
+  if (ipv4 !== undefined) return macOfIpv4(ipv4);
+  return macOfIpv6(addresses.toSorted()[0] ?? "");
+}
+
+/** Sources of a peer's VXLAN packets; ours go to the first. During a key rotation there are two. */
+function placesOf({ encrypted }: Overlay, { addr, keys }: Peer): readonly IpAddress[] {
+  return encrypted ? keys.map(({ key }) => tunnelAddress(key)) : [addr];
+}
+
+/** Nodes without an address in this segment send into it from a shared hardware address. */
+function sharedHardware({ subnets }: Overlay): readonly MacAddress[] {
+  const shared = subnets.flatMap(({ sharedGateway }) => sharedGateway ?? []);
+  return shared.length === 0 ? [] : [macOf(shared)];
+}
+
+function isOn({ gateways }: Peer, { networkId }: Overlay, { networks }: Topology): boolean {
+  const segments = new Set(
+    networks.filter((one) => one.networkId === networkId).map(({ id }) => id),
+  );
+  return gateways.some(({ overlayId }) => segments.has(overlayId));
+}
+
+function entriesOf(overlay: Overlay, topology: Topology, networkHost: string): OverlayEntries {
+  const neighbours = new Map<IpAddress, MacAddress>();
+  const forwards = new Map<MacAddress, IpAddress>();
+  const origins = new Map<MacAddress, readonly IpAddress[]>();
+  const add = (addresses: readonly IpAddress[], places: readonly IpAddress[] = []): void => {
+    const [first] = places;
+    if (addresses.length === 0 || first === undefined) return;
+    const mac = macOf(addresses);
+    for (const address of addresses) neighbours.set(address, mac);
+    forwards.set(mac, first);
+    origins.set(mac, places);
+  };
+  const byNode = new Map(topology.peers.map((peer) => [peer.nodeId, placesOf(overlay, peer)]));
+  for (const peer of topology.peers) {
+    if (peer.networkHost === networkHost) continue;
+    for (const gateway of peer.gateways) {
+      if (gateway.overlayId === overlay.id) add(gateway.addresses, byNode.get(peer.nodeId));
+    }
+  }
+  for (const member of topology.members) {
+    if (member.overlayId !== overlay.id || member.networkHost === networkHost) continue;
+    add(member.addresses, byNode.get(member.nodeId));
+  }
+  for (const mac of sharedHardware(overlay)) {
+    const others = topology.peers.filter(
+      (peer) => peer.networkHost !== networkHost && isOn(peer, overlay, topology),
+    );
+    const places = others.flatMap((peer) => placesOf(overlay, peer));
+    if (places.length > 0) origins.set(mac, [...new Set(places)]);
+  }
+  return { neighbours, forwards, origins };
+}
+
+export interface LinkCommands {
+  readonly ip: readonly CommandText[];
+  readonly bridge: readonly CommandText[];
+}
+
+/** Half a forwarding entry has an empty destination. */
+export interface SeenOverlayEntries {
+  readonly neighbours: ReadonlyMap<IpAddress, string>;
+  readonly forwards: ReadonlyMap<MacAddress, IpAddress | "">;
+}
+
+export function diffEntries(plan: OverlayPlan, old: SeenOverlayEntries): LinkCommands {
+  const { bridge: device, vxlan, entries } = plan;
+  const ip: CommandText[] = [];
+  const bridge: CommandText[] = [];
+  for (const [address, mac] of entries.neighbours) {
+    if (old.neighbours.get(address) === mac) continue;
+    ip.push(cmd`neigh replace ${address} lladdr ${mac} dev ${device} nud permanent`);
+  }
+  for (const [address] of old.neighbours) {
+    if (!entries.neighbours.has(address)) ip.push(cmd`neigh del ${address} dev ${device}`);
+  }
+  for (const [mac, peer] of entries.forwards) {
+    if (old.forwards.get(mac) === peer) continue;
+    bridge.push(cmd`fdb replace ${mac} dev ${vxlan} dst ${peer} self permanent`);
+    if ((old.forwards.get(mac) ?? "") === "") {
+      // Sticky: a container that forges a hardware address doesn't attract its frames.
+      bridge.push(cmd`fdb replace ${mac} dev ${vxlan} master static sticky`);
+    }
+  }
+  for (const [mac, peer] of old.forwards) {
+    if (entries.forwards.has(mac)) continue;
+    if (peer !== "") bridge.push(cmd`fdb del ${mac} dev ${vxlan} dst ${peer} self`);
+    bridge.push(cmd`fdb del ${mac} dev ${vxlan} master`);
+  }
+  return { ip, bridge };
+}
+
+export function createBridge(plan: OverlayPlan, ports: readonly string[]): readonly CommandText[] {
+  return [
+    cmd`link add ${plan.bridge} type bridge`,
+    ...rightBridge(plan),
+    ...ports.map((port) => cmd`link set ${identifier(port)} master ${plan.bridge}`),
+  ];
+}
+
+export function rightBridge({ bridge, mac, subnets }: OverlayPlan): readonly CommandText[] {
+  return [
+    cmd`link set ${bridge} address ${mac}`,
+    ...subnets.map(({ subnet, gateway }) => {
+      const prefix = Number(subnet.split("/")[1]);
+      const add = cmd`addr replace ${gateway}/${prefix} dev ${bridge}`;
+      return isIpv6(gateway) ? cmd`-6 ${add} nodad` : add;
+    }),
+    cmd`link set ${bridge} up`,
+  ];
+}
+
+/**
+ * Only root may send from these ports, so that programs can't forge VXLAN packets: see
+ * plan-guard.ts. Newer kernels use `high` itself, older ones stay below it.
+ */
+export const SOURCE_PORTS = { low: 860, high: 1023 } as const;
+
+/** Tells the device that peers' addresses are IPv6. */
+const PLACEHOLDER_REMOTE = cmd` remote fd00::`;
+
+export function addVxlan(plan: OverlayPlan, host: CommandText): CommandText {
+  const { vxlan, vni, port, local, mtu, encrypted } = plan;
+  const from = local === "" ? cmd`` : cmd` local ${local}`;
+  const to = encrypted ? PLACEHOLDER_REMOTE : from;
+  const where = encrypted ? cmd` netns ${host}` : cmd``;
+  const { low, high } = SOURCE_PORTS;
+  const ports = cmd`dstport ${port} srcport ${low} ${high}`;
+  return cmd`link add ${vxlan}${where} mtu ${mtu} type vxlan id ${vni} ${ports}${to} nolearning`;
+}
+
+export function placeVxlan({ vxlan, bridge }: OverlayPlan): LinkCommands {
+  const set = cmd`flood off mcast_flood off bcast_flood off learning off neigh_suppress on`;
+  return {
+    ip: [cmd`link set ${vxlan} master ${bridge}`, cmd`link set ${vxlan} up`],
+    bridge: [cmd`link set dev ${vxlan} ${set}`],
+  };
+}

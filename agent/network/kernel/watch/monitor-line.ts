@@ -1,0 +1,54 @@
+/** Parses lines of `ip monitor link address neigh` and of `nft monitor`. */
+import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
+import { type MacAddress, parseMac } from "../../../../shared/network/mac.ts";
+import { type CommandText, identifier } from "../commands/command-text.ts";
+import { isVxlan } from "../names.ts";
+
+export type Removed =
+  | { readonly kind: "neighbour"; readonly device: string; readonly address: IpAddress }
+  | { readonly kind: "forward"; readonly device: string; readonly mac: MacAddress };
+
+export interface BridgePort {
+  readonly kind: "port";
+  readonly port: CommandText;
+  readonly bridge: string;
+}
+
+/** `look`: rare enough to check everything. */
+export type MonitorEvent = Removed | BridgePort | "look" | "nothing";
+
+const PORT = /^\d+: (veth[^\s@:]*)[@:].* master (skb\w+) /;
+
+const NEIGHBOUR =
+  /^(?:Deleted )?(?:(\S+) )?dev (\S+) (?:lladdr (\S+) )?.*\b(?:PERMANENT|NOARP|FAILED|STALE|REACHABLE|DELAY|PROBE|INCOMPLETE)\b/;
+
+export function toldBy(line: string): MonitorEvent {
+  const neighbour = NEIGHBOUR.exec(line);
+  if (neighbour !== null) {
+    const [, text = "", device = "", hardware = ""] = neighbour;
+    if (!line.startsWith("Deleted ") || !device.startsWith("sk")) return "nothing";
+    // Bridge entries have no address.
+    if (isVxlan(device)) {
+      const mac = parseMac(hardware);
+      return mac === undefined ? "nothing" : { kind: "forward", device, mac };
+    }
+    const address = parseIpAddress(text);
+    return address === undefined ? "nothing" : { kind: "neighbour", device, address };
+  }
+  const [, port = "", bridge = ""] = PORT.exec(line) ?? [];
+  if (port !== "") return { kind: "port", port: identifier(port), bridge };
+  // A removed port needs no work.
+  if (line.endsWith(" event FEATURE CHANGE ") || /^Deleted \d+: veth/.test(line)) return "nothing";
+  return /sk[bnx]/.test(line) ? "look" : "nothing";
+}
+
+const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp)?\b/;
+/** Foreign rules that our way through the engine's filters depends on. */
+const UNDER_US =
+  /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER|SKEP-))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b/;
+
+/** Ignores the rules that an engine changes with every container. */
+export function touchedBy(line: string): "rules" | "other" | undefined {
+  if (OUR_TABLE.test(line)) return "rules";
+  return UNDER_US.test(line) ? "other" : undefined;
+}
