@@ -21,6 +21,7 @@ import { sleep } from "../../shared/node/sleep.ts";
 import { waitFor } from "../../shared/node/wait-for.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
+import { REQUEST_TIMEOUT_MS } from "../api/timeout.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
@@ -93,8 +94,6 @@ export interface ControlPorts extends MemoryOption {
   readonly now: () => Instant;
 }
 
-/** Swarm's timeout. */
-export const REQUEST_TIMEOUT_MS = 20_000;
 /** Longer than an election. */
 const LEADER_WAIT_MS = 5_000;
 /** A transfer of the lead takes tens of milliseconds. */

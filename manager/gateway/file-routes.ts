@@ -1,13 +1,8 @@
 /** /secrets and /configs. */
 import type { Config, Secret } from "../../shared/domain/objects.ts";
 import { filtersOf, versionOf } from "../../shared/node/docker-query.ts";
-import { dataVersionOf, type FileKind, versionsOf } from "../control/file-writes.ts";
-import { NO_BYTES, updateRequest } from "../control/requests.ts";
-import { renderMeta } from "./json.ts";
-import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
-import { lookUp } from "./lookup.ts";
-import type { GatewayPorts } from "./ports.ts";
-import { renderConfig, renderSecret } from "./render-file.ts";
+import { renderMeta } from "../api/json.ts";
+import { lookUp } from "../api/lookup.ts";
 import {
   type ApiRequest,
   empty,
@@ -17,7 +12,12 @@ import {
   type Route,
   read,
   write,
-} from "./route.ts";
+} from "../api/route.ts";
+import { dataVersionOf, type FileKind, versionsOf } from "../control/file-writes.ts";
+import { NO_BYTES, updateRequest } from "../control/requests.ts";
+import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
+import type { GatewayPorts } from "./ports.ts";
+import { renderConfig, renderSecret } from "./render-file.ts";
 
 function idIn(kind: FileKind, request: ApiRequest, ports: GatewayPorts): Promise<string> {
   return read(ports, request.signal, (tx) =>

@@ -9,13 +9,13 @@ import {
   untilOf,
 } from "../../shared/node/prune-filter.ts";
 import { PREDEFINED_NETWORKS } from "../allocator/needs.ts";
+import { lookUp } from "../api/lookup.ts";
+import { asRpcError } from "../api/refusal.ts";
+import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
 import { NO_BYTES } from "../control/requests.ts";
-import { lookUp } from "./lookup.ts";
 import { checkNetworkFilters, NETWORK_FILTERS, networkMatches } from "./network-filter.ts";
 import type { GatewayPorts } from "./ports.ts";
-import { asRpcError } from "./refusal.ts";
 import { renderInspected, renderNetwork, renderStatus } from "./render-network.ts";
-import { empty, type Handler, idOf, json, type Route, read, write } from "./route.ts";
 
 const listNetworks: Handler = (request, ports) => {
   const filters = filtersOf(request.query, NETWORK_FILTERS);

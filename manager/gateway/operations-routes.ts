@@ -3,6 +3,7 @@ import { boolean, conform, list, object, parseJson, string } from "../../shared/
 import { ClusterError } from "../../shared/errors.ts";
 import { levelOf } from "../../shared/feature-level.ts";
 import { BACKUP_CONTENT_TYPE } from "../../shared/node/backup-file.ts";
+import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
 import { takeBackup } from "../backup/backup-driver.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
 import { renderComparison } from "../consistency/render-comparison.ts";
@@ -10,7 +11,6 @@ import type { RaftStatus } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { GatewayPorts } from "./ports.ts";
-import { type Handler, idOf, json, type Route, read } from "./route.ts";
 
 const REPAIR = object({ From: string, DryRun: boolean, BackedUp: list(string) });
 

@@ -1,7 +1,7 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
 import { ClusterError } from "../../shared/errors.ts";
+import { empty, type Handler, idOf, json, type Route } from "../api/route.ts";
 import type { GatewayPorts, Plans } from "./ports.ts";
-import { empty, type Handler, idOf, json, type Route } from "./route.ts";
 
 /** Its own gateway answers what follows in the path. */
 const DOCKER = "/docker";

@@ -1,6 +1,7 @@
 /** What the gateway needs from the rest of the manager. */
 import type { Instant } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
+import type { ApiAnswer } from "../api/route.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
 import type { Control } from "../control/control-server.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
@@ -9,7 +10,6 @@ import type { RaftDetails } from "../raft/options.ts";
 import type { EventTable, Store } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import type { IssuerInfo } from "./render-swarm.ts";
-import type { ApiAnswer } from "./route.ts";
 
 export interface LogSelector {
   readonly serviceIds: readonly string[];

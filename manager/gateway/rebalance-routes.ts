@@ -2,6 +2,9 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { timestamp } from "../api/json.ts";
+import { lookUp } from "../api/lookup.ts";
+import { type Handler, json, type Route, read } from "../api/route.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import {
   isAutomatic,
@@ -10,9 +13,6 @@ import {
   planRebalance,
 } from "../orchestrator/rebalance-plan.ts";
 import type { ReadTx } from "../store/types.ts";
-import { timestamp } from "./json.ts";
-import { lookUp } from "./lookup.ts";
-import { type Handler, json, type Route, read } from "./route.ts";
 
 /** More would make a huge answer; the next question shows the rest. */
 const MAX_MOVES = 10_000;

@@ -1,6 +1,6 @@
 /** Renders secrets (without content) and configs. */
 import type { Config, Secret } from "../../shared/domain/objects.ts";
-import { renderMeta, toBase64 } from "./json.ts";
+import { renderMeta, toBase64 } from "../api/json.ts";
 
 export function renderSecret(secret: Secret): object {
   const { Data: _never, ...spec } = secret.spec;

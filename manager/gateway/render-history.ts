@@ -2,10 +2,10 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceVersion } from "../../shared/domain/service-report.ts";
 import { specRevisionId } from "../../shared/ids.ts";
+import { renderMeta } from "../api/json.ts";
 import { historyOf } from "../orchestrator/history.ts";
 import { changedFields } from "../orchestrator/spec-changes.ts";
 import type { ReadTx } from "../store/types.ts";
-import { renderMeta } from "./json.ts";
 
 export function renderHistory(tx: ReadTx, service: Service): readonly ServiceVersion[] {
   const versions = new Set([...historyOf(service), service.specVersion]);

@@ -16,8 +16,8 @@ import { macOfIpv4, macOfIpv6 } from "../../shared/network/mac.ts";
 import { type IpamConfig, networkStatus } from "../../shared/network/network-status.ts";
 import { vnisOf } from "../../shared/network/segments.ts";
 import { networksOf, publishesIngress } from "../allocator/needs.ts";
+import { bareAddress, timestamp } from "../api/json.ts";
 import type { ReadTx } from "../store/types.ts";
-import { bareAddress, timestamp } from "./json.ts";
 
 const VNI_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 

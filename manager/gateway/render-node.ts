@@ -1,8 +1,8 @@
 /** Renders a node for the API. */
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import { levelOf } from "../../shared/feature-level.ts";
+import { bareAddress, renderMeta, toBase64 } from "../api/json.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
-import { bareAddress, renderMeta, toBase64 } from "./json.ts";
 import { renderGeneric } from "./render-task.ts";
 
 export function renderNode(node: Node, raft: RaftStatus): object {

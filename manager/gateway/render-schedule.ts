@@ -3,8 +3,8 @@ import type { Instant } from "../../shared/clock.ts";
 import type { JobRun, JobSchedule, Service } from "../../shared/domain/objects.ts";
 import type { Schedule, ScheduledRun } from "../../shared/domain/service-report.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { timestamp } from "../api/json.ts";
 import { scheduleRulesOf } from "../orchestrator/schedule.ts";
-import { timestamp } from "./json.ts";
 
 export function renderSchedule({ id, spec, schedule }: Service): Schedule | undefined {
   const rules = scheduleRulesOf(spec);

@@ -7,8 +7,8 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
+import { renderMeta, timestamp } from "../api/json.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";
-import { renderMeta, timestamp } from "./json.ts";
 import { describeSchedule } from "./render-schedule.ts";
 
 export interface ServiceStatus {

@@ -1,7 +1,7 @@
 /** Renders the cluster for GET /swarm and GET /info. */
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
-import { renderMeta, toBase64 } from "./json.ts";
+import { renderMeta, toBase64 } from "../api/json.ts";
 
 /** As DER. */
 export interface IssuerInfo {

@@ -3,9 +3,9 @@ import { cached } from "../../shared/cached.ts";
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { renderMeta, timestamp } from "../api/json.ts";
 import { withAbsence } from "../orchestrator/failover.ts";
 import type { FrozenTx } from "../store/types.ts";
-import { renderMeta, timestamp } from "./json.ts";
 import { vniOptions } from "./render-network.ts";
 import { renderPort, renderTaskSpec } from "./render-service.ts";
 

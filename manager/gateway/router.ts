@@ -2,13 +2,13 @@
 import findMyWay, { type HTTPMethod } from "find-my-way";
 import { MAX_API_VERSION, requireSupported, splitTarget } from "../../shared/docker-api.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import type { ApiAnswer, ApiRequest, Handler, Route } from "../api/route.ts";
 import { FILE_ROUTES } from "./file-routes.ts";
 import { NETWORK_ROUTES } from "./network-routes.ts";
 import { OPERATIONS_ROUTES } from "./operations-routes.ts";
 import { PLAN_ROUTES } from "./plan-routes.ts";
 import type { GatewayPorts } from "./ports.ts";
 import { REBALANCE_ROUTES } from "./rebalance-routes.ts";
-import type { ApiAnswer, ApiRequest, Handler, Route } from "./route.ts";
 import { SCHEDULE_ROUTES } from "./schedule-routes.ts";
 import { SERVICE_ROUTES } from "./service-routes.ts";
 import { STREAM_ROUTES } from "./stream-routes.ts";

@@ -1,8 +1,8 @@
 /** The schedules of jobs, beyond Docker's API. `service-actions.ts` starts and pauses them. */
 import { ClusterError } from "../../shared/errors.ts";
-import { lookUp } from "./lookup.ts";
+import { lookUp } from "../api/lookup.ts";
+import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
 import { renderSchedule } from "./render-schedule.ts";
-import { type Handler, idOf, json, type Route, read } from "./route.ts";
 
 const listSchedules: Handler = (request, ports) =>
   read(ports, request.signal, (tx) =>

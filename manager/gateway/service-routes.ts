@@ -10,6 +10,18 @@ import {
   strictBooleanOf,
   versionOf,
 } from "../../shared/node/docker-query.ts";
+import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "../api/lookup.ts";
+import {
+  type ApiRequest,
+  empty,
+  type Handler,
+  idOf,
+  json,
+  list,
+  type Route,
+  read,
+  write,
+} from "../api/route.ts";
 import { NO_BYTES, updateRequest } from "../control/requests.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -22,22 +34,10 @@ import {
   type TaskContext,
   taskMatches,
 } from "./list-filters.ts";
-import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "./lookup.ts";
 import { renderHistory } from "./render-history.ts";
 import { renderService } from "./render-service.ts";
 import { renderTask, taskRenderer } from "./render-task.ts";
 import { renderTrace } from "./render-trace.ts";
-import {
-  type ApiRequest,
-  empty,
-  type Handler,
-  idOf,
-  json,
-  list,
-  type Route,
-  read,
-  write,
-} from "./route.ts";
 import { serviceStatus } from "./service-status.ts";
 import { adjustServiceDocument } from "./version-adjust.ts";
 

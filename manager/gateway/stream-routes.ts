@@ -9,12 +9,19 @@ import {
   logRangeOf,
   refuse,
 } from "../../shared/node/docker-query.ts";
+import { lookUp, lookUpTask } from "../api/lookup.ts";
+import {
+  type ApiAnswer,
+  type ApiRequest,
+  type Handler,
+  idOf,
+  type Route,
+  read,
+} from "../api/route.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import { encodeEvent, eventMatches } from "./event-filter.ts";
-import { lookUp, lookUpTask } from "./lookup.ts";
 import type { GatewayPorts, LogOptions, LogSelector } from "./ports.ts";
 import { specOf } from "./render-task.ts";
-import { type ApiAnswer, type ApiRequest, type Handler, idOf, type Route, read } from "./route.ts";
 
 function logOptions(request: ApiRequest): LogOptions {
   const { query } = request;

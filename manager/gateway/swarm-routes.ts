@@ -3,16 +3,16 @@
 import { ClusterError } from "../../shared/errors.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { lookUpNode } from "../api/lookup.ts";
+import { empty, type Handler, idOf, json, list, type Route, read, write } from "../api/route.ts";
 import { onlyCluster } from "../control/node-writes.ts";
 import { updateRequest } from "../control/requests.ts";
 import { levelWarnings } from "../store/managers-level.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
 import { policyWarnings } from "../volumes/warnings.ts";
 import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./list-filters.ts";
-import { lookUpNode } from "./lookup.ts";
 import { renderNode } from "./render-node.ts";
 import { renderClusterInfo, renderSwarm, renderUnlockKey, signerOf } from "./render-swarm.ts";
-import { empty, type Handler, idOf, json, list, type Route, read, write } from "./route.ts";
 import { taskLimitWarnings } from "./task-limit-routes.ts";
 
 const inspectSwarm: Handler = (request, ports) =>

@@ -3,9 +3,9 @@ import { formatApiVersion, MAX_API_VERSION, MIN_API_VERSION } from "../../shared
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { instantOf } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { type Handler, json, type Route, read, write } from "../api/route.ts";
 import type { UsageHistory } from "../telemetry/telemetry-store.ts";
 import { TOP_KINDS, topOf } from "../telemetry/top.ts";
-import { type Handler, json, type Route, read, write } from "./route.ts";
 
 const READY_WITHIN_MS = 2_000;
 const HOUR_MS = 3_600_000;

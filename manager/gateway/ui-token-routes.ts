@@ -2,11 +2,11 @@
 import type { UiToken } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { timestamp } from "../api/json.ts";
+import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
 import { onlyCluster } from "../control/node-writes.ts";
 import { NO_BYTES } from "../control/requests.ts";
 import type { ReadTx } from "../store/types.ts";
-import { timestamp } from "./json.ts";
-import { empty, type Handler, idOf, json, type Route, read, write } from "./route.ts";
 
 /** skepd asks every few seconds while somebody uses the page. */
 const CONFIRM_TIMEOUT_MS = 1_000;

@@ -1,9 +1,9 @@
 /** The homes of local volumes, and the cluster's policy for them. */
 import type { VolumePolicy } from "../../shared/domain/volume-report.ts";
+import { type Handler, json, type Route, read, write } from "../api/route.ts";
 import { clusterWaits } from "../volumes/policy.ts";
 import { reportVolumes } from "../volumes/report.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
-import { type Handler, json, type Route, read, write } from "./route.ts";
 
 const listVolumes: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {

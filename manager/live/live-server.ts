@@ -8,7 +8,7 @@ import { refuse } from "../../shared/document.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import type { Slots } from "../../shared/node/slots.ts";
-import { refusalOf } from "../gateway/refusal.ts";
+import { refusalOf } from "../api/refusal.ts";
 import type { LiveLoop } from "./live-loop.ts";
 import type { ChartOf } from "./usage-loop.ts";
 

@@ -17,7 +17,7 @@ import type {
   LiveUpdate,
   Patch,
 } from "../../shared/live/protocol.ts";
-import { bareAddress } from "../gateway/json.ts";
+import { bareAddress } from "../api/json.ts";
 import { isSame } from "../is-same.ts";
 import type { Change, FrozenTx } from "../store/types.ts";
 

@@ -2,8 +2,8 @@
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { messageOf } from "../../shared/errors.ts";
+import type { ApiAnswer } from "../api/route.ts";
 import type { PlanQuestion } from "../gateway/ports.ts";
-import type { ApiAnswer } from "../gateway/route.ts";
 import { ChunkQueue } from "../raft/host/chunk-queue.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 

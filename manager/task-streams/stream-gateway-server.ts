@@ -13,7 +13,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { refusalOf } from "../gateway/refusal.ts";
+import { refusalOf } from "../api/refusal.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";
 import { findTask } from "./find-task.ts";

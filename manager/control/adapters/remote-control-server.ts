@@ -5,8 +5,9 @@ import { ClusterError } from "../../../shared/errors.ts";
 import type { NodeId } from "../../../shared/ids.ts";
 import type { CallContext, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus } from "../../raft/consensus.ts";
-import { type Control, REQUEST_TIMEOUT_MS } from "../control-server.ts";
+import type { Control } from "../control-server.ts";
 import {
   checkCreate,
   checkLiveUsage,

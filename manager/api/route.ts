@@ -2,10 +2,10 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { ApiVersion } from "../../shared/docker-api.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { REQUEST_TIMEOUT_MS } from "../control/control-server.ts";
+import type { GatewayPorts } from "../gateway/ports.ts";
 import type { ReadTx } from "../store/types.ts";
-import type { GatewayPorts } from "./ports.ts";
 import { asRpcError } from "./refusal.ts";
+import { REQUEST_TIMEOUT_MS } from "./timeout.ts";
 
 export interface ApiRequest {
   /** As it was sent. */
