@@ -2,6 +2,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { ApiVersion } from "../../shared/docker-api.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { RouteFacts } from "../../shared/routes/route-facts.ts";
 import type { GatewayPorts } from "../gateway/ports.ts";
 import type { ReadTx } from "../store/types.ts";
 import { asRpcError } from "./refusal.ts";
@@ -34,9 +35,9 @@ export type ApiAnswer =
 
 export type Handler = (request: ApiRequest, ports: GatewayPorts) => Promise<ApiAnswer>;
 
-export interface Route {
+export interface Route extends RouteFacts {
+  /** A route for GET answers HEAD too. */
   readonly method: "GET" | "POST" | "PUT" | "DELETE";
-  readonly path: string;
   readonly handler: Handler;
 }
 

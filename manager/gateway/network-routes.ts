@@ -129,11 +129,11 @@ const refuseVolume: Handler = async () => {
 };
 
 export const NETWORK_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/networks", handler: listNetworks },
-  { method: "GET", path: "/networks/:id", handler: inspectNetwork },
-  { method: "POST", path: "/networks/create", handler: createNetwork },
+  { method: "GET", path: "/networks", handler: listNetworks, plan: true },
+  { method: "GET", path: "/networks/:id", handler: inspectNetwork, plan: true },
+  { method: "POST", path: "/networks/create", handler: createNetwork, plan: true },
   { method: "POST", path: "/networks/prune", handler: pruneNetworks },
-  { method: "DELETE", path: "/networks/:id", handler: removeNetwork },
+  { method: "DELETE", path: "/networks/:id", handler: removeNetwork, plan: true },
   { method: "POST", path: "/volumes/create", handler: refuseVolume },
   { method: "PUT", path: "/volumes/:id", handler: refuseVolume },
 ];

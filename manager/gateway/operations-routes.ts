@@ -100,9 +100,34 @@ const backup: Handler = async ({ signal, now }, ports) => {
 };
 
 export const OPERATIONS_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/raft/status", handler: raftStatus },
-  { method: "POST", path: "/skep/v1/raft/check", handler: check },
-  { method: "POST", path: "/skep/v1/raft/repair", handler: repair },
-  { method: "GET", path: "/skep/v1/raft/members/:id/backup", handler: memberBackup },
-  { method: "GET", path: "/skep/v1/backup", handler: backup },
+  {
+    method: "GET",
+    path: "/skep/v1/raft/status",
+    handler: raftStatus,
+    about: "Shows the state of Raft, also without a quorum (`skep raft status`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/raft/check",
+    handler: check,
+    about: "Compares the managers' states (`skep raft check`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/raft/repair",
+    handler: repair,
+    about: "Gives all managers the state of one (`skep raft repair`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/raft/members/:id/backup",
+    handler: memberBackup,
+    about: "Streams a backup of one manager's own state (`skep raft repair`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/backup",
+    handler: backup,
+    about: "Streams a backup of the cluster (`skep backup create`).",
+  },
 ];

@@ -46,13 +46,30 @@ const why: Handler = async ({ params, signal }, ports) => {
 };
 
 export const PLAN_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/why/:name", handler: why },
-  { method: "POST", path: "/skep/v1/plans", handler: openPlan },
-  { method: "GET", path: "/skep/v1/plans/:id", handler: reportPlan },
-  { method: "DELETE", path: "/skep/v1/plans/:id", handler: closePlan },
+  {
+    method: "GET",
+    path: "/skep/v1/why/:name",
+    handler: why,
+    page: "read-only",
+    about: "Explains where a task can run, and where not (`skep why`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/plans",
+    handler: openPlan,
+    about: "Opens a plan, which is a copy of the cluster (`skep plan`, `skep diff`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/plans/:id",
+    handler: reportPlan,
+    about: "Reports what the plan's changes would do.",
+  },
+  { method: "DELETE", path: "/skep/v1/plans/:id", handler: closePlan, about: "Closes the plan." },
   ...(["GET", "POST", "PUT", "DELETE"] as const).map((method) => ({
     method,
     path: `/skep/v1/plans/:id${DOCKER}/*`,
     handler: askPlan(method),
+    about: "Makes a request of the Docker API to the plan's copy of the cluster.",
   })),
 ];

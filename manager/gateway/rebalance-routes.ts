@@ -67,5 +67,11 @@ function nodeName(tx: ReadTx, id: NodeId): string {
 }
 
 export const REBALANCE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/rebalance", handler: planMoves },
+  {
+    method: "GET",
+    path: "/skep/v1/rebalance",
+    handler: planMoves,
+    plan: true,
+    about: "Lists the tasks that a rebalance would move (`skep rebalance --dry-run`).",
+  },
 ];

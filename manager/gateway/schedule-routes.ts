@@ -18,6 +18,20 @@ const inspectSchedule: Handler = (request, ports) =>
   });
 
 export const SCHEDULE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/schedules", handler: listSchedules },
-  { method: "GET", path: "/skep/v1/schedules/:id", handler: inspectSchedule },
+  {
+    method: "GET",
+    path: "/skep/v1/schedules",
+    handler: listSchedules,
+    page: "read-only",
+    plan: true,
+    about: "Lists the schedules of jobs (`skep cron ls`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/schedules/:id",
+    handler: inspectSchedule,
+    page: "read-only",
+    plan: true,
+    about: "Shows one job's schedule and its runs (`skep cron history`).",
+  },
 ];

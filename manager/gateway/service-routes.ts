@@ -208,17 +208,49 @@ const refuseTaskWrite: Handler = async () => {
 };
 
 export const SERVICE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/services", handler: listServices },
-  { method: "POST", path: "/services/create", handler: createService },
-  { method: "GET", path: "/services/:id", handler: inspectService },
-  { method: "POST", path: "/services/:id/update", handler: updateService },
-  { method: "DELETE", path: "/services/:id", handler: removeService },
-  { method: "POST", path: "/skep/v1/services/:id/:action", handler: actOnService },
-  { method: "GET", path: "/skep/v1/services/:id/history", handler: serviceHistory },
-  { method: "GET", path: "/skep/v1/used-images", handler: usedImages },
+  { method: "GET", path: "/services", handler: listServices, page: "read-only", plan: true },
+  { method: "POST", path: "/services/create", handler: createService, plan: true },
+  { method: "GET", path: "/services/:id", handler: inspectService, page: "read-only", plan: true },
+  {
+    method: "POST",
+    path: "/services/:id/update",
+    handler: updateService,
+    page: "operator",
+    plan: true,
+  },
+  { method: "DELETE", path: "/services/:id", handler: removeService, page: "operator", plan: true },
+  {
+    method: "POST",
+    path: "/skep/v1/services/:id/:action",
+    handler: actOnService,
+    page: "operator",
+    plan: true,
+    about:
+      "Acts on a service (`skep service restart`, `rollback --to`, `skep update`, `skep cron " +
+      "run`, `pause`, `resume`, `skep rebalance`). The answer to an unknown action lists all.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/services/:id/history",
+    handler: serviceHistory,
+    page: "read-only",
+    plan: true,
+    about: "Lists the versions of a service (`skep service history`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/used-images",
+    handler: usedImages,
+    about: "Lists the images of all services and of their earlier versions, for skepd.",
+  },
   { method: "GET", path: "/agent/services/:id/registry-auth", handler: storedRegistryAuth },
-  { method: "GET", path: "/tasks", handler: listTasks },
-  { method: "GET", path: "/tasks/:id", handler: inspectTask },
-  { method: "GET", path: "/skep/v1/trace/:id", handler: traceTask },
+  { method: "GET", path: "/tasks", handler: listTasks, page: "read-only", plan: true },
+  { method: "GET", path: "/tasks/:id", handler: inspectTask, page: "read-only", plan: true },
+  {
+    method: "GET",
+    path: "/skep/v1/trace/:id",
+    handler: traceTask,
+    about: "Shows where a task's time went, as OTLP/JSON (`skep trace`).",
+  },
   { method: "DELETE", path: "/tasks/:id", handler: refuseTaskWrite },
 ];

@@ -126,7 +126,13 @@ const events: Handler = async (request, ports) => {
 };
 
 export const STREAM_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/services/:id/logs", handler: serviceLogs },
-  { method: "GET", path: "/tasks/:id/logs", handler: taskLogs },
+  {
+    method: "GET",
+    path: "/services/:id/logs",
+    handler: serviceLogs,
+    page: "read-only",
+    plan: true,
+  },
+  { method: "GET", path: "/tasks/:id/logs", handler: taskLogs, page: "read-only", plan: true },
   { method: "GET", path: "/events", handler: events },
 ];

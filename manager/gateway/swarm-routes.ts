@@ -120,15 +120,26 @@ const targets: Handler = (request, ports) => {
 };
 
 export const SWARM_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/swarm", handler: inspectSwarm },
-  { method: "POST", path: "/swarm/update", handler: updateSwarm },
-  { method: "GET", path: "/swarm/unlockkey", handler: unlockKey },
+  { method: "GET", path: "/swarm", handler: inspectSwarm, plan: true },
+  { method: "POST", path: "/swarm/update", handler: updateSwarm, plan: true },
+  { method: "GET", path: "/swarm/unlockkey", handler: unlockKey, plan: true },
   { method: "POST", path: "/swarm/init", handler: alreadyInSwarm },
   { method: "POST", path: "/swarm/join", handler: alreadyInSwarm },
-  { method: "GET", path: "/nodes", handler: listNodes },
-  { method: "GET", path: "/nodes/:id", handler: inspectNode },
-  { method: "POST", path: "/nodes/:id/update", handler: updateNode },
-  { method: "DELETE", path: "/nodes/:id", handler: removeNode },
-  { method: "GET", path: "/skep/v1/swarm-info", handler: swarmInfo },
-  { method: "GET", path: "/skep/v1/prometheus/targets", handler: targets },
+  { method: "GET", path: "/nodes", handler: listNodes, page: "read-only", plan: true },
+  { method: "GET", path: "/nodes/:id", handler: inspectNode, page: "read-only", plan: true },
+  // The page may change only the availability: shared/node/page-server/node-update.ts.
+  { method: "POST", path: "/nodes/:id/update", handler: updateNode, page: "operator", plan: true },
+  { method: "DELETE", path: "/nodes/:id", handler: removeNode, plan: true },
+  {
+    method: "GET",
+    path: "/skep/v1/swarm-info",
+    handler: swarmInfo,
+    about: "Returns the cluster's part of `docker info`, for skepd.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/prometheus/targets",
+    handler: targets,
+    about: "Lists the targets for Prometheus' HTTP discovery.",
+  },
 ];

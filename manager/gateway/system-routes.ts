@@ -68,6 +68,18 @@ export const SYSTEM_ROUTES: readonly Route[] = [
   { method: "GET", path: "/healthz", handler: healthz },
   { method: "GET", path: "/readyz", handler: readyz },
   { method: "GET", path: "/metrics", handler: metrics },
-  { method: "GET", path: "/skep/v1/usage", handler: usage },
-  { method: "GET", path: "/skep/v1/top", handler: top },
+  {
+    method: "GET",
+    path: "/skep/v1/usage",
+    handler: usage,
+    page: "read-only",
+    about: "Returns samples of usage, by default those of the last hour.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/top",
+    handler: top,
+    page: "read-only",
+    about: "Shows the current usage by service, node or task (`skep top`).",
+  },
 ];

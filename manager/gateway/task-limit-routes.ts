@@ -47,6 +47,16 @@ export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonl
 }
 
 export const TASK_LIMIT_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/task-limit", handler: showLimit },
-  { method: "POST", path: "/skep/v1/task-limit", handler: setLimit },
+  {
+    method: "GET",
+    path: "/skep/v1/task-limit",
+    handler: showLimit,
+    about: "Shows the limit on the cluster's tasks (`skep task-limit`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/task-limit",
+    handler: setLimit,
+    about: 'Sets the limit on the cluster\'s tasks to `{"MaxTasks": N}`; 0 means `auto`.',
+  },
 ];

@@ -61,7 +61,22 @@ function tokensIn(tx: ReadTx): readonly UiToken[] {
 }
 
 export const UI_TOKEN_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/ui/tokens", handler: listTokens },
-  { method: "POST", path: "/skep/v1/ui/tokens", handler: createToken },
-  { method: "DELETE", path: "/skep/v1/ui/tokens/:id", handler: removeToken },
+  {
+    method: "GET",
+    path: "/skep/v1/ui/tokens",
+    handler: listTokens,
+    about: "Lists the tokens of the web page (`skep ui token`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/ui/tokens",
+    handler: createToken,
+    about: "Creates a token for the web page (`skep ui token`).",
+  },
+  {
+    method: "DELETE",
+    path: "/skep/v1/ui/tokens/:id",
+    handler: removeToken,
+    about: "Removes a token of the web page (`skep ui token`).",
+  },
 ];

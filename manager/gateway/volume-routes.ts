@@ -24,8 +24,28 @@ function acting(action: string): Handler {
 }
 
 export const VOLUME_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/skep/v1/volumes", handler: listVolumes },
-  { method: "POST", path: "/skep/v1/volumes/forget", handler: acting("forget-volumes") },
-  { method: "GET", path: "/skep/v1/volumes/policy", handler: getPolicy },
-  { method: "POST", path: "/skep/v1/volumes/policy", handler: acting("set-volume-policy") },
+  {
+    method: "GET",
+    path: "/skep/v1/volumes",
+    handler: listVolumes,
+    about: "Lists the local volumes and their homes (`skep volume ls`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/forget",
+    handler: acting("forget-volumes"),
+    about: "Forgets where volumes have their homes (`skep volume forget`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volumes/policy",
+    handler: getPolicy,
+    about: "Shows whether tasks wait for their volume's home (`skep volume policy`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/policy",
+    handler: acting("set-volume-policy"),
+    about: "Sets whether tasks wait for their volume's home (`skep volume policy`).",
+  },
 ];
