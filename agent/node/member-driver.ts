@@ -35,14 +35,14 @@ import type {
   StartAgentParts,
   StopReason,
 } from "./lifecycle.ts";
+import type { LocalManager, ManagerEvent } from "./local-manager-driver.ts";
 import { chooseRenewal, type NodeFacts, type NodeStep, planNode } from "./node-plan.ts";
 import type { StoredAddresses, StoredNode } from "./phase.ts";
-import type { ManagerSupervisor, SupervisorEvent } from "./supervisor-driver.ts";
 
 export interface MemberOptions extends Joined, AddressWatchOptions {
   readonly stateDir: string;
   readonly forceNewCluster: boolean;
-  readonly supervisor: ManagerSupervisor;
+  readonly manager: LocalManager;
   readonly managerStart: (
     at: ManagerAddresses,
     how: ManagerStart["how"],
@@ -136,7 +136,7 @@ export class ClusterMember {
   async start(): Promise<void> {
     this.#onAddresses({ addresses: this.#options.state, gone: [] });
     this.#addresses.start((before) => this.#onAddresses(before));
-    this.#options.supervisor.listen((event) => this.#onSupervisor(event));
+    this.#options.manager.listen((event) => this.#onManager(event));
     this.#steps.wake();
     const { current } = this.#addresses;
     this.#parts = await this.#options.startParts(this.#membership());
@@ -159,7 +159,7 @@ export class ClusterMember {
     this.#parts = undefined;
     await parts?.stop(why);
     if (why === "leave") await this.#announceLeave();
-    await this.#options.supervisor.stop();
+    await this.#options.manager.stop();
     await this.#writes.run(async () => {});
   }
 
@@ -182,7 +182,7 @@ export class ClusterMember {
     const others = remotes.filter((remote) => remote.nodeId !== nodeId);
     if (this.#certified !== "manager") return others;
     const self: ManagerAddr = { nodeId: nodeId as NodeId, addr: this.#managerAddresses().ownAddr };
-    return this.#options.supervisor.state.phase === "up" ? [self, ...others] : [...others, self];
+    return this.#options.manager.state.phase === "up" ? [self, ...others] : [...others, self];
   }
 
   /** @param remotes replace the managers that this node knows, unless there are none */
@@ -270,7 +270,7 @@ export class ClusterMember {
     if (rootPem === this.identity.rootPem || this.identity.pair === undefined) return;
     this.identity.setCa(rootPem);
     this.#storeCertificates("root certificate", () =>
-      this.#options.supervisor.send({ kind: "certificate-renewed" }),
+      this.#options.manager.send({ kind: "certificate-renewed" }),
     );
   }
 
@@ -309,7 +309,7 @@ export class ClusterMember {
     });
   }
 
-  #onSupervisor(event: SupervisorEvent): void {
+  #onManager(event: ManagerEvent): void {
     if (this.#over.signal.aborted) return;
     if (event.kind === "locked") {
       this.#options.onGone({ kind: "locked" });
@@ -319,7 +319,7 @@ export class ClusterMember {
       this.#unlockKey = event.unlockKey === "" ? new Uint8Array() : parseUnlockKey(event.unlockKey);
       this.#storeCertificates("certificate");
     }
-    const { status } = this.#options.supervisor.state;
+    const { status } = this.#options.manager.state;
     // A manager without a leader may know fewer managers.
     if (status?.hasLeader === true && status.managers.length > 0) {
       this.#learnManagers(
@@ -343,7 +343,7 @@ export class ClusterMember {
   }
 
   #facts(): NodeFacts {
-    const { phase, restartAt, removed } = this.#options.supervisor.state;
+    const { phase, restartAt, removed } = this.#options.manager.state;
     const { listenAddr, advertiseAddr } = this.#managerAddresses();
     const at = this.#managerAt;
     return {
@@ -364,24 +364,24 @@ export class ClusterMember {
   }
 
   async #take(step: Exclude<NodeStep, { kind: "give-up" }>): Promise<void> {
-    const { supervisor, stateDir } = this.#options;
+    const { manager, stateDir } = this.#options;
     switch (step.kind) {
       case "stop-manager":
-        await supervisor.stop();
+        await manager.stop();
         return;
       case "forget-raft":
         await removeRaftState(stateDir);
-        if (supervisor.state.removed) {
+        if (manager.state.removed) {
           this.#roleInDoubt = true;
           // The leader changes the role just after the removal; until then the CA returns the old
           // one.
           this.#renewNotBefore = this.#options.clock.now() + AFTER_REMOVAL_MS;
         }
-        supervisor.forgetRemoval();
+        manager.forgetRemoval();
         return;
       case "start-manager":
         this.#managerAt = this.#managerAddresses();
-        void supervisor.start(this.#managerStart(step.how));
+        void manager.start(this.#managerStart(step.how));
         return;
       case "renew":
         this.#renewInBackground(step.why);
@@ -432,7 +432,7 @@ export class ClusterMember {
     if (issued.role === "manager") {
       // With autolock the key must never be on disk unsealed, so this comes first. A running
       // manager has already sent the newest key.
-      if (this.#options.supervisor.state.phase !== "up") {
+      if (this.#options.manager.state.phase !== "up") {
         this.#unlockKey = await fetchUnlockKey(addresses, issued, signal);
       }
     } else {
@@ -449,17 +449,17 @@ export class ClusterMember {
     });
     this.#certified = this.#adopt(issued);
     this.#roleInDoubt = false;
-    this.#options.supervisor.send({ kind: "certificate-renewed" });
+    this.#options.manager.send({ kind: "certificate-renewed" });
     const { log } = this.#options;
     log.info({ why, before, role: this.#certified, until: this.#expiresAt }, "certificate renewed");
     this.#options.onChange();
   }
 
   async #writeCertificates(certificates: NodeCertificates): Promise<void> {
-    const { stateDir, supervisor } = this.#options;
+    const { stateDir, manager } = this.#options;
     const key = this.#unlockKey;
     await writeCertificates(stateDir, certificates, key);
-    supervisor.send({ kind: "sealed", unlockKey: formatUnlockKey(key) });
+    manager.send({ kind: "sealed", unlockKey: formatUnlockKey(key) });
   }
 
   #adopt(certificates: NodeCertificates): NodeRole {

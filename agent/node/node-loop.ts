@@ -47,6 +47,7 @@ import type {
   StartAgentParts,
   SwarmJoinRequest,
 } from "./lifecycle.ts";
+import { LocalManager } from "./local-manager-driver.ts";
 import { ClusterMember, type ManagerAddresses, type MemberEnd } from "./member-driver.ts";
 import {
   type Phase as AnyPhase,
@@ -56,7 +57,6 @@ import {
   unusableCertificate,
 } from "./phase.ts";
 import { joinTimeout, wrongUnlockKey } from "./refusals.ts";
-import { ManagerSupervisor } from "./supervisor-driver.ts";
 
 export interface NodeLifecycleOptions extends EntryOptions {
   readonly stateDir: string;
@@ -93,7 +93,7 @@ const WELCOME_MS = 5_000;
 export class NodeLifecycle implements NodeLife {
   readonly apiSocket: string;
   readonly #options: NodeLifecycleOptions;
-  readonly #supervisor: ManagerSupervisor;
+  readonly #manager: LocalManager;
   readonly #listeners = new Set<(status: LocalNodeStatus) => void>();
   #phase: Phase = { kind: "inactive" };
   readonly #exclusive = new SerialQueue();
@@ -104,11 +104,11 @@ export class NodeLifecycle implements NodeLife {
     this.#options = options;
     this.apiSocket = options.apiSocket;
     const { managerModule: modulePath, clock, log } = options;
-    this.#supervisor = new ManagerSupervisor({ modulePath, clock, log });
+    this.#manager = new LocalManager({ modulePath, clock, log });
   }
 
   status(): LocalNodeStatus {
-    return statusOf(this.#phase, this.#supervisor.state);
+    return statusOf(this.#phase, this.#manager.state);
   }
 
   onChange(listener: (status: LocalNodeStatus) => void): { close(): void } {
@@ -149,7 +149,7 @@ export class NodeLifecycle implements NodeLife {
   async resumed(): Promise<void> {
     await this.#settled();
     const following = (): boolean =>
-      !this.status().controlAvailable || this.#supervisor.state.status?.hasLeader === true;
+      !this.status().controlAvailable || this.#manager.state.status?.hasLeader === true;
     if (await this.#until(following, this.#timeoutMs)) return;
     this.#options.log.warn({}, "this manager has not found a leader: too few managers are up");
   }
@@ -160,7 +160,7 @@ export class NodeLifecycle implements NodeLife {
     await this.#exclusive.run(async () => {
       if (this.#phase.kind === "pending") await this.#joining;
       if (this.#phase.kind === "active") await this.#phase.member.stop(why);
-      else await this.#supervisor.stop();
+      else await this.#manager.stop();
       this.#phase = { kind: "inactive" };
     });
   }
@@ -238,8 +238,8 @@ export class NodeLifecycle implements NodeLife {
         }
         await phase.member.stop("leave");
       }
-      await this.#supervisor.stop();
-      this.#supervisor.forgetRemoval();
+      await this.#manager.stop();
+      this.#manager.forgetRemoval();
       await removeState(this.#options.stateDir);
       this.#become({ kind: "inactive" });
       this.#options.log.info({}, "this node has left its swarm");
@@ -280,7 +280,7 @@ export class NodeLifecycle implements NodeLife {
       await removeState(stateDir);
       return await this.#begin(addresses, await how(signal), timeoutMs);
     } catch (error) {
-      await this.#supervisor.stop();
+      await this.#manager.stop();
       await removeState(stateDir);
       this.#become({ kind: "inactive" });
       throw error;
@@ -298,13 +298,13 @@ export class NodeLifecycle implements NodeLife {
   async #begin(addresses: OwnAddresses, how: How, timeoutMs: number): Promise<NodeId> {
     const { stateDir, clock, log } = this.#options;
     let unlockKey = new Uint8Array();
-    this.#supervisor.listen((event) => {
+    this.#manager.listen((event) => {
       if (event.kind === "unlock-key" && event.unlockKey !== "") {
         unlockKey = new Uint8Array(parseUnlockKey(event.unlockKey));
       }
     });
     const stored = storedAddresses(addresses);
-    const starting = this.#supervisor.start(this.#managerStart(stored, how));
+    const starting = this.#manager.start(this.#managerStart(stored, how));
     const late = (): ClusterError =>
       new ClusterError("DEADLINE_EXCEEDED", "the manager was not ready in time");
     const ready = await waitInBackground(starting, { clock, log, ms: timeoutMs, late });
@@ -398,7 +398,7 @@ export class NodeLifecycle implements NodeLife {
       ...joined,
       stateDir,
       forceNewCluster,
-      supervisor: this.#supervisor,
+      manager: this.#manager,
       managerStart: (at, how, key) => this.#managerStart(at, how, key),
       interfaces,
       defaultAdvertiseAddr,
@@ -475,7 +475,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   #countManagers(): { reachable: number; unreachable: number } | undefined {
-    const managers = this.#supervisor.state.status?.managers;
+    const managers = this.#manager.state.status?.managers;
     if (managers === undefined || managers.length === 0) return undefined;
     const reachable = managers.filter((manager) => manager.reachable).length;
     return { reachable, unreachable: managers.length - reachable };

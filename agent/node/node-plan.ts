@@ -20,17 +20,17 @@
  * managers run. During a demotion the manager keeps running, and the node renews until it gets a
  * worker's certificate: the CA issues one after the leader has removed it from Raft.
  */
+import { backoffMs } from "../../shared/backoff.ts";
 import type { Instant } from "../../shared/clock.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import type { Rng } from "../../shared/rng.ts";
-
-export type ManagerPhase = "absent" | "starting" | "up" | "stopping" | "resting";
+import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 
 export interface NodeFacts {
   readonly certified: NodeRole;
   /** As the managers last said. */
   readonly desired: NodeRole;
-  readonly manager: ManagerPhase;
+  readonly manager: ChildPhase;
   /** When to restart a crashed manager. */
   readonly restartAt: Instant;
   /** The manager process was started with other addresses than the node has. */
@@ -109,8 +109,5 @@ export function chooseRenewal(issuedAt: Instant, expiresAt: Instant, rng: Rng): 
 
 /** Doubles the pause after each crash. */
 export function restartDelayMs(crashesInARow: number): number {
-  return Math.min(10_000, 100 * 2 ** Math.min(crashesInARow - 1, 10));
+  return backoffMs({ firstMs: 100, mostMs: 10_000 }, crashesInARow);
 }
-
-/** A crash after this time counts as the first one. */
-export const WELL_AFTER_MS = 60_000;

@@ -5,9 +5,9 @@ import type { NodeRole } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { bareHost } from "../../shared/host-port.ts";
 import { SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
+import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 import type { AddressName } from "./addresses.ts";
 import type { LocalNodeStatus, ManagerAddr } from "./lifecycle.ts";
-import type { ManagerPhase } from "./node-plan.ts";
 
 /** Releases before 0.3.0 ignore the optional fields, and drop them when they write. */
 export interface StoredAddresses {
@@ -62,7 +62,7 @@ const OUTSIDE: LocalNodeStatus = {
 
 export function statusOf(
   phase: Phase<MemberView>,
-  manager: { readonly phase: ManagerPhase; readonly error: string },
+  manager: { readonly phase: ChildPhase; readonly error: string },
 ): LocalNodeStatus {
   switch (phase.kind) {
     case "inactive":

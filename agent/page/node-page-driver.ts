@@ -2,7 +2,6 @@
 import { rmSync } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
-import { Worker } from "node:worker_threads";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
@@ -11,7 +10,8 @@ import type { SkepdConfig } from "../config/config-schema.ts";
 import type { NodeLife } from "../node/lifecycle.ts";
 import { type CertificateSource, fingerprintOf, loadCertificate } from "./certificate-driver.ts";
 import { pageAddress } from "./page-address.ts";
-import type { FromPage, PageThreadOptions, ToPage } from "./page-messages.ts";
+import type { PageThreadOptions } from "./page-messages.ts";
+import { PageThread } from "./page-thread-driver.ts";
 
 export interface NodePageOptions {
   readonly config: Pick<SkepdConfig, "uiAddr" | "uiTlsCert" | "uiTlsKey" | "dataRoot" | "execRoot">;
@@ -37,7 +37,6 @@ export interface NodePage {
 
 /** Other programs renew certificates. */
 const CERTIFICATE_CHECK_MS = 60_000;
-const RESTART_MS = 5_000;
 
 /**
  * Rejects when the port is taken or the certificate can't be read.
@@ -55,7 +54,10 @@ export async function serveNodePage(
   const source = certificateSource(options);
   let certificate = await loadCertificate(source, Date.now());
   const start = (): PageThreadOptions => ({
-    ...{ uiAddr, apiSocket, assets: options.assets, certificate },
+    uiAddr,
+    apiSocket,
+    assets: options.assets,
+    certificate,
     status: life.status(),
   });
   const thread = new PageThread(options.module, start, logger);
@@ -75,63 +77,6 @@ export async function serveNodePage(
     Address: pageAddress(uiAddr, life.status(), hostname),
     Fingerprint: fingerprintOf(certificate),
   });
-}
-
-/** Starts again when it fails. Logins go on, since their sessions are the cluster's tokens. */
-class PageThread {
-  /** Rejects when the first thread can't listen. */
-  readonly listening: Promise<void>;
-  readonly #logger: Logger;
-  readonly #start: () => Worker;
-  #worker: Worker;
-  #isClosing = false;
-
-  constructor(module: string, options: () => PageThreadOptions, logger: Logger) {
-    this.#logger = logger;
-    this.#start = () => new Worker(module, { workerData: options(), name: "page" });
-    this.#worker = this.#start();
-    this.listening = new Promise((resolve, reject) => {
-      this.#worker.once("error", reject);
-      this.#worker.on("message", ({ kind }: FromPage) => kind === "listening" && resolve());
-    });
-    this.#follow(this.#worker);
-  }
-
-  post(message: ToPage): void {
-    this.#worker.postMessage(message);
-  }
-
-  close(): void {
-    this.#isClosing = true;
-    void this.#worker.terminate();
-  }
-
-  #follow(worker: Worker): void {
-    worker.on("message", (message: FromPage) => {
-      if (message.kind === "log") this.#logger[message.level](message.fields, message.message);
-    });
-    worker.on("error", (error) => this.#onFailure(error));
-    worker.once("exit", () => this.#startLater());
-  }
-
-  #onFailure(error: unknown): void {
-    this.#logger.error({ error }, "the web page's thread failed");
-  }
-
-  #startLater(): void {
-    if (this.#isClosing) return;
-    setTimeout(() => {
-      if (this.#isClosing) return;
-      try {
-        this.#worker = this.#start();
-        this.#follow(this.#worker);
-      } catch (error) {
-        // The system may have no thread left.
-        this.#onFailure(error);
-        this.#startLater();
-      }
-    }, RESTART_MS);
-  }
 }
 
 function certificateSource({ config, hostname, addresses }: NodePageOptions): CertificateSource {

@@ -3,10 +3,11 @@
  * outlives its agent and ends with its device.
  */
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { ClusterError } from "../../../shared/errors.ts";
+import { endProcesses } from "../../supervisor/leftovers-driver.ts";
 import { USERSPACE } from "./ability-driver.ts";
 
 const SOCKETS = "/var/run/wireguard";
@@ -45,41 +46,12 @@ export async function startUserspace(
 
 /** Also ends processes that hang or lost their device. */
 export async function endUserspace(device: string): Promise<void> {
-  const untilMs = performance.now() + BOUND_MS;
-  for (;;) {
-    const pids = processesOf(device);
-    if (pids.length === 0) break;
-    if (performance.now() > untilMs) {
-      throw new ClusterError("UNAVAILABLE", `${USERSPACE} ${device}: does not exit`);
-    }
-    for (const pid of pids) {
-      try {
-        process.kill(pid, "SIGKILL");
-      } catch {
-        // It has just ended.
-      }
-    }
-    await pause(POLL_MS);
+  const servesDevice = (words: readonly string[]): boolean =>
+    basename(words[0] ?? "") === USERSPACE && words.includes(device);
+  if (!(await endProcesses(servesDevice, [{ signal: "SIGKILL", withinMs: BOUND_MS }]))) {
+    throw new ClusterError("UNAVAILABLE", `${USERSPACE} ${device}: does not exit`);
   }
   rmSync(socketOf(device), { force: true });
 }
 
 const socketOf = (device: string): string => `${SOCKETS}/${device}.sock`;
-
-function processesOf(device: string): readonly number[] {
-  return readdirSync("/proc").flatMap((name) => {
-    if (!/^\d+$/.test(name)) return [];
-    const words = commandLine(name);
-    const isOne = basename(words[0] ?? "") === USERSPACE && words.includes(device);
-    return isOne ? [Number(name)] : [];
-  });
-}
-
-/** Empty for a process that has ended. */
-function commandLine(pid: string): readonly string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-  } catch {
-    return [];
-  }
-}

@@ -4,7 +4,11 @@ import { ClusterError, isErrorCode } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import type { FromManager, ManagerStart, ToManager } from "../../../shared/manager-ipc.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
+import type { Child, ChildEvents } from "../../supervisor/supervisor-loop.ts";
 import { notePid } from "./orphan.ts";
+
+/** A manager that has not stopped after this time is killed. */
+export const STOP_GRACE_MS = 10_000;
 
 export type ManagerReady = Extract<FromManager, { kind: "ready" }>;
 
@@ -27,14 +31,13 @@ export interface ManagerProcessOptions {
   readonly onMessage: (message: FromManager) => void;
 }
 
-export class ManagerProcess {
+export class ManagerProcess implements Child {
   readonly #child: ChildProcess;
   readonly #log: Logger;
   /** Rejects if the process exits first. */
   readonly ready: Promise<ManagerReady>;
-  readonly exited: Promise<ManagerExit>;
 
-  constructor(options: ManagerProcessOptions) {
+  constructor(options: ManagerProcessOptions, events: ChildEvents<ManagerExit>) {
     this.#log = options.log;
     const { heapMib, start } = options;
     const heap = heapMib === undefined ? [] : [`--max-old-space-size=${heapMib}`];
@@ -48,28 +51,29 @@ export class ManagerProcess {
     if (this.#child.pid !== undefined) notePid(options.start.stateDir, this.#child.pid);
     let failure: ManagerExit["failure"];
     let removed = false;
-    this.exited = new Promise((resolve) => {
-      const exit = (reason: string): void =>
-        resolve({ failure, removed, reason, signal: this.#child.signalCode });
+    this.ready = new Promise((resolve, reject) => {
+      const exited = (reason: string): void => {
+        const exit = { failure, removed, reason, signal: this.#child.signalCode };
+        events.exited(exit);
+        reject(toError(exit));
+      };
       this.#child.once("exit", (code, signal) =>
-        exit(signal === null ? `it exited with ${code}` : `it was killed by ${signal}`),
+        exited(signal === null ? `it exited with ${code}` : `it was killed by ${signal}`),
       );
       // After a failed message, "exit" follows.
       this.#child.on("error", (error) => {
-        if (this.#child.pid === undefined) exit(`it could not be started: ${error.message}`);
+        if (this.#child.pid === undefined) exited(`it could not be started: ${error.message}`);
         else this.#log.warn({ error: error.message }, "skep-manager");
       });
-    });
-    this.ready = new Promise((resolve, reject) => {
       this.#child.on("message", (message) => {
-        // Needs no check, since the child is of the same build.
+        // The message needs no check, since the child is of the same build.
         const said = message as FromManager;
         if (said.kind === "failed") failure = said;
         if (said.kind === "removed") removed = true;
+        if (said.kind === "ready") events.ready();
         options.onMessage(said);
         if (said.kind === "ready") resolve(said);
       });
-      void this.exited.then((exit) => reject(toError(exit)));
     });
     // Not every caller waits for it.
     this.ready.catch(() => {});
@@ -89,14 +93,16 @@ export class ManagerProcess {
     });
   }
 
-  async stop(graceMs: number): Promise<void> {
+  askToStop(): void {
     this.send({ kind: "stop" });
-    const timer = setTimeout(() => {
-      this.#log.warn({ pid: this.pid, graceMs }, "skep-manager did not stop, killing it");
-      this.#child.kill("SIGKILL");
-    }, graceMs);
-    await this.exited;
-    clearTimeout(timer);
+  }
+
+  kill(): void {
+    this.#log.warn(
+      { pid: this.pid, graceMs: STOP_GRACE_MS },
+      "skep-manager did not stop, killing it",
+    );
+    this.#child.kill("SIGKILL");
   }
 }
 

@@ -2,12 +2,13 @@
  * Ends the manager of a killed skepd. Two managers must never share a Raft state, so the next skepd
  * waits for it to exit, and kills it after a while.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Logger } from "../../../shared/logger.ts";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
+import { commandLineOf } from "../../supervisor/leftovers-driver.ts";
 
 const POLL_MS = 50;
 
@@ -38,9 +39,5 @@ export async function endOrphan(stateDir: string, graceMs: number, log: Logger):
 
 /** Checks the arguments as well, because a pid may be reused. */
 function isManagerOf(stateDir: string, pid: number): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0").includes(stateDir);
-  } catch {
-    return false;
-  }
+  return commandLineOf(pid).includes(stateDir);
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type ManagerExit, ManagerProcess } from "../../../agent/node/adapters/manager-process.ts";
 import { joinCluster } from "../../../agent/node/join-driver.ts";
+import { Supervisor } from "../../../agent/supervisor/supervisor-loop.ts";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { CONTROL_PORT, RAFT_PORT } from "../../../cli/local/plan.ts";
 import type { FromManager, ManagerStart } from "../../../shared/manager-ipc.ts";
@@ -35,6 +36,13 @@ export class BenchManager {
   leaderChanges = 0;
   isStopped = false;
   readonly #start: ManagerStart;
+  readonly #supervisor = new Supervisor<ManagerProcess, ManagerExit>({
+    clock: systemClock,
+    restartDelayMs: () => undefined,
+    onExit: (exit) => {
+      this.#exit = exit;
+    },
+  });
   readonly #process: ManagerProcess;
   #status: Extract<FromManager, { kind: "status" }> | undefined;
   #exit: ManagerExit | undefined;
@@ -50,16 +58,14 @@ export class BenchManager {
       "--cpu-prof-dir",
       profileFolder ?? "",
     ];
-    this.#process = new ManagerProcess({
+    const options = {
       modulePath: MANAGER,
       execArgv: ["--import", PROBE, ...(profileFolder === undefined ? [] : profile)],
       start,
       log,
-      onMessage: (message) => this.#hear(message),
-    });
-    void this.#process.exited.then((exit) => {
-      this.#exit = exit;
-    });
+      onMessage: (message: FromManager) => this.#hear(message),
+    };
+    this.#process = this.#supervisor.start((events) => new ManagerProcess(options, events));
   }
 
   get pid(): number {
@@ -111,7 +117,7 @@ export class BenchManager {
 
   async stop(): Promise<void> {
     this.isStopped = true;
-    await this.#process.stop(STOP_MS);
+    await this.#supervisor.stop(STOP_MS);
   }
 }
 

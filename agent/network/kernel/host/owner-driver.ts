@@ -2,13 +2,14 @@
  * Elects the owner: the agent that programs the network host. A helper process holds a file lock
  * and ends with the agent, so that the next one takes over at once.
  */
-import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Readable, Writable } from "node:stream";
 import type { Clock } from "../../../../shared/clock.ts";
+import { messageOf } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/logger.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
+import { type Child, type ChildEvents, Supervisor } from "../../../supervisor/supervisor-loop.ts";
 import { SHARED_FOLDER } from "../../shared-file-driver.ts";
 
 const AGAIN_MS = 2000;
@@ -16,8 +17,10 @@ const AGAIN_MS = 2000;
 const SOON_MS = 200;
 /** Exit status: the locked file was removed. */
 const FILE_GONE = 3;
+const STOP_GRACE_MS = 5_000;
 
-type Holder = ChildProcessByStdio<Writable, Readable, null>;
+/** The holder's exit status. It is null after a signal, and if the holder could not start. */
+type ExitCode = number | null;
 
 export interface OwnershipOptions {
   readonly networkHost: string;
@@ -33,77 +36,86 @@ export interface OwnershipOptions {
 export class Ownership {
   readonly #options: OwnershipOptions;
   readonly #file: string;
-  #holder: Holder | null = null;
+  readonly #holder: Supervisor<Child, ExitCode>;
   #owned = false;
+  /** True once this agent has stopped waiting for the lock. */
   #closed = false;
 
   constructor(options: OwnershipOptions) {
     this.#options = options;
     // Version 0.2.0 locks a file of this name too, and may run beside this one.
-    const { networkHost, name = "stack", folder = SHARED_FOLDER } = options;
+    const { networkHost, name = "stack", folder = SHARED_FOLDER, clock, logger } = options;
     this.#file = join(folder, `${name}-${networkHost.split("/")[1] ?? "0"}.lock`);
-    this.#wait();
+    this.#holder = new Supervisor({
+      clock,
+      restartDelayMs: (_crashes, code) => (code === FILE_GONE && !this.#owned ? SOON_MS : AGAIN_MS),
+      onExit: () => this.#lose(),
+    });
+    this.#holder.keep(
+      (events) => this.#wait(events),
+      (error) => {
+        logger.error({ networkHost, err: messageOf(error) }, "cannot lock the network host");
+        return null;
+      },
+    );
   }
 
   get owned(): boolean {
     return this.#owned;
   }
 
-  #wait(): void {
-    const { networkHost, clock, logger, onOwned, onLost } = this.#options;
-    const file = this.#file;
-    mkdirSync(dirname(file), { recursive: true, mode: 0o711 });
-    const holder = this.#hold([]);
-    this.#holder = holder;
-    holder.stdout.once("data", () => {
+  #wait({ ready, exited }: ChildEvents<ExitCode>): Child {
+    const { networkHost, logger, onOwned } = this.#options;
+    mkdirSync(dirname(this.#file), { recursive: true, mode: 0o711 });
+    const gain = (): void => {
       if (this.#closed) return;
+      ready();
       this.#owned = true;
       logger.info({ networkHost }, "this agent manages the network host now");
       onOwned();
-    });
-    const over = (code: unknown): void => {
-      if (this.#holder !== holder) return;
-      const lost = this.#owned;
-      if (lost) onLost();
-      this.#owned = false;
-      this.#holder = null;
-      if (this.#closed) return;
-      if (lost) logger.warn({ networkHost }, "lost the network host's lock");
-      clock.after(code === FILE_GONE && !lost ? SOON_MS : AGAIN_MS, () => {
-        if (!this.#closed && this.#holder === null) this.#wait();
-      });
     };
-    holder.on("exit", over);
-    holder.on("error", over);
+    return this.#hold([], { ready: gain, exited });
   }
 
-  /** Prints "owned" when it has the lock, and holds it until its input ends. */
-  #hold(flags: readonly string[]): Holder {
+  #lose(): void {
+    if (!this.#owned || this.#closed) return;
+    const { networkHost, logger, onLost } = this.#options;
+    onLost();
+    this.#owned = false;
+    logger.warn({ networkHost }, "lost the network host's lock");
+  }
+
+  /** Starts a holder, which is ready when it has the lock, and holds it until its input ends. */
+  #hold(flags: readonly string[], events: ChildEvents<ExitCode>): Child {
     // Descriptor 3 is the lock. A leaving owner may have removed its file.
     const script = `[ /proc/self/fd/3 -ef "$0" ] || exit ${FILE_GONE}; echo owned; exec cat > /dev/null`;
     const holder = spawn("flock", [...flags, this.#file, "sh", "-c", script, this.#file], {
       stdio: ["pipe", "pipe", "ignore"],
     });
     holder.stdin.on("error", () => {});
-    return holder;
+    holder.stdout.once("data", () => events.ready());
+    holder.on("exit", (code) => events.exited(code));
+    holder.on("error", () => events.exited(null));
+    return { askToStop: () => holder.stdin.end(), kill: () => holder.kill() };
   }
 
-  /** False: no other agent took over, so this one must clean up. */
+  /** Returns false if no other agent took over, so that this one must clean up. */
   async handOver(): Promise<boolean> {
-    const holder = this.#holder;
-    if (!this.#owned || holder === null) return true;
+    if (!this.#owned) return true;
     this.#closed = true;
     this.#owned = false;
-    const ended = new Promise((resolve) => holder.once("exit", resolve));
-    holder.stdin?.end();
-    await ended;
+    await this.#holder.stop(STOP_GRACE_MS);
     await sleep(this.#options.clock, SOON_MS);
-    const again = this.#hold(["-n"]);
-    this.#holder = again;
     this.#owned = await new Promise<boolean>((resolve) => {
-      again.stdout.once("data", () => resolve(true));
-      again.once("exit", () => resolve(false));
-      again.once("error", () => resolve(false));
+      this.#holder.start((events) =>
+        this.#hold(["-n"], {
+          ready: () => resolve(true),
+          exited: (code) => {
+            events.exited(code);
+            resolve(false);
+          },
+        }),
+      );
     });
     return !this.#owned;
   }
@@ -116,7 +128,9 @@ export class Ownership {
   close(): void {
     this.#closed = true;
     this.#owned = false;
-    this.#holder?.stdin?.end();
-    this.#holder?.kill();
+    const holder = this.#holder.release();
+    holder?.askToStop();
+    // A holder that still waits for the lock does not read its input.
+    holder?.kill();
   }
 }
