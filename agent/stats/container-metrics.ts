@@ -3,8 +3,6 @@
  * labels (`service`, `task`, `node`). Uses the last sample: a scrape does not ask the engine.
  */
 import type { Instant } from "../../shared/clock.ts";
-import type { Task } from "../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import {
@@ -16,13 +14,7 @@ import {
   type Sample,
 } from "../../shared/metrics.ts";
 import type { UsageSample } from "../runtime/runtime.ts";
-
-export interface MeasuredTask {
-  readonly task: Task;
-  readonly spec: ServiceSpec;
-  readonly containerId: string;
-  readonly startedMs: Instant | null;
-}
+import type { MeasuredTask } from "../task/worker-loop.ts";
 
 export interface NodeNames {
   readonly nodeId: string;

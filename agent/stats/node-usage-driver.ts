@@ -1,7 +1,7 @@
 /** Reads the machine's usage from /proc. */
 import { readFile } from "node:fs/promises";
+import { type CpuTicks, coresUsed, parseCpuTicks, parseMemInfo } from "../runtime/usage/proc.ts";
 import type { NodeUsage } from "./container-metrics.ts";
-import { type CpuTicks, coresUsed, parseCpuTicks, parseMemInfo } from "./proc.ts";
 
 export class NodeUsageReader {
   #last: CpuTicks | undefined;

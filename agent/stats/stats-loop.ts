@@ -11,11 +11,11 @@ import type { MetricFamily } from "../../shared/metrics.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Runtime, UsageSample } from "../runtime/runtime.ts";
+import type { MeasuredTask } from "../task/worker-loop.ts";
 import {
   type AgentState,
   containerFamilies,
   type Measured,
-  type MeasuredTask,
   type NodeNames,
   type NodeUsage,
   nodeFamilies,

@@ -7,9 +7,9 @@ import { HandClock } from "../../test/lib/hand-clock.ts";
 import { service, task } from "../../test/lib/objects.ts";
 import type { LocalNodeStatus } from "../node/lifecycle.ts";
 import type { UsageSample } from "../runtime/runtime.ts";
+import { coresUsed, parseCpuTicks, parseMemInfo } from "../runtime/usage/proc.ts";
+import type { MeasuredTask } from "../task/worker-loop.ts";
 import { AgentMetrics } from "./agent-metrics.ts";
-import type { MeasuredTask } from "./container-metrics.ts";
-import { coresUsed, parseCpuTicks, parseMemInfo } from "./proc.ts";
 import { UsageLoop } from "./stats-loop.ts";
 
 const spec = {

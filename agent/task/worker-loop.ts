@@ -2,10 +2,10 @@
  * Runs all tasks of this node: applies assignments, stores them on disk, and watches the runtime.
  * Works without managers.
  */
-import type { Clock } from "../../shared/clock.ts";
+import type { Clock, Instant } from "../../shared/clock.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import type { TaskStatus } from "../../shared/domain/objects.ts";
-import { DEFAULTS, type Driver } from "../../shared/domain/spec.ts";
+import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
+import { DEFAULTS, type Driver, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
@@ -16,7 +16,6 @@ import type { Rng } from "../../shared/rng.ts";
 import type { TaskSockets } from "../api-sockets/task-sockets-driver.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
-import type { MeasuredTask } from "../stats/container-metrics.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";
 import type { SavedTasks, TaskDb } from "./task-db.ts";
 import { type TaskHost, TaskLoop } from "./task-loop.ts";
@@ -38,6 +37,14 @@ export interface TaskWorkerOptions {
   readonly parallel?: number;
   /** May repeat a state. "ended" means that no container runs either. */
   readonly onEngine?: (state: "answers" | "ended") => void;
+}
+
+/** A task that has a container, with what its metrics are labelled with. */
+export interface MeasuredTask {
+  readonly task: Task;
+  readonly spec: ServiceSpec;
+  readonly containerId: string;
+  readonly startedMs: Instant | null;
 }
 
 export type HealthEvent = Extract<RuntimeEvent, { kind: "health" }>;

@@ -20,7 +20,6 @@ import type {
 } from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
-import { readUsage } from "../../stats/cgroup-usage-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { Kills } from "../kills.ts";
 import {
@@ -33,6 +32,7 @@ import {
   TaskRejected,
   type UsageSample,
 } from "../runtime.ts";
+import { readUsage } from "../usage/cgroup-usage-driver.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 import {
   type ContainerPlan,

@@ -11,7 +11,7 @@ import {
   rmdirSync,
   writeFileSync,
 } from "node:fs";
-import type { CgroupPaths } from "../../stats/cgroup.ts";
+import type { CgroupPaths } from "../usage/cgroup.ts";
 import type { Launch, LaunchLimits } from "./launch.ts";
 import { killGroup, namespaceInit, sendSignal } from "./task-folder-driver.ts";
 

@@ -14,8 +14,6 @@ import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { HealthLoop } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
-import { readCgroupUsage } from "../../stats/cgroup-usage-driver.ts";
-import { readSessionUsage } from "../../stats/session-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { Kills } from "../kills.ts";
 import {
@@ -29,6 +27,8 @@ import {
   TaskRejected,
   type UsageSample,
 } from "../runtime.ts";
+import { readCgroupUsage } from "../usage/cgroup-usage-driver.ts";
+import { readSessionUsage } from "../usage/session-driver.ts";
 import {
   cgroupFolders,
   cgroupPaths,

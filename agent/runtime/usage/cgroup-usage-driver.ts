@@ -1,7 +1,7 @@
 /** Reads a task's usage from its cgroup, which is much cheaper than asking an engine. */
 import { access, readFile } from "node:fs/promises";
-import type { TaskId } from "../../shared/ids.ts";
-import type { UsageSample } from "../runtime/runtime.ts";
+import type { TaskId } from "../../../shared/ids.ts";
+import type { UsageSample } from "../runtime.ts";
 import {
   type CgroupPaths,
   containerPaths,

@@ -1,7 +1,7 @@
 /** Measures all processes of a session, for tasks without a cgroup. */
 import { readdir, readFile } from "node:fs/promises";
-import type { TaskId } from "../../shared/ids.ts";
-import type { UsageSample } from "../runtime/runtime.ts";
+import type { TaskId } from "../../../shared/ids.ts";
+import type { UsageSample } from "../runtime.ts";
 
 /** The kernel's value on all architectures of Node.js. */
 const TICKS_PER_SECOND = 100;
