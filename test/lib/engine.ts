@@ -242,12 +242,7 @@ export function layOutBusybox(
   chmodSync(join(root, "bin/busybox"), 0o755);
   chmodSync(join(root, "tmp"), 0o1777);
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0::/:/bin/sh\nuser:x:1000:1000::/:/bin/sh\n");
-  // moby's tests use the second line's groups.
-  const groups = [
-    "root:x:0:\nuser:x:1000:\nextra:x:2000:\n",
-    "wheel:x:10:\naudio:x:29:\nstaff:x:50:\n",
-  ];
-  writeFileSync(join(root, "etc/group"), groups.join(""));
+  writeFileSync(join(root, "etc/group"), "root:x:0:\nuser:x:1000:\nextra:x:2000:\n");
   writeFileSync(join(root, "www/index.html"), "skep\n");
   const whoami = join(root, "www/cgi-bin/whoami");
   writeFileSync(whoami, '#!/bin/sh\nprintf "Content-Type: text/plain\\r\\n\\r\\n"; hostname\n');

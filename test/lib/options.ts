@@ -18,6 +18,12 @@ export function readOptions<T extends Options>(options: T): Values<T> {
   }
 }
 
+/** Exits with 2 if the command line has this option. `instead` tells the user what to do. */
+export function refuseRemoved(name: string, instead: string): void {
+  const { values } = parseArgs({ strict: false });
+  if (name in values) refuse(`The option --${name} has been removed. ${instead}`);
+}
+
 export function wholeNumber(name: string, text: string | undefined, least = 0): number {
   const number = text === "" ? Number.NaN : Number(text);
   if (Number.isSafeInteger(number) && number >= least) return number;

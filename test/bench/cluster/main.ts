@@ -8,25 +8,27 @@
  *     npm run bench:cluster -- --kill               kills the leader instead of stopping it
  *     npm run bench:cluster -- --profile FOLDER     also where the leader's time goes; slower
  *     npm run bench:cluster -- --plot FILE.svg      from 10 to 10,000 agents
- *     npm run bench:cluster -- --swarmkit FOLDER    then a clone of SwarmKit, up to 1,000 agents
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { readOptions, wholeNumber } from "../../lib/options.ts";
+import { readOptions, refuseRemoved, wholeNumber } from "../../lib/options.ts";
 import { BenchCluster } from "./bench-cluster.ts";
-import { comparison, type Figures, leaderMsPerTask, tasksPerSecond } from "./figures.ts";
+import { type Figures, leaderMsPerTask, tasksPerSecond } from "./figures.ts";
 import { growthPlot } from "./growth-plot.ts";
 import { startManagers } from "./managers.ts";
 import * as phases from "./phases.ts";
 import { printProfile } from "./profile.ts";
-import { measureSwarmKit, type Size } from "./swarmkit.ts";
 
 const TASKS_AN_AGENT = 10;
 const PLOTTED_AGENTS = [10, 100, 1_000, 3_000, 10_000];
-/** With more, SwarmKit takes too long on a small machine. */
-const MOST_SWARMKIT_AGENTS = 1_000;
 
+interface Size {
+  readonly agents: number;
+  readonly replicasPerService: number;
+}
+
+refuseRemoved("swarmkit", "docs/benchmarks.md has SwarmKit's figures and their method.");
 const values = readOptions({
   agents: { type: "string" },
   tasks: { type: "string" },
@@ -38,16 +40,16 @@ const values = readOptions({
   kill: { type: "boolean", default: false },
   profile: { type: "string" },
   plot: { type: "string" },
-  swarmkit: { type: "string" },
 });
 const services = wholeNumber("services", values.services, 1);
 const managers = wholeNumber("managers", values.managers, 1);
 
-async function measure(cluster: BenchCluster, { agents, replicas }: Size): Promise<Figures> {
+async function measure(cluster: BenchCluster, size: Size): Promise<Figures> {
+  const { agents, replicasPerService } = size;
   const { pid } = cluster.leader;
   const joinCpuMs = await phases.joinNodes(cluster, agents);
   if (!values.cold) await phases.awaitStandbys(cluster, agents);
-  const burst = await phases.startTasks(cluster, services, replicas);
+  const burst = await phases.startTasks(cluster, services, replicasPerService);
   const quietMs = await phases.startOneAtATime(cluster);
   await phases.printTraces(cluster);
   await phases.listTasks(cluster);
@@ -58,7 +60,7 @@ async function measure(cluster: BenchCluster, { agents, replicas }: Size): Promi
   return { ...burst, joinCpuMs, quietMs };
 }
 
-async function measureSkep(size: Size): Promise<Figures> {
+async function measureNewCluster(size: Size): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
   let cluster: BenchCluster | undefined;
   try {
@@ -71,18 +73,13 @@ async function measureSkep(size: Size): Promise<Figures> {
   }
 }
 
-async function run(agents: number): Promise<Figures> {
+function run(agents: number): Promise<Figures> {
   const tasks = wholeNumber("tasks", values.tasks ?? String(TASKS_AN_AGENT * agents), 1);
   console.log(
     `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
       `${cpus().length} processors shared by all\n`,
   );
-  const size = { managers, agents, services, replicas: Math.ceil(tasks / services) };
-  const figures = await measureSkep(size);
-  if (values.swarmkit !== undefined && agents <= MOST_SWARMKIT_AGENTS) {
-    console.log(`\n${comparison(figures, measureSwarmKit(values.swarmkit, size))}`);
-  }
-  return figures;
+  return measureNewCluster({ agents, replicasPerService: Math.ceil(tasks / services) });
 }
 
 async function plot(file: string): Promise<void> {

@@ -1,8 +1,9 @@
 /**
- * SwarmKit's scheduler benchmark: places M single-task services on N nodes, without consensus.
+ * Measures the scheduler alone: it places M single-task services on N nodes, without consensus.
+ * SwarmKit's scheduler benchmark has the same workload.
  *
  *     npm run bench:schedule -- [--nodes 1000] [--tasks 10000] [--constraints] [--one-service]
- *     npm run bench:schedule -- --swarmkit FOLDER [--rounds 5]    in turns with a clone of SwarmKit
+ *     npm run bench:schedule -- --rounds 5    measures each size five times, and prints the median
  *
  * `--full-gc` collects all garbage before each round. That also discards V8's compiled code, since
  * the hidden classes that it depends on die with the round before.
@@ -13,9 +14,8 @@ import { RaftStore } from "../../../manager/store/store.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { silentLogger } from "../../../shared/logger.ts";
 import { node, revision, service, task } from "../../lib/objects.ts";
-import { readOptions, wholeNumber } from "../../lib/options.ts";
+import { readOptions, refuseRemoved, wholeNumber } from "../../lib/options.ts";
 import { median } from "../raft/quantile.ts";
-import { swarmKitSeconds } from "./swarmkit.ts";
 
 interface Case {
   readonly nodes: number;
@@ -30,8 +30,6 @@ const USUAL_SIZES = [
   { nodes: 1_000, tasks: 100_000 },
   { nodes: 100_000, tasks: 100_000 },
 ];
-/** With 100,000 nodes SwarmKit is not done after ten minutes. */
-const MAX_COMPARED_NODES = 1_000;
 
 const clock: Clock = {
   now: () => Date.now(),
@@ -120,26 +118,20 @@ function report(which: Case, seconds: number, cpuSeconds: number, heapBytes: num
   console.log(`${head}: ${seconds.toFixed(3)} s, ${rate} placements/s; ${cost}`);
 }
 
-async function compare(which: Case, swarmKit: string, rounds: number): Promise<void> {
-  const ratios: number[] = [];
-  while (ratios.length < rounds) {
-    const ours = await measure(which);
-    const theirs = swarmKitSeconds(swarmKit, which.nodes, which.tasks);
-    if (theirs === undefined) return console.log("  SwarmKit has no benchmark of this size");
-    console.log(`  SwarmKit: ${theirs.toFixed(3)} s`);
-    ratios.push(theirs / ours);
-  }
-  console.log(`median: ${median(ratios).toFixed(1)} times as fast as SwarmKit\n`);
+async function measureRounds(which: Case, rounds: number): Promise<void> {
+  const seconds: number[] = [];
+  while (seconds.length < rounds) seconds.push(await measure(which));
+  if (rounds > 1) console.log(`median of ${rounds} rounds: ${median(seconds).toFixed(3)} s\n`);
 }
 
+refuseRemoved("swarmkit", "docs/benchmarks.md has SwarmKit's figures and their method.");
 const values = readOptions({
   nodes: { type: "string" },
   tasks: { type: "string" },
   constraints: { type: "boolean", default: false },
   "one-service": { type: "boolean", default: false },
   "full-gc": { type: "boolean", default: false },
-  swarmkit: { type: "string" },
-  rounds: { type: "string", default: "5" },
+  rounds: { type: "string", default: "1" },
 });
 const rounds = wholeNumber("rounds", values.rounds, 1);
 
@@ -156,9 +148,4 @@ const sizes =
 // Managers run for months, so measure compiled code.
 console.log("Warming up:");
 await measure({ nodes: 1_000, tasks: 20_000, ...shape });
-for (const size of sizes) {
-  const which = { ...size, ...shape };
-  const isComparable = size.nodes <= MAX_COMPARED_NODES && !shape.constraints && !shape.oneService;
-  if (values.swarmkit !== undefined && isComparable) await compare(which, values.swarmkit, rounds);
-  else await measure(which);
-}
+for (const size of sizes) await measureRounds({ ...size, ...shape }, rounds);
