@@ -1,5 +1,5 @@
 /** Configures raft-ts for this project. */
-import { RawNode } from "raft-ts";
+import { RawNode, type TraceLevel } from "raft-ts";
 import type { LoopOptions } from "./loop-context.ts";
 
 const MAX_MESSAGE_BYTES = 512 << 10;
@@ -8,7 +8,12 @@ const MAX_INFLIGHT_BYTES = 32 << 20;
 const MAX_UNAPPLIED_BYTES = 8 << 20;
 const MAX_UNCOMMITTED_BYTES = 64 << 20;
 /** Overlapping writes cause the first trace, and the log's replay at each start the second. */
-const ROUTINE = /(; ignoring|a membership change is not applied yet)$/;
+const ROUTINE = /^the write of entry .* changes nothing|a membership change is not applied yet$/;
+
+/** Returns the level at which the manager logs a trace of raft-ts. */
+export function logLevelOf(level: TraceLevel, text: string): TraceLevel {
+  return ROUTINE.test(text) ? "debug" : level;
+}
 
 export function newNode(options: LoopOptions): RawNode {
   const { rng, logger, storage, identity, timing, snapshot } = options;
@@ -30,6 +35,6 @@ export function newNode(options: LoopOptions): RawNode {
     // A forwarded proposal could be lost silently; the control service finds the leader.
     disableProposalForwarding: true,
     stepDownOnRemoval: true,
-    trace: (level, text) => logger[ROUTINE.test(text) ? "debug" : level]({}, text),
+    trace: (level, text) => logger[logLevelOf(level, text)]({}, text),
   });
 }

@@ -9,7 +9,7 @@ import type { RoleSteps, Step } from "./role-steps.ts";
 
 export const CANDIDATE: RoleSteps = {
   propose: (raft) => {
-    raft.trace?.("info", `${raft.name()} knows no leader; dropping proposal`);
+    raft.trace?.("info", `${raft.name()} refuses a proposal: it knows no leader`);
     return ErrProposalDropped;
   },
   [MessageType.App]: yieldTo(handleAppend),

@@ -25,12 +25,12 @@ export function maybeCampaign(raft: Raft, campaign: Campaign): void {
   if (raft.role === "leader") {
     raft.trace?.("debug", `${name} does not campaign: it leads already`);
   } else if (!raft.promotable()) {
-    raft.trace?.("warn", `${name} is unpromotable and can not campaign`);
+    raft.trace?.("warn", `${name} does not campaign: it is no voter, or still writes a snapshot`);
   } else if (hasUnappliedConfChange(raft)) {
     // With old memberships, two leaders could win majorities that do not overlap.
     raft.trace?.("warn", `${name} does not campaign: a membership change is not applied yet`);
   } else {
-    raft.trace?.("info", `${name} is starting a new election at term ${raft.term}`);
+    raft.trace?.("info", `${name} campaigns to lead the term after ${raft.term}`);
     startCampaign(raft, campaign);
   }
 }
@@ -61,7 +61,7 @@ export function startCampaign(raft: Raft, campaign: Campaign): void {
 export function voteResponse(type: MessageType): MessageType {
   if (type === MessageType.Vote) return MessageType.VoteResp;
   if (type === MessageType.PreVote) return MessageType.PreVoteResp;
-  return fail(`message type ${type} is not a vote request`);
+  return fail(`a message of type ${type} asks for no vote`);
 }
 
 function hasUnappliedConfChange(raft: Raft): boolean {

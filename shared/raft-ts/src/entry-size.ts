@@ -30,7 +30,7 @@ export function payloadSize(entries: readonly Entry[]): number {
   return size;
 }
 
-/** At least one entry, if there is any. */
+/** Returns the entries that fit into `maxSize`. The first one is kept even if it is larger. */
 export function limitSize(entries: readonly Entry[], maxSize: number): readonly Entry[] {
   const count = countWithin(entries, 0, entries.length, maxSize);
   return count === entries.length ? entries : entries.slice(0, count);

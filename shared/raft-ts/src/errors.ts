@@ -13,17 +13,17 @@ export interface Refusal {
 /** The proposal was not appended here, so the caller may try again. */
 export const ErrProposalDropped: Refusal = Object.freeze({
   code: "proposal-dropped",
-  message: "raft proposal dropped",
+  message: "Raft cannot accept the proposal now",
 });
 
 export const ErrStepLocalMsg: Refusal = Object.freeze({
   code: "step-local-message",
-  message: "raft: cannot step raft local message",
+  message: "a message of this type must not come from another node",
 });
 
 export const ErrStepPeerNotFound: Refusal = Object.freeze({
   code: "step-peer-not-found",
-  message: "raft: cannot step as peer not found",
+  message: "the sender of this response is not a member of the group",
 });
 
 export class ConfigError extends Error {

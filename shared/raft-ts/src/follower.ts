@@ -29,11 +29,11 @@ function fromLeader(handle: Step): Step {
 
 function forwardProposal(raft: Raft, m: Message): Refusal | undefined {
   if (raft.lead === NONE) {
-    raft.trace?.("info", `${raft.name()} knows no leader; dropping proposal`);
+    raft.trace?.("info", `${raft.name()} refuses a proposal: it knows no leader`);
     return ErrProposalDropped;
   }
   if (raft.config.disableProposalForwarding) {
-    raft.trace?.("info", `${raft.name()} does not forward proposals; dropping one`);
+    raft.trace?.("info", `${raft.name()} refuses a proposal: forwarding is switched off`);
     return ErrProposalDropped;
   }
   raft.send({ ...m, term: 0, to: raft.lead });
@@ -48,7 +48,10 @@ function takeLead(raft: Raft, m: Message): void {
 
 function forward(raft: Raft, m: Message): void {
   if (raft.lead === NONE) {
-    raft.trace?.("info", `${raft.name()} knows no leader; dropping message of type ${m.type}`);
+    raft.trace?.(
+      "info",
+      `${raft.name()} cannot forward a message of type ${m.type}: it knows no leader`,
+    );
     return;
   }
   // A node that mistook this one for the leader may have added a term.
@@ -58,7 +61,7 @@ function forward(raft: Raft, m: Message): void {
 function forgetLeader(raft: Raft): void {
   if (raft.config.readOnlyOption === "lease-based") {
     // The old leader may still answer reads under its lease.
-    raft.trace?.("error", "ignoring forget-leader: reads are lease-based");
+    raft.trace?.("error", `${raft.name()} keeps its leader, whose reads rely on a lease`);
     return;
   }
   if (raft.lead === NONE) return;
@@ -91,8 +94,8 @@ export function handleAppend(raft: Raft, m: Message): void {
   }
   raft.trace?.(
     "debug",
-    `${raft.name()} rejects entries after [index: ${m.index}, term: ${m.logTerm}], has term ` +
-      `${log.termOrZero(m.index)} there`,
+    `${raft.name()} refuses the entries after ${m.index}: that entry has term ` +
+      `${log.termOrZero(m.index)} here, and term ${m.logTerm} on the leader`,
   );
   // Lets the leader skip a run of terms (paper §5.3, end): this is the last entry that may match.
   const hint = log.findConflictByTerm(Math.min(m.index, log.lastIndex()), m.logTerm);
@@ -116,8 +119,9 @@ export function handleSnapshot(raft: Raft, m: Message): void {
   const restored = m.snapshot !== undefined && restore(raft, m.snapshot);
   raft.trace?.(
     "info",
-    `${raft.name()} [commit: ${log.committed}] ${restored ? "restored" : "ignored"} snapshot ` +
-      `[index: ${m.snapshot?.meta.index ?? 0}, term: ${m.snapshot?.meta.term ?? 0}]`,
+    `${raft.name()} ${restored ? "takes" : "does not take"} the snapshot up to entry ` +
+      `${m.snapshot?.meta.index ?? 0} of term ${m.snapshot?.meta.term ?? 0}, ` +
+      `and has committed up to ${log.committed}`,
   );
   const index = restored ? log.lastIndex() : log.committed;
   raft.send({ type: MessageType.AppResp, to: m.from, index });

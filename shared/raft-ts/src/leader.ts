@@ -47,7 +47,11 @@ function fromMember(handle: (raft: Raft, progress: Progress, m: Message) => void
   return (raft, m) => {
     const progress = raft.tracker.progress.get(m.from);
     if (progress !== undefined) handle(raft, progress, m);
-    else raft.trace?.("debug", `${raft.name()} has no progress of ${raft.name(m.from)}`);
+    else
+      raft.trace?.(
+        "debug",
+        `${raft.name()} skips a message of ${raft.name(m.from)}, which is no member`,
+      );
   };
 }
 
@@ -69,7 +73,7 @@ function propose(raft: Raft, m: Message): Refusal | undefined {
   // This node was removed, but leads until others take over.
   if (!raft.tracker.progress.has(raft.id)) return ErrProposalDropped;
   if (raft.leadTransferee !== NONE) {
-    raft.trace?.("debug", `${raft.name()} hands over its lead; dropping proposal`);
+    raft.trace?.("debug", `${raft.name()} refuses a proposal: it hands over its lead`);
     return ErrProposalDropped;
   }
   let entries = m.entries;
@@ -104,14 +108,17 @@ function checkConfChanges(raft: Raft, entries: readonly Entry[]): Entry[] | unde
     const leave = change.changes.length === 0;
     let problem: string | undefined;
     if (raft.pendingConfIndex > log.applied) {
-      problem = `one at index ${raft.pendingConfIndex} may not be applied (${log.applied} is)`;
+      problem = `entry ${raft.pendingConfIndex} may be a change too, and the log is applied up to ${log.applied}`;
     } else if (joint && !leave) {
       problem = "the joint configuration must be left first";
     } else if (!joint && leave) {
       problem = "there is no joint configuration to leave";
     }
     if (problem !== undefined && !config.disableConfChangeValidation) {
-      raft.trace?.("info", `${raft.name()} ignores a membership change: ${problem}`);
+      raft.trace?.(
+        "info",
+        `${raft.name()} replaces a membership change by an empty entry: ${problem}`,
+      );
       checked.push(newEntry(EntryType.Normal, NO_BYTES));
     } else {
       raft.pendingConfIndex = log.lastIndex() + i + 1;
@@ -126,8 +133,8 @@ function checkConfChanges(raft: Raft, entries: readonly Entry[]): Entry[] | unde
 function handleRejection(raft: Raft, progress: Progress, m: Message): void {
   raft.trace?.(
     "debug",
-    `${raft.name()} had its append at ${m.index} rejected by ${raft.name(m.from)} [hint: index ` +
-      `${m.rejectHint}, term ${m.logTerm}]`,
+    `${raft.name()} learns that ${raft.name(m.from)} refused the entries after ${m.index}, ` +
+      `and that their logs may meet at entry ${m.rejectHint} of term ${m.logTerm}`,
   );
   // Our entry there may have a smaller term, so we skip back too: at most one round per term.
   const probe =

@@ -90,7 +90,9 @@ export class RaftLog {
     const conflict = this.findConflict(entries);
     if (conflict !== 0) {
       if (conflict <= this.committed) {
-        fail(`entry ${conflict} conflicts with a committed entry (committed: ${this.committed})`);
+        fail(
+          `the leader would replace entry ${conflict}, but the log is committed up to ${this.committed}`,
+        );
       }
       const skip = conflict - (prev.index + 1);
       this.append(skip === 0 ? entries : entries.slice(skip));
@@ -118,8 +120,8 @@ export class RaftLog {
       if (entry.index <= this.lastIndex()) {
         this.trace?.(
           "info",
-          `found conflict at index ${entry.index} [existing term: ` +
-            `${this.termOrZero(entry.index)}, conflicting term: ${entry.term}]`,
+          `the logs differ from entry ${entry.index} on: it has term ` +
+            `${this.termOrZero(entry.index)} here, and term ${entry.term} on the leader`,
         );
       }
       return entry.index;
@@ -144,7 +146,7 @@ export class RaftLog {
     if (index <= this.committed) return;
     const last = this.lastIndex();
     if (last < index) {
-      fail(`commit ${index} is beyond the last entry ${last}: was the log damaged or lost?`);
+      fail(`entry ${index} is committed, but the log ends at ${last}: storage is damaged or lost`);
     }
     this.committed = index;
   }
@@ -192,7 +194,9 @@ export class RaftLog {
 
   appliedTo(index: number, size: number): void {
     if (index > this.committed || index < this.applied) {
-      fail(`applied ${index} is outside of [${this.applied}, ${this.committed}]`);
+      fail(
+        `the applied index cannot move to ${index}, outside of [${this.applied}, ${this.committed}]`,
+      );
     }
     this.applied = index;
     this.applying = Math.max(this.applying, index);
@@ -209,7 +213,7 @@ export class RaftLog {
   restore(snapshot: Snapshot): void {
     this.trace?.(
       "info",
-      `log starts to restore snapshot [index: ${snapshot.meta.index}, term: ${snapshot.meta.term}]`,
+      `a snapshot up to entry ${snapshot.meta.index} of term ${snapshot.meta.term} replaces the log`,
     );
     this.committed = snapshot.meta.index;
     this.unstable.restore(snapshot);
@@ -228,7 +232,7 @@ export class RaftLog {
     const cut = Math.min(hi, offset);
     const stable = this.storage.entries(lo, cut, maxSize);
     if (stable === "compacted") return stable;
-    if (stable === "unavailable") fail(`entries [${lo}, ${cut}) are unavailable from storage`);
+    if (stable === "unavailable") fail(`storage lacks some of the entries [${lo}, ${cut})`);
     if (hi <= offset || stable.length < cut - lo) return stable;
     const room = maxSize - (maxSize === NO_LIMIT ? 0 : entriesSize(stable));
     if (room <= 0) return stable;

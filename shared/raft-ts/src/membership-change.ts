@@ -16,7 +16,24 @@ export interface Group {
   readonly progress: ProgressMap;
 }
 
-export type ChangeResult = Group | { readonly refused: string };
+const REASONS = {
+  "simple-while-joint": "a simple change must wait until the joint configuration has ended",
+  "several-voters": "a change of two or more voters needs a joint configuration",
+  "joint-twice": "a second joint configuration must wait until the first has ended",
+  "joint-without-voters": "a group needs a voter before it can enter a joint configuration",
+  "not-joint": "there is no joint configuration to leave",
+  "no-voter-left": "the change would leave the group without a voter",
+} as const;
+
+export type ChangeRefusalCode = keyof typeof REASONS | "inconsistent";
+
+export interface ChangeRefusal {
+  readonly code: ChangeRefusalCode;
+  /** The reason, as a sentence for people. */
+  readonly refused: string;
+}
+
+export type ChangeResult = Group | ChangeRefusal;
 
 export interface ChangeContext {
   readonly limits: FlowLimits;
@@ -39,12 +56,12 @@ export function simpleChange(
   changes: readonly ConfChangeSingle[],
 ): ChangeResult {
   return changed(group, (draft) => {
-    if (draft.outgoing.size > 0) return "can't apply simple config change in joint config";
+    if (draft.outgoing.size > 0) return refuse("simple-while-joint");
     const problem = applyAll(draft, context, changes);
     if (problem !== undefined) return problem;
     const before = group.members.voters.incoming;
     const different = countMissing(before, draft.incoming) + countMissing(draft.incoming, before);
-    return different > 1 ? "more than one voter changed without entering joint config" : undefined;
+    return different > 1 ? refuse("several-voters") : undefined;
   });
 }
 
@@ -55,8 +72,8 @@ export function enterJoint(
   changes: readonly ConfChangeSingle[],
 ): ChangeResult {
   return changed(group, (draft) => {
-    if (draft.outgoing.size > 0) return "config is already joint";
-    if (draft.incoming.size === 0) return "can't make a zero-voter config joint";
+    if (draft.outgoing.size > 0) return refuse("joint-twice");
+    if (draft.incoming.size === 0) return refuse("joint-without-voters");
     draft.outgoing = new Set(draft.incoming);
     draft.autoLeave = autoLeave;
     return applyAll(draft, context, changes);
@@ -65,7 +82,7 @@ export function enterJoint(
 
 export function leaveJoint(group: Group): ChangeResult {
   return changed(group, (draft) => {
-    if (draft.outgoing.size === 0) return "can't leave a non-joint config";
+    if (draft.outgoing.size === 0) return refuse("not-joint");
     for (const id of draft.learnersNext) {
       draft.learners.add(id);
       const progress = draft.progress.get(id);
@@ -103,7 +120,15 @@ export function restoreGroup(group: Group, context: ChangeContext, state: ConfSt
   }
   const restored = joint ? enterJoint(current, context, state.autoLeave, incoming) : current;
   if ("refused" in restored || describes(state, restored.members)) return restored;
-  return { refused: "no changes lead to it" };
+  return inconsistent("no changes lead to it");
+}
+
+function refuse(code: keyof typeof REASONS): ChangeRefusal {
+  return { code, refused: REASONS[code] };
+}
+
+function inconsistent(reason: string): ChangeRefusal {
+  return { code: "inconsistent", refused: reason };
 }
 
 function describes(state: ConfState, members: Membership): boolean {
@@ -129,7 +154,7 @@ function applyAll(
   draft: Draft,
   context: ChangeContext,
   changes: readonly ConfChangeSingle[],
-): string | undefined {
+): ChangeRefusal | undefined {
   for (const { type, nodeId } of changes) {
     // Owners void a committed change by setting its node to 0.
     if (nodeId === 0) continue;
@@ -147,7 +172,7 @@ function applyAll(
         break;
     }
   }
-  return draft.incoming.size === 0 ? "removed all voters" : undefined;
+  return draft.incoming.size === 0 ? refuse("no-voter-left") : undefined;
 }
 
 function makeVoter(draft: Draft, context: ChangeContext, id: number): void {
@@ -189,7 +214,7 @@ function addProgress(draft: Draft, context: ChangeContext, id: number): Progress
 }
 
 /** @param change returns why it is refused */
-function changed(group: Group, change: (draft: Draft) => string | undefined): ChangeResult {
+function changed(group: Group, change: (draft: Draft) => ChangeRefusal | undefined): ChangeResult {
   const { members } = group;
   const draft: Draft = {
     incoming: new Set(members.voters.incoming),
@@ -199,8 +224,8 @@ function changed(group: Group, change: (draft: Draft) => string | undefined): Ch
     autoLeave: members.autoLeave,
     progress: new Map([...group.progress].map(([id, progress]) => [id, progress.clone()])),
   };
-  const refused = findViolation(draft) ?? change(draft) ?? findViolation(draft);
-  if (refused !== undefined) return { refused };
+  const refusal = findViolation(draft) ?? change(draft) ?? findViolation(draft);
+  if (refusal !== undefined) return refusal;
   const { incoming, outgoing, learners, learnersNext, autoLeave, progress } = draft;
   return {
     members: { voters: { incoming, outgoing }, learners, learnersNext, autoLeave },
@@ -208,25 +233,24 @@ function changed(group: Group, change: (draft: Draft) => string | undefined): Ch
   };
 }
 
-function findViolation(draft: Draft): string | undefined {
+/** Checks the invariant of `Membership`, and that each member has a matching progress. */
+function findViolation(draft: Draft): ChangeRefusal | undefined {
   const { incoming, outgoing, learners, learnersNext, progress } = draft;
   for (const ids of [incoming, outgoing, learners, learnersNext]) {
-    for (const id of ids) if (!progress.has(id)) return `no progress for ${id}`;
+    for (const id of ids) if (!progress.has(id)) return inconsistent(`member ${id} is not tracked`);
   }
   for (const id of learnersNext) {
-    if (!outgoing.has(id)) return `${id} is in LearnersNext, but not Voters[1]`;
-    if (progress.get(id)?.learner) {
-      return `${id} is in LearnersNext, but is already marked as learner`;
-    }
+    if (!outgoing.has(id)) return inconsistent(`future learner ${id} is no outgoing voter`);
+    if (progress.get(id)?.learner) return inconsistent(`future learner ${id} has lost its vote`);
   }
   for (const id of learners) {
-    if (outgoing.has(id)) return `${id} is in Learners and Voters[1]`;
-    if (incoming.has(id)) return `${id} is in Learners and Voters[0]`;
-    if (!progress.get(id)?.learner) return `${id} is in Learners, but is not marked as learner`;
+    if (outgoing.has(id)) return inconsistent(`learner ${id} is also an outgoing voter`);
+    if (incoming.has(id)) return inconsistent(`learner ${id} is also a voter`);
+    if (!progress.get(id)?.learner) return inconsistent(`learner ${id} is tracked as a voter`);
   }
   if (outgoing.size === 0) {
-    if (learnersNext.size > 0) return "LearnersNext must be empty when not joint";
-    if (draft.autoLeave) return "AutoLeave must be false when not joint";
+    if (learnersNext.size > 0) return inconsistent("future learners need a joint configuration");
+    if (draft.autoLeave) return inconsistent("autoLeave needs a joint configuration");
   }
   return undefined;
 }

@@ -80,8 +80,8 @@ export class Raft {
     this.becomeFollower(this.term, NONE);
     this.trace?.(
       "info",
-      `${this.name()} starts [term: ${this.term}, commit: ${this.log.committed}, ` +
-        `applied: ${this.log.applied}, last: ${this.log.lastIndex()}]`,
+      `${this.name()} starts in term ${this.term}: its log ends at ${this.log.lastIndex()}, ` +
+        `is committed up to ${this.log.committed} and applied up to ${this.log.applied}`,
     );
   }
 
@@ -110,7 +110,7 @@ export class Raft {
   setGroup(members: Membership, progress: ProgressMap): void {
     this.tracker.change(members, progress);
     this.learner = progress.get(this.id)?.learner ?? false;
-    this.trace?.("info", `${this.name()} switched to ${describeMembership(members)}`);
+    this.trace?.("info", `${this.name()} now has the membership ${describeMembership(members)}`);
   }
 
   // ---- sending ----
@@ -174,7 +174,7 @@ export class Raft {
     this.reset(term);
     this.lead = lead;
     this.role = "follower";
-    this.trace?.("info", `${this.name()} became follower at term ${this.term}`);
+    this.trace?.("info", `${this.name()} is a follower in term ${this.term}`);
   }
 
   becomeCandidate(): void {
@@ -182,7 +182,7 @@ export class Raft {
     this.reset(this.term + 1);
     this.vote = this.id;
     this.role = "candidate";
-    this.trace?.("info", `${this.name()} became candidate at term ${this.term}`);
+    this.trace?.("info", `${this.name()} stands for election in term ${this.term}`);
   }
 
   /** A pre-vote promises nothing, so term and vote stay (thesis §9.6). */
@@ -191,7 +191,7 @@ export class Raft {
     this.tracker.resetVotes();
     this.lead = NONE;
     this.role = "pre-candidate";
-    this.trace?.("info", `${this.name()} became pre-candidate at term ${this.term}`);
+    this.trace?.("info", `${this.name()} asks whether it could win term ${this.term + 1}`);
   }
 
   becomeLeader(): void {
@@ -208,7 +208,7 @@ export class Raft {
     if (!this.appendEntries([newEntry(EntryType.Normal, NO_BYTES)])) {
       fail("the leader's empty entry was refused");
     }
-    this.trace?.("info", `${this.name()} became leader at term ${this.term}`);
+    this.trace?.("info", `${this.name()} is the leader of term ${this.term}`);
   }
 
   /** Learners and nodes that wait for a snapshot can't be elected. */

@@ -6,7 +6,7 @@ import type { Progress } from "./progress.ts";
 import type { Raft } from "./raft.ts";
 
 function progressOf(raft: Raft, to: number): Progress {
-  return raft.tracker.progress.get(to) ?? fail(`no progress for ${to}`);
+  return raft.tracker.progress.get(to) ?? fail(`the leader sends to ${to}, which is no member`);
 }
 
 export function sendAppend(raft: Raft, to: number): void {
@@ -52,8 +52,8 @@ function maybeSendSnapshot(raft: Raft, to: number, progress: Progress): boolean 
   progress.becomeSnapshot(snapshot.meta.index);
   raft.trace?.(
     "debug",
-    `${raft.name()} sends snapshot [index: ${snapshot.meta.index}, term: ` +
-      `${snapshot.meta.term}] to ${raft.name(to)} and pauses appends`,
+    `${raft.name()} sends ${raft.name(to)} its snapshot up to entry ${snapshot.meta.index} ` +
+      `of term ${snapshot.meta.term}, and no entries until it has arrived`,
   );
   raft.send({ type: MessageType.Snap, to, snapshot });
   return true;

@@ -88,8 +88,8 @@ function maybeFollowHigherTerm(raft: Raft, m: Message): void {
   if (m.type === MessageType.PreVoteResp && !m.reject) return;
   raft.trace?.(
     "info",
-    `${raft.name()} [term: ${raft.term}] received a message of type ${m.type} with higher term ` +
-      `${m.term} from ${raft.name(m.from)}`,
+    `${raft.name()} leaves term ${raft.term}: a message of type ${m.type} shows that ` +
+      `${raft.name(m.from)} is in term ${m.term}`,
   );
   const fromLeader =
     m.type === MessageType.App || m.type === MessageType.Heartbeat || m.type === MessageType.Snap;
@@ -117,7 +117,7 @@ function handleLowerTerm(raft: Raft, m: Message): void {
   } else {
     raft.trace?.(
       "info",
-      `${raft.name()} ignores a message of type ${m.type} with lower term ${m.term}`,
+      `${raft.name()} skips a message of type ${m.type}: its term ${m.term} is over`,
     );
   }
 }
@@ -131,8 +131,9 @@ function handleVote(raft: Raft, m: Message): void {
   const grant = canVote && raft.log.isUpToDate({ term: m.logTerm, index: m.index });
   raft.trace?.(
     "info",
-    `${raft.name()} [vote: ${raft.name(raft.vote)}] ${grant ? "votes for" : "rejects"} ` +
-      `${raft.name(m.from)} [index: ${m.index}, term: ${m.logTerm}] at term ${m.term}`,
+    `${raft.name()} votes ${grant ? "for" : "against"} ${raft.name(m.from)} in term ${m.term}, ` +
+      `whose log ends with entry ${m.index} of term ${m.logTerm} ` +
+      `(vote so far: ${raft.vote === NONE ? "none" : raft.name(raft.vote)})`,
   );
   // The candidate would ignore an answer in an older term.
   const type = voteResponse(m.type);

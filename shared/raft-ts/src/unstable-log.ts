@@ -68,20 +68,11 @@ export class UnstableLog {
    * during the write must not count, even if a third leader has replaced it back.
    */
   stableTo(id: EntryId): void {
-    const term = this.term(id.index);
-    if (term === undefined) {
-      this.trace?.("info", `entry at index ${id.index} missing from unstable log; ignoring`);
-      return;
-    }
-    if (id.index < this.offset) {
-      this.trace?.("info", `entry at index ${id.index} matched unstable snapshot; ignoring`);
-      return;
-    }
-    if (term !== id.term) {
+    const reason = this.whyOutdated(id);
+    if (reason !== undefined) {
       this.trace?.(
         "info",
-        `stored entry (index ${id.index}, term ${id.term}) has since been replaced by one of ` +
-          `term ${term}; ignoring`,
+        `the write of entry ${id.index} of term ${id.term} changes nothing: ${reason}`,
       );
       return;
     }
@@ -89,6 +80,14 @@ export class UnstableLog {
     this.offset = id.index + 1;
     this.offsetInProgress = Math.max(this.offsetInProgress, this.offset);
     this.moveIfWorth();
+  }
+
+  /** Returns undefined if the entry still waits for this write. */
+  private whyOutdated(id: EntryId): string | undefined {
+    const term = this.term(id.index);
+    if (term === undefined) return "it does not wait for storage";
+    if (id.index < this.offset) return "a snapshot has replaced it";
+    return term === id.term ? undefined : "another leader's entry has replaced it";
   }
 
   stableSnapshotTo(index: number): void {
@@ -113,13 +112,19 @@ export class UnstableLog {
     const end = this.offset + this.length;
     if (first.index > end) fail(`gap in the unstable log: it ends at ${end}, got ${first.index}`);
     if (first.index < this.offset || (first.index === this.offset && this.length > 0)) {
-      this.trace?.("info", `replace the unstable entries from index ${first.index}`);
+      this.trace?.(
+        "info",
+        `new entries from ${first.index} on take the place of all unwritten ones`,
+      );
       this.slots = [];
       this.head = 0;
       this.offset = first.index;
       this.offsetInProgress = this.offset;
     } else if (first.index < end) {
-      this.trace?.("info", `truncate the unstable entries before index ${first.index}`);
+      this.trace?.(
+        "info",
+        `new entries take the place of the unwritten ones from ${first.index} on`,
+      );
       this.slots.length = this.head + first.index - this.offset;
       this.offsetInProgress = Math.min(this.offsetInProgress, first.index);
     }

@@ -54,7 +54,7 @@ const OPTIONS: Readonly<Record<string, (draft: Draft, value: string) => void>> =
   },
   "read-only": (draft, value) => {
     if (value !== "safe" && value !== "lease-based") {
-      throw new CommandError(`invalid read-only option "${value}"`);
+      throw new CommandError(`read-only is "${value}", expected safe or lease-based`);
     }
     draft.config.readOnlyOption = value;
   },

@@ -18,6 +18,7 @@ import {
 } from "../../../shared/raft-ts/src/message.ts";
 import { RawNode } from "../../../shared/raft-ts/src/raw-node.ts";
 import { seededRng } from "../../../shared/rng.ts";
+import { refusalText } from "./expected-texts.ts";
 import { Output } from "./output.ts";
 
 /** Scripts may expect it as a command's result. */
@@ -71,7 +72,7 @@ export class Cluster {
     for (let i = 0; i < count; i++) {
       const id = this.nodes.length + 1;
       if (bootstrap && first.meta.index <= 1) {
-        throw new CommandError("index must be specified as > 1 due to bootstrap");
+        throw new CommandError("nodes that start from a snapshot need index=2 or more");
       }
       const snapshot = bootstrap ? { ...first, meta: { ...first.meta, term: 1 } } : first;
       const storage = new LatestSnapshotStorage(snapshot);
@@ -154,7 +155,7 @@ export class Cluster {
         this.output.write(`${drop ? "dropped: " : ""}${describeMessage(m)}\n`);
         if (drop) continue;
         const refusal = this.node(m.to).raw.step(m);
-        if (refusal !== undefined) this.output.write(`${refusal.message}\n`);
+        if (refusal !== undefined) this.output.write(`${refusalText(refusal)}\n`);
       }
     }
     return count;
@@ -230,10 +231,10 @@ function append(
     return;
   }
   if (entries.length > 0) {
-    throw new CommandError("can't apply snapshot and entries at the same time");
+    throw new CommandError("one write holds both a snapshot and entries");
   }
   if (!storage.applySnapshot(snapshot)) {
-    throw new CommandError("requested index is older than the existing snapshot");
+    throw new CommandError("storage already has a snapshot that is at least as new");
   }
 }
 

@@ -10,6 +10,7 @@ import { isVoter } from "../../../shared/raft-ts/src/joint-quorum.ts";
 import { MessageType, newMessage } from "../../../shared/raft-ts/src/message.ts";
 import { addNodes } from "./add-nodes.ts";
 import { Cluster, CommandError, type Recipient } from "./cluster.ts";
+import { refusalText } from "./expected-texts.ts";
 import { LEVEL_NAMES } from "./output.ts";
 import { changeList, flag, number, ScriptError } from "./parse.ts";
 import type { Command } from "./script.ts";
@@ -212,7 +213,7 @@ function setLevel(cluster: Cluster, name: string): void {
 }
 
 function check(refusal: Refusal | undefined): void {
-  if (refusal !== undefined) throw new CommandError(refusal.message);
+  if (refusal !== undefined) throw new CommandError(refusalText(refusal));
 }
 
 /** Arguments without values are node ids. */

@@ -10,6 +10,7 @@ import {
 } from "../../../shared/raft-ts/src/membership-change.ts";
 import { progressStatus } from "../../../shared/raft-ts/src/status.ts";
 import { NO_MEMBERS } from "../../../shared/raft-ts/src/tracker.ts";
+import { changeRefusalText } from "./expected-texts.ts";
 import { changeList, flag } from "./parse.ts";
 import type { Command } from "./script.ts";
 
@@ -22,7 +23,7 @@ export class MembershipScript {
     const result = this.change(command);
     this.lastIndex++;
     if (typeof result === "string") return result;
-    if ("refused" in result) return `${result.refused}\n`;
+    if ("refused" in result) return `${changeRefusalText(result)}\n`;
     this.group = result;
     const progress = new Map([...result.progress].map(([id, one]) => [id, progressStatus(one)]));
     return `${describeMembership(result.members)}\n${describeProgressMap(progress)}`;
@@ -45,7 +46,7 @@ export class MembershipScript {
         return enterJoint(this.group, context, autoLeave, changes);
       }
       case "leave-joint":
-        if (changes.length > 0) return { refused: "this command takes no input" };
+        if (changes.length > 0) return "this command takes no input";
         return leaveJoint(this.group);
       default:
         return "unknown command";
