@@ -1,6 +1,9 @@
 /** The page server: login, requests to the API, and streams that connect again. */
+
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import { type Backoff, backoffMs } from "../shared/backoff.ts";
 import type { Instant } from "../shared/clock.ts";
+import { rngFrom } from "../shared/rng.ts";
 
 export interface Session {
   readonly session: string;
@@ -95,8 +98,8 @@ export interface StreamReader {
   readonly silenceMs?: number;
 }
 
-const FIRST_RETRY_MS = 500;
-const LAST_RETRY_MS = 10_000;
+const RECONNECT: Backoff = { firstMs: 500, mostMs: 10_000 };
+const rng = rngFrom(() => Math.floor(Math.random() * 2 ** 32));
 /** The page server closes with 4000 + the status of the API's answer. */
 const REFUSED = 4000;
 
@@ -105,14 +108,14 @@ const REFUSED = 4000;
  * each connection, so that it can resume after what was read.
  */
 export function openStream(path: () => string, reader: StreamReader, until: AbortSignal): void {
-  let retryMs = FIRST_RETRY_MS;
+  let failures = 0;
   const connect = (): void => {
     if (until.aborted) return;
     const connection = new AbortController();
     readSocket(openSocket(`/stream${path()}`), connection.signal, {
       ...reader,
       chunk: (bytes) => {
-        retryMs = FIRST_RETRY_MS;
+        failures = 0;
         reader.chunk(bytes);
       },
       lost: (reason, refused) => {
@@ -120,8 +123,7 @@ export function openStream(path: () => string, reader: StreamReader, until: Abor
         reader.lost(reason, refused);
         if (refused) return;
         // Spread, so that the pages of a restarted manager don't all return at once.
-        setTimeout(connect, retryMs * (0.5 + Math.random() / 2));
-        retryMs = Math.min(retryMs * 2, LAST_RETRY_MS);
+        setTimeout(connect, backoffMs(RECONNECT, ++failures, rng));
       },
     });
     const end = (): void => connection.abort();

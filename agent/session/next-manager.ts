@@ -2,6 +2,7 @@
  * Chooses the next manager to try, and the delay. A known leader is first, without a delay.
  * Otherwise the delay starts after every manager has failed once, and grows.
  */
+import { backoffMs } from "../../shared/backoff.ts";
 import type { Rng } from "../../shared/rng.ts";
 
 export interface Attempt {
@@ -9,7 +10,7 @@ export interface Attempt {
   readonly delayMs: number;
 }
 
-const FIRST_PAUSE_MS = 50;
+const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 2_000;
 /** The managers count a gap until the agent is back, so its pauses are short while that matters. */
 const EAGER_PAUSE_MS = 400;
@@ -93,10 +94,7 @@ export class ManagerChoice {
     const rounds = Math.floor(this.#failures / Math.max(1, this.#managers.length));
     if (rounds === 0) return jitterMs;
     const isGap = this.#isEager && this.#redirects === 0 && this.#failures < EAGER_FAILURES;
-    const ceiling = Math.min(
-      isGap ? EAGER_PAUSE_MS : MAX_PAUSE_MS,
-      FIRST_PAUSE_MS * 2 ** Math.min(rounds, 16),
-    );
-    return ceiling / 2 + this.#rng.fraction() * (ceiling / 2);
+    const mostMs = isGap ? EAGER_PAUSE_MS : MAX_PAUSE_MS;
+    return backoffMs({ firstMs: FIRST_PAUSE_MS, mostMs }, rounds, this.#rng);
   }
 }

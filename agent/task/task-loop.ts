@@ -1,4 +1,5 @@
 /** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
+import { type Backoff, backoffMs } from "../../shared/backoff.ts";
 import type { Timer } from "../../shared/clock.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import {
@@ -58,8 +59,7 @@ const MAX_ATTEMPTS = 3;
  * If it died while its containers run, new tasks must not wait for ever.
  */
 const MAX_FIRST_INSPECTIONS = 7;
-const FIRST_RETRY_MS = 250;
-const MAX_RETRY_MS = 10_000;
+const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
 
 export class TaskLoop {
   readonly id: TaskId;
@@ -372,8 +372,7 @@ export class TaskLoop {
       return;
     }
     this.#host.logger.warn({ task: this.id, step: step.kind, err }, "engine operation failed");
-    const ceiling = Math.min(FIRST_RETRY_MS * 2 ** (this.#failures - 1), MAX_RETRY_MS);
-    const delay = ceiling * (0.5 + this.#host.rng.fraction() / 2);
+    const delay = backoffMs(RETRY, this.#failures, this.#host.rng);
     this.#retry = this.#host.clock.after(delay, () => {
       this.#retry = undefined;
       this.pump();

@@ -1,4 +1,5 @@
 /** One manager's part in comparing states: its timer, the last report, and users' requests. */
+import { backoffMs } from "../../shared/backoff.ts";
 import type { Clock, Timer } from "../../shared/clock.ts";
 import { asClusterError, ClusterError, messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
@@ -39,7 +40,7 @@ export class Consistency {
   #cache: RangeCache = new Map();
   #last: LastComparison | undefined;
   #timer: Timer | undefined;
-  #retryMs = SOON_MS;
+  #retries = 0;
   #repairing = false;
 
   /** Runs until the signal aborts. */
@@ -174,18 +175,17 @@ export class Consistency {
       this.#retry();
       return;
     }
-    this.#retryMs = SOON_MS;
+    this.#retries = 0;
     this.#compareIn(PERIOD_MS);
   }
 
   #compareSoon(): void {
-    this.#retryMs = SOON_MS;
+    this.#retries = 0;
     this.#retry();
   }
 
   #retry(): void {
-    this.#compareIn(this.#retryMs);
-    this.#retryMs = Math.min(2 * this.#retryMs, PERIOD_MS);
+    this.#compareIn(backoffMs({ firstMs: SOON_MS, mostMs: PERIOD_MS }, ++this.#retries));
   }
 
   #compareIn(ms: number): void {

@@ -2,6 +2,7 @@
  * Streams the engine's events about our containers. After a break it sends a "resync", because events
  * are lost. It sends "engine-ended" while no engine listens and no container runs.
  */
+import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
@@ -16,9 +17,8 @@ import { TASK_LABEL } from "./container-plan.ts";
 import { healthFrom, taskOfLabels } from "./observed.ts";
 
 const ACTIONS = ["start", "kill", "die", "oom", "health_status", "destroy", "pause", "unpause"];
-const FIRST_BACKOFF_MS = 100;
-/** Short, because the node is down until the stream is back. */
-const LONGEST_BACKOFF_MS = 1_000;
+/** The pauses are short, because the node is down until the stream is back. */
+const RECONNECT: Backoff = { firstMs: 100, mostMs: 1_000 };
 /** An engine that is only slow or starting accepts connections. */
 const NO_LISTENER: readonly unknown[] = ["ENOENT", "ECONNREFUSED"];
 /**
@@ -56,10 +56,10 @@ async function follow(
   onEvent: (event: RuntimeEvent) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let backoffMs = FIRST_BACKOFF_MS;
+  let failures = 0;
   let logged = "";
   const onOpen = (): void => {
-    backoffMs = FIRST_BACKOFF_MS;
+    failures = 0;
     logged = "";
     onEvent({ kind: "resync" });
   };
@@ -78,8 +78,7 @@ async function follow(
     }
     if (signal.aborted) return;
     options.onBreak();
-    await sleep(options.clock, backoffMs, signal);
-    backoffMs = Math.min(backoffMs * 2, LONGEST_BACKOFF_MS);
+    await sleep(options.clock, backoffMs(RECONNECT, ++failures), signal);
   }
 }
 

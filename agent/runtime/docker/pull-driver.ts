@@ -3,6 +3,7 @@
  * may have moved. A failed pull is ignored if the image is present.
  */
 
+import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import {
@@ -33,7 +34,7 @@ const FAILURE_MEMORY_MS = 30_000;
  * Most images are there before the first report. Each report is a write of the cluster's state for
  * each waiting task, so the pause doubles.
  */
-const FIRST_REPORT_MS = 3_000;
+const REPORTS: Backoff = { firstMs: 3_000, mostMs: Number.POSITIVE_INFINITY };
 
 /** Images that other nodes of the cluster have. */
 export interface ClusterImageSource {
@@ -191,15 +192,14 @@ export class ImagePuller {
     );
     response.socket.setTimeout(PULL_SILENCE_MS);
     const progress = new PullProgress();
-    let pauseMs = FIRST_REPORT_MS;
-    let reportAt = this.#now() + pauseMs;
+    let pauses = 1;
+    let reportAt = this.#now() + backoffMs(REPORTS, pauses);
     for await (const line of jsonLines<EnginePullLine>(response)) {
       const error = line.errorDetail?.message ?? line.error;
       if (error !== undefined) throw new EngineError(500, error);
       progress.note(line);
       if (this.#now() < reportAt) continue;
-      pauseMs *= 2;
-      reportAt = this.#now() + pauseMs;
+      reportAt = this.#now() + backoffMs(REPORTS, ++pauses);
       if (progress.text !== undefined) onProgress?.(progress.text);
     }
   }

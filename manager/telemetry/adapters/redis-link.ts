@@ -2,8 +2,10 @@
  * The connection to Redis, with the writes that wait for it. An outage lasts from the first write
  * or probe that fails until Redis has taken a probe and all that waited.
  */
+
 import { once } from "node:events";
 import { Redis } from "ioredis";
+import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { decideOutcome, explainRefusal, isReply, type RedisWrite } from "../redis-write.ts";
@@ -29,7 +31,7 @@ const TIMING: Timing = { answerMs: 5_000, probeEveryMs: 2_000 };
 /** About a minute of a large cluster. */
 const BUFFER = 10_000;
 const BATCH = 500;
-const RECONNECT_MOST_MS = 2_000;
+const RECONNECT: Backoff = { firstMs: 100, mostMs: 2_000 };
 
 export class RedisLink {
   readonly #redis: Redis;
@@ -60,7 +62,7 @@ export class RedisLink {
       commandTimeout: this.#timing.answerMs,
       connectTimeout: this.#timing.answerMs,
       connectionName: "skep-manager",
-      retryStrategy: (attempt) => Math.min(50 * 2 ** Math.min(attempt, 10), RECONNECT_MOST_MS),
+      retryStrategy: (attempt) => backoffMs(RECONNECT, attempt),
       ...(options.caPem !== undefined && { tls: { ca: options.caPem } }),
     });
     // A replaced connection waits for the timer, or a replica would be probed without a pause.

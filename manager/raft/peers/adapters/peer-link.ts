@@ -2,8 +2,10 @@
  * Keeps a connection to one peer open, with a bounded queue. Each snapshot has its own connection,
  * so that messages don't wait.
  */
+
 import type { Message } from "raft-ts";
 import type { skep } from "../../../../proto/messages.ts";
+import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";
 import type { Clock, Timer } from "../../../../shared/clock.ts";
 import { ClusterError } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/logger.ts";
@@ -19,8 +21,7 @@ import type { PeerStream } from "./peer-stream.ts";
 
 const CHUNK_BYTES = 1 << 20;
 const KEEPALIVE_MS = 1_000;
-const MAX_RECONNECT_MS = 1_000;
-const FIRST_RETRY_MS = 20;
+const RECONNECT: Backoff = { firstMs: 20, mostMs: 1_000 };
 /**
  * A broken connection is retried at once, but not more often than this: if the port refuses it, the
  * peer's process has ended.
@@ -58,7 +59,7 @@ export class PeerLink {
   #queue: Message[] = [];
   #queuedBytes = 0;
   #blocked = false;
-  #retryMs = FIRST_RETRY_MS;
+  #failures = 0;
   #wasConnected = false;
   #atOnceMs = Number.NEGATIVE_INFINITY;
   #openedMs = 0;
@@ -109,7 +110,7 @@ export class PeerLink {
     const stale = this.#connection;
     this.#connection = undefined;
     stale?.destroy(CLOSED);
-    this.#retryMs = FIRST_RETRY_MS;
+    this.#failures = 0;
     this.#timer?.cancel();
     this.#open();
   }
@@ -229,8 +230,8 @@ export class PeerLink {
     this.#blocked = false;
     this.#timer?.cancel();
     // The connection has lasted, so the next retry is quick again.
-    this.#timer = this.#options.clock.after(MAX_RECONNECT_MS, () => {
-      this.#retryMs = FIRST_RETRY_MS;
+    this.#timer = this.#options.clock.after(RECONNECT.mostMs, () => {
+      this.#failures = 0;
       this.#told = false;
     });
   }
@@ -267,11 +268,9 @@ export class PeerLink {
     this.#wasConnected = false;
     if (wasConnected && nowMs - this.#atOnceMs >= AT_ONCE_EVERY_MS) {
       this.#atOnceMs = nowMs;
-      return FIRST_RETRY_MS;
+      return RECONNECT.firstMs;
     }
-    const retryMs = this.#retryMs;
-    this.#retryMs = Math.min(retryMs * 2, MAX_RECONNECT_MS);
-    return retryMs;
+    return backoffMs(RECONNECT, ++this.#failures);
   }
 
   #renewLater(error: ClusterError | undefined): void {
