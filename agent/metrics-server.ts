@@ -2,11 +2,11 @@
  * Serves the node's metrics address: the metrics of agent and manager, health, and Prometheus'
  * targets. Leaves out a manager that does not answer.
  */
+
 import { once } from "node:events";
 import {
   createServer,
   type IncomingMessage,
-  request,
   type Server,
   type ServerOptions,
   type ServerResponse,
@@ -15,6 +15,8 @@ import type { AddressInfo } from "node:net";
 import { ClusterError, messageOf } from "../shared/errors.ts";
 import type { Logger } from "../shared/logger.ts";
 import { mergeExpositions } from "../shared/metrics.ts";
+import { readText, statusOf } from "../shared/node/docker-client/answers.ts";
+import { DockerClient } from "../shared/node/docker-client/docker-client.ts";
 import { createPageGuard, type PageGuard } from "./engine-proxy/adapters/page-guard.ts";
 import { refusalOfSwarmRoute } from "./engine-proxy/swarm-info.ts";
 import { limitConnections } from "./http/connection-limit-driver.ts";
@@ -178,19 +180,12 @@ async function askOrRefuse(socket: string, path: string): Promise<Answer> {
 
 async function ask(socketPath: string, path: string): Promise<Answer> {
   const signal = AbortSignal.timeout(MANAGER_TIMEOUT_MS);
-  const outgoing = request({ socketPath, path, method: "GET", signal, agent: false });
-  outgoing.end();
-  const [reply] = (await once(outgoing, "response", { signal })) as [IncomingMessage];
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of reply as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > MAX_BYTES) throw new Error(`the manager's answer exceeds ${MAX_BYTES} bytes`);
-    chunks.push(chunk);
-  }
+  const manager = new DockerClient({ address: { kind: "unix", path: socketPath } });
+  const reply = await manager.send({ method: "GET", path, signal });
+  const tooLong = (): Error => new Error(`the manager's answer exceeds ${MAX_BYTES} bytes`);
   return {
-    status: reply.statusCode ?? 500,
+    status: statusOf(reply),
     contentType: reply.headers["content-type"] ?? PLAIN,
-    body: Buffer.concat(chunks).toString("utf8"),
+    body: await readText(reply, { maxBytes: MAX_BYTES, tooLong }),
   };
 }

@@ -51,7 +51,7 @@ export async function openPage(options: LocalPageOptions): Promise<LocalPage> {
   const logins = new OneTimeLogins({ clock: systemClock, renewed });
   const server = createServer(PAGE_LIMITS);
   servePage(server, {
-    upstream: new PageUpstream(target),
+    upstream: new PageUpstream(target.address),
     logins,
     clock: systemClock,
     logger: silentLogger,

@@ -6,7 +6,6 @@ import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
-import type { CreateConnection } from "./api-client.ts";
 
 export interface SshAddress {
   /** HOST or USER@HOST, or a name in ssh's configuration. */
@@ -17,18 +16,16 @@ export interface SshAddress {
 }
 
 /** Starts ssh with the first connection. It ends with this process, however that ends. */
-export function connectOverSsh(address: SshAddress): CreateConnection {
+export function connectOverSsh(address: SshAddress): () => Promise<Socket> {
   let tunnel: Promise<string> | undefined;
   const forget = (): void => {
     tunnel = undefined;
   };
-  return (_options, done) => {
+  return async () => {
     tunnel ??= openTunnel(address, forget);
-    tunnel.then(
-      (path) => done(null, connect(path)),
-      (error: Error) => done(error, undefined as never),
-    );
-    return undefined;
+    const socket = connect(await tunnel);
+    await once(socket, "connect");
+    return socket;
   };
 }
 

@@ -1,18 +1,16 @@
 /** Parses the engine's address, and negotiates its API version. */
-import { isBefore, parseApiVersion } from "../../shared/docker-api.ts";
 
-export type EngineAddress =
-  | { readonly kind: "unix"; readonly path: string }
-  | { readonly kind: "tcp"; readonly host: string; readonly port: number };
+import { isBefore, parseApiVersion } from "../../shared/docker-api.ts";
+import type { SocketAddress } from "../../shared/node/docker-client/connections.ts";
 
 const DEFAULT_TCP_PORT = 2375;
 
 /** The newest API whose fields we use. */
 const NEWEST_API = "1.52";
-/** Docker Engine 20.10. */
+/** The oldest API that we accept. Docker Engine 20.10 speaks it. */
 const OLDEST_API = "1.40";
 
-export function parseEngineAddress(text: string): EngineAddress {
+export function parseEngineAddress(text: string): SocketAddress {
   const expected = "unix:///path or tcp://host:port";
   if (text.startsWith("unix://")) {
     const path = text.slice("unix://".length);
@@ -31,7 +29,7 @@ export function speaks(version: string, floor: string): boolean {
   return parsed !== undefined && !isBefore(parsed, floor);
 }
 
-/** The lower of both versions. */
+/** Returns the lower of the engine's version and ours. */
 export function negotiateApi(engineVersion: string | undefined): string {
   const offered = engineVersion ?? OLDEST_API;
   if (!/^\d+\.\d+$/.test(offered)) {

@@ -3,12 +3,18 @@
  * that it can't starve calls. Dockerode manages only 70 requests a second with kept connections,
  * and has four more dependencies.
  */
+
 import { setMaxListeners } from "node:events";
-import * as http from "node:http";
-import { text } from "node:stream/consumers";
+import type { IncomingMessage } from "node:http";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
+import {
+  DockerClient,
+  type Query,
+  SilenceError,
+} from "../../shared/node/docker-client/docker-client.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
-import { type EngineAddress, negotiateApi, parseEngineAddress } from "./address.ts";
+import { negotiateApi, parseEngineAddress } from "./address.ts";
 
 /** The engine's refusal of a request. */
 export class EngineError extends ClusterError {
@@ -33,20 +39,21 @@ export function connectionErrorOf(error: unknown): string | undefined {
 }
 
 export interface EngineRequest {
-  readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
+  readonly query?: Query;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The longest silence; 0 for no limit. */
+  /** The longest silence. With 0, there is no limit. */
   readonly timeoutMs?: number;
   /** Statuses for which `call` returns undefined instead of throwing. */
   readonly expected?: readonly number[];
-  /** `call` does not use a kept connection. */
+  /** If true, `call` does not use a kept connection. */
   readonly newConnection?: boolean;
 }
 
-/** `libpod` is Podman's own API; empty: another engine. */
+/** The API versions that both sides speak. */
 interface SpokenApi {
   readonly docker: string;
+  /** The version of Podman's own API. It is empty for another engine. */
   readonly libpod: string;
 }
 
@@ -54,12 +61,19 @@ const CALL_TIMEOUT_MS = 120_000;
 const PING_TIMEOUT_MS = 10_000;
 
 export class EngineClient {
-  readonly #address: EngineAddress;
-  readonly #agent: http.Agent = new http.Agent({ keepAlive: true, maxFreeSockets: 16 });
+  readonly #client: DockerClient;
   #spoken: Promise<SpokenApi> | null = null;
 
   constructor(address: string) {
-    this.#address = parseEngineAddress(address);
+    this.#client = new DockerClient({
+      address: parseEngineAddress(address),
+      connections: "kept",
+      failure: (error, { method, path, signal }) => {
+        if (!(error instanceof SilenceError)) return this.#unreachable(error, signal);
+        const message = `container engine: no answer to ${method} ${path}`;
+        return this.#unreachable(new ClusterError("DEADLINE_EXCEEDED", message), signal);
+      },
+    });
   }
 
   async version(signal: AbortSignal): Promise<string> {
@@ -81,8 +95,8 @@ export class EngineClient {
 
   async #negotiate(signal: AbortSignal): Promise<SpokenApi> {
     const request = { timeoutMs: PING_TIMEOUT_MS };
-    const response = await this.#send("GET", "/_ping", request, signal, this.#agent);
-    const status = response.statusCode ?? 0;
+    const response = await this.#send("GET", "/_ping", request, signal);
+    const status = statusOf(response);
     const answer = await this.#read(response, signal);
     if (status !== 200) throw refusal(status, answer);
     const header = (name: string): string | undefined => response.headers[name]?.toString();
@@ -100,10 +114,9 @@ export class EngineClient {
     signal: AbortSignal,
   ): Promise<T> {
     const target = await this.#versioned(path, signal);
-    const agent = request.newConnection === true ? false : this.#agent;
-    const response = await this.#send(method, target, request, signal, agent);
+    const response = await this.#send(method, target, request, signal);
     const answer = await this.#read(response, signal);
-    const status = response.statusCode ?? 0;
+    const status = statusOf(response);
     if (request.expected?.includes(status)) return undefined as T;
     if (status >= 400) throw refusal(status, answer);
     // Podman answers some calls with an empty line.
@@ -116,16 +129,16 @@ export class EngineClient {
     path: string,
     request: EngineRequest,
     signal: AbortSignal,
-  ): Promise<http.IncomingMessage> {
+  ): Promise<IncomingMessage> {
     const target = await this.#versioned(path, signal);
-    const response = await this.#send(method, target, request, signal, false);
-    const status = response.statusCode ?? 0;
+    const response = await this.#send(method, target, { ...request, newConnection: true }, signal);
+    const status = statusOf(response);
     if (status < 400) return response;
     throw refusal(status, await this.#read(response, signal));
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.#client.close();
   }
 
   async #versioned(path: string, signal: AbortSignal): Promise<string> {
@@ -136,58 +149,34 @@ export class EngineClient {
   #send(
     method: string,
     path: string,
-    request: EngineRequest,
+    { query, body, headers, timeoutMs = CALL_TIMEOUT_MS, newConnection }: EngineRequest,
     signal: AbortSignal,
-    agent: http.Agent | false,
-  ): Promise<http.IncomingMessage> {
+  ): Promise<IncomingMessage> {
+    // The calls of many tasks may share one signal.
     setMaxListeners(0, signal);
-    const body = request.body === undefined ? undefined : JSON.stringify(request.body);
-    const options: http.RequestOptions = {
+    return this.#client.send({
       method,
-      path: path + encodeQuery(request.query ?? {}),
-      agent,
+      path,
+      query,
+      headers: { Host: "engine", ...headers },
+      document: body,
       signal,
-      // `outgoing.setTimeout` would not limit the connect: a dead host holds it for minutes.
-      timeout: request.timeoutMs ?? CALL_TIMEOUT_MS,
-      headers: {
-        Host: "engine",
-        ...(body !== undefined && { "Content-Type": "application/json" }),
-        "Content-Length": Buffer.byteLength(body ?? ""),
-        ...request.headers,
-      },
-      ...(this.#address.kind === "unix"
-        ? { socketPath: this.#address.path }
-        : { host: this.#address.host, port: this.#address.port }),
-    };
-    const attempt = (again: boolean): Promise<http.IncomingMessage> =>
-      new Promise((resolve, reject) => {
-        const outgoing = http.request(options, resolve);
-        outgoing.on("timeout", () => {
-          const message = `container engine: no answer to ${method} ${path}`;
-          outgoing.destroy(new ClusterError("DEADLINE_EXCEEDED", message));
-        });
-        outgoing.on("error", (error: NodeJS.ErrnoException) => {
-          // The engine had closed the idle connection.
-          const stale = outgoing.reusedSocket && error.code === "ECONNRESET";
-          if (stale && again && !signal.aborted) attempt(false).then(resolve, reject);
-          else reject(this.#unreachable(error, signal));
-        });
-        outgoing.end(body);
-      });
-    return attempt(true);
+      timeoutMs,
+      newConnection,
+    });
   }
 
-  async #read(response: http.IncomingMessage, signal: AbortSignal): Promise<string> {
+  async #read(response: IncomingMessage, signal: AbortSignal): Promise<string> {
     try {
-      return await text(response);
+      return await readText(response);
     } catch (cause) {
       const error = new Error("the connection closed in the middle of a response", { cause });
       throw this.#unreachable(error, signal);
     }
   }
 
-  #unreachable(error: unknown, signal: AbortSignal): unknown {
-    if (signal.aborted) return signal.reason;
+  #unreachable(error: unknown, signal: AbortSignal | undefined): unknown {
+    if (signal?.aborted === true) return signal.reason;
     if (error instanceof ClusterError) return error;
     this.#spoken = null;
     const message = `container engine: ${messageOf(error)}`;
@@ -198,13 +187,6 @@ export class EngineClient {
 /** X-Registry-Auth: the engine expects padded base64 with the URL alphabet. */
 export function encodeAuth(auth: Uint8Array): string {
   return Buffer.from(auth).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
-}
-
-function encodeQuery(query: NonNullable<EngineRequest["query"]>): string {
-  const pairs = Object.entries(query)
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
-  return pairs.length === 0 ? "" : `?${pairs.join("&")}`;
 }
 
 /** Reads `{"message": …}`, Podman's `{"cause", "message"}`, or plain text. */

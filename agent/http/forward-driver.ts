@@ -1,11 +1,5 @@
 /** Forwards a request and streams both bodies. */
-import {
-  type IncomingMessage,
-  type OutgoingHttpHeaders,
-  type OutgoingMessage,
-  request,
-  type ServerResponse,
-} from "node:http";
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { hasBody, isRead, readBody } from "./messages-driver.ts";
 import type { Upstream } from "./upstream-driver.ts";
@@ -74,23 +68,12 @@ export async function forward(
   },
 ): Promise<void> {
   const body = options.body ?? (await wholeBody(incoming));
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    const outgoing = request({
-      ...upstream.place,
-      agent: upstream.agent,
-      method: incoming.method ?? "GET",
-      path: target,
-      headers: { ...bodyHeaders(incoming, body), ...options.headers },
-      signal: options.signal,
-    });
-    outgoing.once("response", resolve);
-    // `on`, not `once`: a connection can fail again after its answer began.
-    outgoing.on("error", (error) => reject(upstream.failure(error)));
-    if (body !== undefined) outgoing.end(body);
-    else {
-      passTrailers(incoming, outgoing);
-      incoming.pipe(outgoing);
-    }
+  const answer = await upstream.ask({
+    method: incoming.method ?? "GET",
+    target,
+    headers: { ...bodyHeaders(incoming, body), ...options.headers },
+    body: body ?? incoming,
+    signal: options.signal,
   });
   await relay(answer, response);
 }
@@ -99,11 +82,7 @@ export async function relay(answer: IncomingMessage, response: ServerResponse): 
   response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer));
   // `logs -f` and `events` may stay silent, but the client waits for the head.
   response.flushHeaders();
-  passTrailers(answer, response);
+  // This listener must come before the pipe's, which ends the response.
+  answer.once("end", () => response.addTrailers(answer.trailersDistinct));
   await pipeline(answer, response);
-}
-
-/** Must be called before the pipe is made, whose own listener ends the message. */
-function passTrailers(from: IncomingMessage, to: OutgoingMessage): void {
-  from.once("end", () => to.addTrailers(from.trailersDistinct));
 }

@@ -2,7 +2,7 @@
  * Forwards connections that stop being HTTP: attach, exec, BuildKit's session. Either end may stop
  * sending before the other.
  */
-import { type IncomingMessage, type OutgoingHttpHeaders, request, STATUS_CODES } from "node:http";
+import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { endToEnd } from "./forward-driver.ts";
@@ -18,35 +18,21 @@ export async function forwardUpgrade(
   target: string,
 ): Promise<void> {
   const { body, rest } = await readUpgradeBody(incoming, socket, head);
-  const headers: OutgoingHttpHeaders = {
-    ...endToEnd(incoming),
-    connection: "Upgrade",
-    upgrade: incoming.headers.upgrade ?? "tcp",
-  };
-  const outgoing = request({
-    ...upstream.place,
-    createConnection: () => upstream.connect(),
+  const gone = new AbortController();
+  socket.once("close", () => gone.abort());
+  const { answer, socket: engine } = await upstream.upgrade({
     method: incoming.method ?? "POST",
-    path: target,
-    headers,
+    target,
+    headers: { ...endToEnd(incoming), upgrade: incoming.headers.upgrade ?? "tcp" },
+    body,
+    signal: gone.signal,
   });
-  socket.once("close", () => outgoing.destroy());
-  await new Promise<void>((resolve, reject) => {
-    outgoing.once("error", (error) => reject(upstream.failure(error)));
-    outgoing.once("upgrade", (answer, engineSocket, engineHead) => {
-      socket.write(headOf(answer));
-      join(socket, engineSocket, rest, engineHead);
-      resolve();
-    });
-    outgoing.once("response", (answer) => {
-      passRefusalOn(answer, socket).then(resolve, reject);
-    });
-    outgoing.end(body);
-  });
+  if (engine === undefined) return passRefusalOn(answer, socket);
+  socket.write(headOf(answer));
+  join(socket, engine, rest);
 }
 
-function join(client: Duplex, engine: Duplex, fromClient: Buffer, fromEngine: Buffer): void {
-  if (fromEngine.length > 0) client.write(fromEngine);
+function join(client: Duplex, engine: Duplex, fromClient: Buffer): void {
   if (fromClient.length > 0) engine.write(fromClient);
   client.pipe(engine);
   engine.pipe(client);

@@ -1,21 +1,17 @@
 /** A client for one HTTP server behind the proxy: the engine or the local manager. */
-import { Agent, type IncomingMessage, type OutgoingHttpHeaders, request } from "node:http";
-import { connect } from "node:net";
-import type { Duplex } from "node:stream";
+
+import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { type ApiVersion, parseApiVersion } from "../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
-
-export type UpstreamAddress =
-  | { readonly kind: "unix"; readonly path: string }
-  | { readonly kind: "tcp"; readonly host: string; readonly port: number }
-  /** A connection for a single request. */
-  | { readonly kind: "open"; readonly socket: Duplex };
+import { readText, type SizeLimit, statusOf } from "../../shared/node/docker-client/answers.ts";
+import type { ProxyAddress } from "../../shared/node/docker-client/connections.ts";
+import { DockerClient, type UpgradeAnswer } from "../../shared/node/docker-client/docker-client.ts";
 
 export interface UpstreamRequest {
   readonly method: string;
   readonly target: string;
   readonly headers: OutgoingHttpHeaders;
-  readonly body?: Uint8Array;
+  readonly body?: Uint8Array | IncomingMessage;
   readonly signal: AbortSignal;
 }
 
@@ -26,64 +22,27 @@ export interface EnginePing {
 }
 
 const PING_TIMEOUT_MS = 5_000;
-/** How late an engine's upgrade may be noticed. */
+/** The proxy notices an upgraded engine after this time at the latest. */
 const PING_LIFE_MS = 30_000;
 const MAX_JSON_BYTES = 64 * 1024 * 1024;
-
-/**
- * Opens a connection for each request, because a server may close a kept one just as it is reused.
- * Does not send `Connection: close`: the server might close before the request's last write, and
- * that error would lose the answer.
- */
-class OneRequestAgent extends Agent {
-  readonly #connect: () => Duplex;
-
-  constructor(connect: () => Duplex) {
-    super({ keepAlive: true, maxSockets: Number.POSITIVE_INFINITY });
-    this.#connect = connect;
-  }
-
-  override createConnection(): Duplex {
-    return this.#connect();
-  }
-
-  /** The types say void, but Node reads a boolean. */
-  override keepSocketAlive(): boolean {
-    return false;
-  }
-}
+const JSON_LIMIT: SizeLimit = {
+  maxBytes: MAX_JSON_BYTES,
+  tooLong: () => new Error(`more than ${MAX_JSON_BYTES} bytes`),
+};
 
 export class Upstream {
-  readonly #address: UpstreamAddress;
+  readonly #client: DockerClient;
   readonly #what: string;
-  readonly #agent: Agent = new OneRequestAgent(() => this.connect());
   #ping: { readonly answer: Promise<EnginePing>; readonly at: number } | undefined;
 
-  constructor(address: UpstreamAddress, what: string) {
-    this.#address = address;
+  /** @param what names the server in errors, such as "the container engine" */
+  constructor(address: ProxyAddress, what: string) {
+    const failure = (error: Error): ClusterError => this.#failure(error);
+    this.#client = new DockerClient({ address, connections: "proxy", failure });
     this.#what = what;
   }
 
-  /** Either end may stop sending first. */
-  connect(): Duplex {
-    const address = this.#address;
-    if (address.kind === "open") return address.socket;
-    return address.kind === "unix"
-      ? connect({ path: address.path, allowHalfOpen: true })
-      : connect({ host: address.host, port: address.port, allowHalfOpen: true });
-  }
-
-  get place(): { socketPath: string } | { host: string; port: number } | { host: string } {
-    const address = this.#address;
-    if (address.kind === "unix") return { socketPath: address.path };
-    return address.kind === "tcp" ? { host: address.host, port: address.port } : { host: "task" };
-  }
-
-  get agent(): Agent {
-    return this.#agent;
-  }
-
-  failure(error: unknown): ClusterError {
+  #failure(error: unknown): ClusterError {
     if (error instanceof ClusterError) return error;
     this.#ping = undefined;
     return new ClusterError("UNAVAILABLE", `${this.#what} does not answer: ${messageOf(error)}`, {
@@ -91,44 +50,30 @@ export class Upstream {
     });
   }
 
-  /** Resolves with the head; the caller reads or destroys the body. */
-  ask(asked: UpstreamRequest): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      const outgoing = request({
-        ...this.place,
-        agent: this.#agent,
-        method: asked.method,
-        path: asked.target,
-        headers: asked.headers,
-        signal: asked.signal,
-      });
-      outgoing.once("response", resolve);
-      outgoing.once("error", (error) => reject(this.failure(error)));
-      outgoing.end(asked.body);
-    });
+  /** Resolves with the head of any answer. The caller reads or destroys the body. */
+  ask({ target, ...request }: UpstreamRequest): Promise<IncomingMessage> {
+    return this.#client.send({ ...request, path: target });
   }
 
-  /** Plain text becomes a message. */
+  /** Asks for a connection that becomes a byte stream. */
+  upgrade({ target, ...request }: UpstreamRequest): Promise<UpgradeAnswer> {
+    return this.#client.upgrade({ ...request, path: target });
+  }
+
+  /** Reads the answer as JSON. An answer in plain text becomes `{ message }`. */
   async json(
     asked: Omit<UpstreamRequest, "headers"> & { readonly headers?: OutgoingHttpHeaders },
   ): Promise<{ readonly status: number; readonly value: unknown }> {
     const response = await this.ask({ headers: {}, ...asked });
-    const parts: Buffer[] = [];
-    let size = 0;
     try {
-      for await (const part of response) {
-        size += part.length;
-        if (size > MAX_JSON_BYTES) throw new Error(`more than ${MAX_JSON_BYTES} bytes`);
-        parts.push(part);
-      }
-      const text = Buffer.concat(parts).toString();
-      const status = response.statusCode ?? 500;
+      const text = await readText(response, JSON_LIMIT);
+      const status = statusOf(response);
       if (text === "") return { status, value: undefined };
       // Podman answers some calls with "OK".
       const isPlain = response.headers["content-type"]?.startsWith("text/plain") === true;
       return { status, value: isPlain ? { message: text.trim() } : JSON.parse(text) };
     } catch (error) {
-      throw this.failure(error);
+      throw this.#failure(error);
     }
   }
 
@@ -164,6 +109,6 @@ export class Upstream {
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.#client.close();
   }
 }

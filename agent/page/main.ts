@@ -1,5 +1,4 @@
 /** Entry point of the web page's thread, so that no visitor delays the node's own work. */
-import { request } from "node:http";
 import { createServer } from "node:https";
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
@@ -35,7 +34,7 @@ const logger: Logger = {
 
 const { uiAddr, apiSocket, assets, certificate, ...options } = workerData as PageThreadOptions;
 let { status } = options;
-const upstream = new PageUpstream({ send: request, options: { socketPath: apiSocket } });
+const upstream = new PageUpstream({ kind: "unix", path: apiSocket });
 const logins = new ClusterLogins({
   list: () =>
     upstream.json<UiTokens>({

@@ -70,8 +70,7 @@ async function exec(
       signal: context.signal,
     },
   );
-  const { socket, head } = await api.upgrade(`/exec/${id}/start`, { Detach: false, Tty: tty });
-  socket.unshift(head);
+  const socket = await api.upgrade(`/exec/${id}/start`, { Detach: false, Tty: tty });
   const interrupt = (): void => {
     socket.destroy(new CliError(EXIT.interrupted, "interrupted"));
   };

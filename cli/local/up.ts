@@ -1,10 +1,11 @@
 /** Starts and ends the local cluster. */
+
+import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { request } from "node:http";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findOwnFolder, makeOwnFolder } from "../../shared/node/own-folder.ts";
-import { ApiClient, type ApiTarget, type CreateConnection, targetFrom } from "../api-client.ts";
+import { ApiClient, type ApiTarget, targetFrom } from "../api-client.ts";
 import type { ApiNode } from "../commands/api-types.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
@@ -171,23 +172,19 @@ function clientOf(node: LocalNode): ApiClient {
 /** The page outlives each of the managers. */
 function anyManager({ nodes }: LocalPlan): ApiTarget {
   const sockets = nodes.filter(({ role }) => role === "manager").map(({ socket }) => socket);
-  const createConnection: CreateConnection = (_options, done) => {
-    const tryNext = ([path, ...others]: readonly string[]): void => {
-      const socket = connect(path ?? "");
-      const fail = (error: Error): void => {
-        if (others.length === 0) done(error, socket);
-        else tryNext(others);
-      };
-      socket.once("error", fail);
-      socket.once("connect", () => {
-        socket.off("error", fail);
-        done(null, socket);
-      });
-    };
-    tryNext(sockets);
-    return undefined;
-  };
-  return { name: "a manager", send: request, options: { createConnection, agent: undefined } };
+  return { name: "a manager", address: { kind: "dial", dial: () => connectToFirst(sockets) } };
+}
+
+/** Tries the sockets in order. Rejects with the error of the last. */
+async function connectToFirst([path = "", ...others]: readonly string[]): Promise<Socket> {
+  const socket = connect(path);
+  try {
+    await once(socket, "connect");
+    return socket;
+  } catch (error) {
+    if (others.length === 0) throw error;
+    return connectToFirst(others);
+  }
 }
 
 interface Addresses {

@@ -1,4 +1,5 @@
 /** Container engines for tests. */
+
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
@@ -12,10 +13,10 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { request } from "node:http";
 import { networkInterfaces, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { commandPid } from "./command-pid.ts";
 import { dockerd } from "./hosts/engines.ts";
 import { unmountBelow } from "./hosts/sandbox.ts";
@@ -159,15 +160,11 @@ export async function launchDaemon(plan: DaemonPlan): Promise<ChildProcess> {
 }
 
 function answersPing(socketPath: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const ping = request({ socketPath, path: "/_ping", timeout: 5000 }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200);
-    });
-    ping.on("timeout", () => ping.destroy());
-    ping.on("error", () => resolve(false));
-    ping.end();
-  });
+  const engine = new DockerClient({ address: { kind: "unix", path: socketPath } });
+  return engine.send({ method: "GET", path: "/_ping", timeoutMs: 5000 }).then(
+    (answer) => answer.resume().statusCode === 200,
+    () => false,
+  );
 }
 
 export async function terminate(daemon: ChildProcess): Promise<void> {

@@ -1,4 +1,5 @@
 /** Types and helpers that all answers of the proxy share. */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import {
@@ -9,9 +10,10 @@ import {
 } from "../../../shared/docker-api.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
+import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { forward } from "../../http/forward-driver.ts";
-import type { EnginePing, Upstream, UpstreamAddress } from "../../http/upstream-driver.ts";
+import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import type { Attachments } from "../../network/attachments/attachments-loop.ts";
 import type { Finding } from "../../network/doctor/finding.ts";
@@ -26,7 +28,7 @@ const SETTLE_MS = 3_000;
 export interface EngineProxyOptions {
   readonly life: NodeLife;
   /** Undefined where tasks run as processes. */
-  readonly engine: UpstreamAddress | undefined;
+  readonly engine: ProxyAddress | undefined;
   readonly host: HostInfo;
   readonly networks?: () => NetworkAccess | undefined;
   /** Undefined without a web page on this node. */

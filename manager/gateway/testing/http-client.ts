@@ -1,6 +1,10 @@
 /** An HTTP client for tests, over a real socket. */
-import { createServer, request as httpRequest, type RequestListener } from "node:http";
+
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { statusOf } from "../../../shared/node/docker-client/answers.ts";
+import { DockerClient } from "../../../shared/node/docker-client/docker-client.ts";
 
 export interface Answer {
   readonly status: number;
@@ -25,46 +29,29 @@ export async function listen(listener: RequestListener): Promise<TestClient> {
   const server = createServer(listener);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
+  const client = new DockerClient({ address: { kind: "tcp", host: "127.0.0.1", port } });
   return {
-    ask: (method, target, body, headers = {}) =>
-      new Promise((resolve, reject) => {
-        const text = typeof body === "object" ? JSON.stringify(body) : body;
-        const outgoing = httpRequest(
-          {
-            host: "127.0.0.1",
-            port,
-            method,
-            path: target,
-            agent: false,
-            headers: {
-              ...(text !== undefined && {
-                "content-type": "application/json",
-                "content-length": Buffer.byteLength(text),
-              }),
-              ...headers,
-            },
-          },
-          (response) => {
-            const parts: Buffer[] = [];
-            response.on("data", (part: Buffer) => parts.push(part));
-            response.on("error", reject);
-            response.on("end", () => {
-              const bytes = Buffer.concat(parts);
-              resolve({
-                status: response.statusCode ?? 0,
-                headers: response.headers,
-                bytes,
-                text: bytes.toString(),
-                get json() {
-                  return JSON.parse(bytes.toString());
-                },
-              });
-            });
-          },
-        );
-        outgoing.on("error", reject);
-        outgoing.end(text);
-      }),
+    ask: async (method, path, body, headers = {}) => {
+      const text = typeof body === "object" ? JSON.stringify(body) : body;
+      const sent = text === undefined ? undefined : Buffer.from(text);
+      const json = sent && { "content-type": "application/json", "content-length": sent.length };
+      const answer = await client.send({
+        method,
+        path,
+        headers: { ...json, ...headers },
+        body: sent,
+      });
+      const bytes = await buffer(answer);
+      return {
+        status: statusOf(answer),
+        headers: answer.headers,
+        bytes,
+        text: bytes.toString(),
+        get json() {
+          return JSON.parse(bytes.toString());
+        },
+      };
+    },
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());

@@ -69,7 +69,7 @@ export class TestPage {
 
   async open(): Promise<this> {
     const port = await listen(this.api);
-    const upstream = new PageUpstream({ send: request, options: { host: "127.0.0.1", port } });
+    const upstream = new PageUpstream({ kind: "tcp", host: "127.0.0.1", port });
     const logins = this.#logins;
     servePage(this.server, { upstream, logins, clock: systemClock, logger: silentLogger });
     this.port = await listen(this.server);
