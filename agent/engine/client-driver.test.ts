@@ -6,8 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import { TaskRejected } from "../runtime/runtime.ts";
-import { asRejection, EngineClient, EngineError, jsonLines } from "./client-driver.ts";
+import { EngineClient, EngineError, jsonLines } from "./client-driver.ts";
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 
@@ -43,15 +42,15 @@ test("calls the negotiated version, and leaves no listener on a long-lived signa
 });
 
 test.each([
-  [404, TaskRejected, "NOT_FOUND"],
-  [500, EngineError, "UNKNOWN"],
-])("reports the engine's message of a refusal with %d", async (status, rejection, code) => {
+  [404, "NOT_FOUND"],
+  [500, "UNKNOWN"],
+])("reports the engine's message of a refusal with %d", async (status, code) => {
   const client = await engine((_, response) => {
     response.writeHead(status).end('{"message":"no such thing"}');
   });
   const refused = await client.call("GET", "/x", {}, never).catch((error: unknown) => error);
   expect(refused).toMatchObject({ message: "no such thing", status, code });
-  expect(asRejection(refused)).toBeInstanceOf(rejection);
+  expect(refused).toBeInstanceOf(EngineError);
   expect(await client.call("GET", "/x", { expected: [status] }, never)).toBeUndefined();
   await expect(client.stream("GET", "/x", {}, never)).rejects.toThrow("no such thing");
 });

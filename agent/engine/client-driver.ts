@@ -13,7 +13,6 @@ import {
   type Query,
   SilenceError,
 } from "../../shared/node/docker-client/docker-client.ts";
-import { TaskRejected } from "../runtime/runtime.ts";
 import { negotiateApi, parseEngineAddress } from "./address.ts";
 
 /** The engine's refusal of a request. */
@@ -24,12 +23,6 @@ export class EngineError extends ClusterError {
     super(status === 404 ? "NOT_FOUND" : "UNKNOWN", message);
     this.status = status;
   }
-}
-
-/** Rejects the task if the engine would refuse the request again. */
-export function asRejection(error: unknown): unknown {
-  const isFinal = error instanceof EngineError && error.status < 500;
-  return isFinal ? new TaskRejected(error.message, { cause: error }) : error;
 }
 
 /** The system's code for a failed connection, such as ENOENT. */

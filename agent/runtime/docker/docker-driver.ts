@@ -8,7 +8,7 @@ import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import { speaks } from "../../engine/address.ts";
-import { asRejection, EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type {
   EngineContainer,
   EngineEvent,
@@ -56,6 +56,7 @@ import {
 } from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
+import { asRejection } from "./rejection.ts";
 import { volumeIdentity } from "./volumes-driver.ts";
 
 export interface DockerRuntimeOptions {

@@ -1,10 +1,12 @@
 /**
  * Creates the swarm's node-local networks for their first task, and removes them after the last.
  */
+
 import type { TaskId } from "../../../shared/ids.ts";
-import { asRejection, type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { NodeLocalNetwork } from "../runtime.ts";
 import { engineNameOf } from "./container-plan.ts";
+import { asRejection } from "./rejection.ts";
 
 export class NodeLocalNetworks {
   readonly #client: Pick<EngineClient, "call">;
