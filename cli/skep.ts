@@ -2,30 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ConnectionOptions } from "node:tls";
-import { Command, CommanderError } from "commander";
+import { CommanderError } from "commander";
 import { plainText } from "../shared/plain-text.ts";
-import { SKEP_VERSION } from "../shared/version.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
-import { registerBackup } from "./commands/backup.ts";
-import { registerCluster } from "./commands/cluster.ts";
-import { registerCron } from "./commands/cron.ts";
-import { registerExec } from "./commands/exec.ts";
-import { registerFiles } from "./commands/file.ts";
-import { registerImages } from "./commands/image.ts";
-import { registerNetwork } from "./commands/network.ts";
-import { registerNode } from "./commands/node.ts";
-import { registerObserve } from "./commands/observe.ts";
-import { registerPlan } from "./commands/plan.ts";
-import { registerRaft } from "./commands/raft.ts";
-import { registerRebalance } from "./commands/rebalance.ts";
-import { registerService } from "./commands/service.ts";
-import { registerStack } from "./commands/stack.ts";
-import { registerTaskLimit } from "./commands/task-limit.ts";
-import { registerTrace } from "./commands/trace.ts";
-import { registerUi } from "./commands/ui.ts";
-import { registerUpdate } from "./commands/update.ts";
-import { registerVolume } from "./commands/volume.ts";
-import type { CliContext } from "./context.ts";
 import {
   currentContext,
   DOCKERS_DEFAULT,
@@ -34,58 +13,7 @@ import {
   SKEPD_SOCKET,
 } from "./docker-context.ts";
 import { CliError, EXIT } from "./exit.ts";
-import { registerLocal } from "./local/command.ts";
-
-interface GlobalOptions extends Partial<DockerEndpoint> {
-  readonly context?: string;
-}
-
-type Register = (program: Command, context: CliContext) => void;
-
-/** By the heading in the help text. */
-const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
-  "Services:": [
-    ...[registerService, registerUpdate, registerCron, registerRebalance, registerStack],
-    ...[registerExec, registerFiles, registerImages],
-  ],
-  "Questions:": [registerPlan, registerTrace, registerObserve, registerRaft, registerUi],
-  "Cluster:": [
-    registerCluster,
-    registerNode,
-    registerNetwork,
-    registerVolume,
-    registerBackup,
-    registerTaskLimit,
-  ],
-  "Other:": [registerLocal],
-};
-
-function programFor(context: (options: () => GlobalOptions) => CliContext): Command {
-  const program = new Command("skep")
-    .description("Run services on many machines. The docker CLI works too, for Swarm's features.")
-    .version(SKEP_VERSION, "-v, --version")
-    .option("-H, --host <address>", "skepd to talk to (SKEP_HOST, DOCKER_HOST)")
-    .option("-c, --context <name>", "One of docker's contexts (DOCKER_CONTEXT)")
-    .option("--tls", "Use TLS")
-    .option("--tlsverify", "Use TLS and verify skepd")
-    .option("--tlscacert <file>", "Trust skepd's certificate if signed by this CA")
-    .option("--tlscert <file>", "TLS certificate file")
-    .option("--tlskey <file>", "TLS key file")
-    .enablePositionalOptions()
-    .exitOverride()
-    .showHelpAfterError("(see --help)")
-    .addHelpText(
-      "after",
-      "\nExit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 not found, 4 unreachable," +
-        "\n5 accepted but not converged, 130 interrupted. With --exit-code, 2 is: would change.",
-    );
-  const shared = context(() => program.opts<GlobalOptions>());
-  for (const [heading, registers] of Object.entries(COMMANDS)) {
-    program.commandsGroup(heading);
-    for (const register of registers) register(program, shared);
-  }
-  return program.helpCommand(true);
-}
+import { type GlobalOptions, programFor } from "./program.ts";
 
 /**
  * Flags go first, then the environment, then this machine's skepd. Where there is none, skep goes

@@ -46,7 +46,7 @@ const PREFIX = "SKEPD_";
 /** dockerd's, for an address without a port. */
 const API_PORTS = { plain: 2375, tls: 2376 };
 
-function environmentName(option: OptionSchema): string {
+export function environmentName(option: OptionSchema): string {
   return `${PREFIX}${option.name.toUpperCase().replaceAll("-", "_")}`;
 }
 

@@ -46,6 +46,6 @@ export function registerLocal(program: Command, context: CliContext): void {
     .action((options: { folder: string }) => down(context, options.folder));
 }
 
-function defaultFolder(): string {
+export function defaultFolder(): string {
   return join(tmpdir(), `skep-local-${process.getuid?.() ?? 0}`);
 }

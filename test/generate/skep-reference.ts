@@ -1,0 +1,105 @@
+import type { Argument, Command, Option } from "commander";
+import type { CliContext } from "../../cli/context.ts";
+import { EXIT } from "../../cli/exit.ts";
+import { defaultFolder } from "../../cli/local/command.ts";
+import { programFor } from "../../cli/program.ts";
+import { code, prose, table } from "./markdown.ts";
+
+const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
+  ok: "The command succeeded.",
+  failed: "The request was refused, or failed.",
+  usage: "The command line is wrong, and nothing was sent.",
+  wouldChange: "`plan` and `diff` with `--exit-code`: something would change.",
+  notFound: "The object does not exist.",
+  unavailable: "No skepd, manager or quorum is reachable. A retry may help.",
+  notConverged: "The change was accepted, but the service did not converge.",
+  interrupted: "The command was interrupted.",
+};
+
+function noAction(): never {
+  throw new Error("the reference only reads the commands' declarations");
+}
+
+const CONTEXT: CliContext = {
+  api: noAction,
+  dockerFlags: noAction,
+  write: noAction,
+  raw: noAction,
+  note: noAction,
+  interactive: false,
+  signal: new AbortController().signal,
+  finishFirst: noAction,
+  now: noAction,
+};
+
+/** Writes the manual's page of skep's commands. */
+export function renderSkepReference(): string {
+  const program = programFor(() => CONTEXT);
+  const overview = program.commands.map((command) => [
+    `[${code(command.name())}](#skep-${command.name()})`,
+    prose(command.summary() || command.description()),
+  ]);
+  const exits = Object.entries(EXIT).map(([name, status]) => [
+    String(status),
+    EXIT_MEANINGS[name as keyof typeof EXIT],
+  ]);
+  return `# skep's commands
+
+<!-- \`npm run generate\` writes this page from the commands of cli/program.ts. Do not edit it. -->
+
+\`skep\` is a client of skepd's Docker API. \`skep COMMAND --help\` prints a command's part of this page.
+
+${table(["command", "purpose"], overview)}
+
+## Global options
+
+These options come before the command. Without them and their variables, \`skep\` talks to this machine's skepd, or else to
+docker's current context. An address is \`unix://PATH\`, [\`tcp://HOST:PORT\` or \`ssh://USER@HOST\`](../remote-api.md).
+
+${parametersOf(program)}
+
+## Exit codes
+
+${table(["code", "meaning"], exits)}
+
+${program.commands.flatMap((command) => sectionsOf(command, ["skep"])).join("\n\n")}
+`;
+}
+
+/** Returns the paragraphs for a command and for all commands below it. */
+function sectionsOf(command: Command, parents: readonly string[]): readonly string[] {
+  const words = [...parents, command.name()];
+  const aliases = command.aliases().map((alias) => ` Alias: ${code(alias)}.`);
+  const usage = `\`\`\`\n${words.join(" ")} ${command.usage()}\n\`\`\``;
+  return [
+    `${"#".repeat(words.length)} ${words.join(" ")}`,
+    `${prose(command.description()).replace(/\.?$/, ".")}${aliases.join("")}`,
+    command.registeredArguments.length === 0 ? "" : usage,
+    parametersOf(command),
+    ...command.commands.flatMap((below) => sectionsOf(below, words)),
+  ].filter((paragraph) => paragraph !== "");
+}
+
+/** Returns an empty text for a command that has no option and explains no argument. */
+function parametersOf({ registeredArguments, options }: Command): string {
+  const rows = [
+    ...registeredArguments.map((argument) => [code(argument.name()), meaningOf(argument)]),
+    ...options.map((option) => [
+      code(option.flags),
+      `${meaningOf(option)}${option.mandatory ? " (required)" : ""}`,
+    ]),
+  ].filter(([, meaning]) => meaning !== "");
+  return rows.length === 0 ? "" : table(["parameter", "meaning"], rows);
+}
+
+function meaningOf({ description, argChoices, defaultValue }: Argument | Option): string {
+  // The local cluster's folder depends on the machine and the user, and the page must not.
+  const usual = defaultValue === defaultFolder() ? "$TMPDIR/skep-local-UID" : defaultValue;
+  return [
+    prose(description),
+    argChoices === undefined ? "" : argChoices.map(code).join(" or "),
+    usual === undefined ? "" : `(default ${code(String(usual))})`,
+  ]
+    .filter((part) => part !== "")
+    .join(" ");
+}
