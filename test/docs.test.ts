@@ -39,8 +39,10 @@ test("links lead to files and headings that exist", () => {
   expect(dead).toEqual([]);
 });
 
-test("docs/operations.md lists every label of a service, with values that are accepted", () => {
-  const rows = [...read("docs/operations.md").matchAll(/^\| `(skep\.[\w.-]+)` \| (.+?) \|/gm)];
+test("docs/reference/labels.md lists every label of a service, with values that are accepted", () => {
+  const rows = [
+    ...read("docs/reference/labels.md").matchAll(/^\| `(skep\.[\w.-]+)` \| (.+?) \|/gm),
+  ];
   const labels = rows.map(([, label = ""]) => label);
   expect(labels.sort()).toEqual(Object.keys(SERVICE_LABELS).sort());
   const refused = rows.flatMap(([, label = "", values = ""]) =>
