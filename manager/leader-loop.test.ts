@@ -1,14 +1,16 @@
 /** Tests how a term starts the leader's duties. */
+
 import { expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../shared/logger.ts";
 import { HandClock } from "../test/lib/hand-clock.ts";
+import { SERVICE_LABELS } from "./features.ts";
 import { followLeadership } from "./leader-loop.ts";
 import { LoopbackConsensus } from "./raft/host/loopback-consensus.ts";
 import { RaftStore } from "./store/store.ts";
 
 test("many listeners for the end of a leadership cause no leak warning", async () => {
   const clock = new HandClock();
-  const consensus = new LoopbackConsensus(new RaftStore({ clock }));
+  const consensus = new LoopbackConsensus(new RaftStore({ labels: SERVICE_LABELS, clock }));
   const warnings: string[] = [];
   const warned = (warning: Error): void => void warnings.push(warning.name);
   process.on("warning", warned);

@@ -1,4 +1,5 @@
 /** A follower forwards writes to the leader. */
+
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { afterEach, expect, test } from "vitest";
@@ -6,6 +7,7 @@ import { createLeaderControl } from "../manager/control/adapters/leader-control.
 import { serveControl } from "../manager/control/adapters/remote-control-server.ts";
 import { Control, type ControlPorts } from "../manager/control/control-server.ts";
 import { updateRequest } from "../manager/control/requests.ts";
+import { FEATURES } from "../manager/features.ts";
 import { gatewayForTest } from "../manager/gateway/testing/gateway.ts";
 import type { Consensus } from "../manager/raft/consensus.ts";
 import type { ClusterId, NodeId, Term } from "../shared/ids.ts";
@@ -60,6 +62,7 @@ async function startPair(through = async (port: number) => port) {
     onLeadership: () => ({ close: () => {} }),
   } as unknown as Consensus;
   const ports: ControlPorts = {
+    features: FEATURES,
     store: leader.store,
     consensus,
     leader: calls,

@@ -1,12 +1,13 @@
 /** Checks what a program can check of the documentation. */
+
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { ROUTES } from "../manager/gateway/router.ts";
+import { FEATURES } from "../manager/features.ts";
+import { routesOf } from "../manager/gateway/router.ts";
 import { LIVE_PATHS } from "../manager/live/live-server.ts";
-import { SERVICE_LABELS } from "../shared/domain/service-labels.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
@@ -39,23 +40,9 @@ test("links lead to files and headings that exist", () => {
   expect(dead).toEqual([]);
 });
 
-test("docs/reference/labels.md lists every label of a service, with values that are accepted", () => {
-  const rows = [
-    ...read("docs/reference/labels.md").matchAll(/^\| `(skep\.[\w.-]+)` \| (.+?) \|/gm),
-  ];
-  const labels = rows.map(([, label = ""]) => label);
-  expect(labels.sort()).toEqual(Object.keys(SERVICE_LABELS).sort());
-  const refused = rows.flatMap(([, label = "", values = ""]) =>
-    [...values.matchAll(/`(.+?)`/g)]
-      .filter(([, value = ""]) => SERVICE_LABELS[label]?.accepts(value) !== true)
-      .map(([, value]) => `${label}=${value}`),
-  );
-  expect(refused).toEqual([]);
-});
-
 test("docs/compatibility.md names every route of Skep's own", () => {
   const page = read("docs/compatibility.md");
-  const paths = [...ROUTES.map(({ path }) => path), ...LIVE_PATHS];
+  const paths = [...routesOf(FEATURES).map(({ path }) => path), ...LIVE_PATHS];
   const missing = paths
     .map((path) => path.replaceAll(/:(\w+)/g, "{$1}"))
     .filter((path) => path.startsWith("/skep/"))

@@ -1,6 +1,6 @@
 /** Who may write a volume: one task of a slot, services that share it, and tasks that fail over. */
 import { describe, expect, test } from "vitest";
-import { obstacleOf } from "../manager/orchestrator/rebalance-plan.ts";
+import { obstacleOf } from "../manager/rebalance/rebalance-plan.ts";
 import { policyWarnings } from "../manager/volumes/warnings.ts";
 import type { Service, Task } from "../shared/domain/objects.ts";
 import type { ServiceSpec } from "../shared/domain/spec.ts";

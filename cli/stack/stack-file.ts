@@ -2,9 +2,10 @@
  * Turns a Compose file, as `docker compose config` resolves it, into a file that `docker stack deploy`
  * takes: Compose's own format has gone on since, and Swarm lacks some of it.
  */
-import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
+
 import type { StartCondition } from "../../shared/domain/start-condition.ts";
 import { isUnknownLabel, unknownLabelWarning } from "../../shared/domain/unknown-labels.ts";
+import { LABELS } from "../../shared/gen/labels.ts";
 import { KEPT, type KeptFields, keep, type Lost } from "./kept-fields.ts";
 
 export interface StackFile {
@@ -59,10 +60,11 @@ export function toStackFile(stack: string, config: KeptFields): StackFile {
 
 /** `docker stack deploy` does not print the manager's warnings for a service that it creates. */
 export function unknownLabelWarnings(file: KeptFields): readonly string[] {
+  const known = Object.values(LABELS);
   return Object.entries(fieldsOf(file["services"])).flatMap(([name, service]) =>
     Object.keys(fieldsOf(fieldsOf(fieldsOf(service)["deploy"])["labels"]))
-      .filter(isUnknownLabel)
-      .map((label) => `${name}: ${label}: ${unknownLabelWarning(label)}`),
+      .filter((label) => isUnknownLabel(label, known))
+      .map((label) => `${name}: ${label}: ${unknownLabelWarning(label, known)}`),
   );
 }
 
@@ -125,7 +127,7 @@ function deployOf(service: KeptFields, services: KeptFields, isAwaited: boolean)
   return {
     replicas: service["scale"],
     ...deploy,
-    labels: after === "" ? labels : { [AFTER_LABEL]: after, ...labels },
+    labels: after === "" ? labels : { [LABELS.after.name]: after, ...labels },
     resources: { limits: withText(limits), reservations: withText(reservations) },
     restart_policy: deploy["restart_policy"] ?? restartOf(service["restart"], isAwaited),
   };

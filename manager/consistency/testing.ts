@@ -1,10 +1,12 @@
 /** Managers in one process that share a log, and apply it when the test lets them. */
+
 import { consistencyService } from "../../proto/gen/services.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { LogIndex, NodeId, Term } from "../../shared/ids.ts";
 import { type Logger, silentLogger } from "../../shared/logger.ts";
 import { seededRng } from "../../shared/rng.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import type { CommittedEntry, Consensus, RaftMember, RaftStatus } from "../raft/consensus.ts";
 import { WatchedConsensus } from "../raft/host/watched-consensus.ts";
 import { imageChunks, readImage } from "../store/image.ts";
@@ -31,7 +33,7 @@ export class TestManager extends WatchedConsensus implements Consensus {
     this.#group = group;
     this.raftId = raftId;
     this.nodeId = `m${raftId}` as NodeId;
-    const store = new RaftStore({ clock });
+    const store = new RaftStore({ labels: SERVICE_LABELS, clock });
     store.attach(this);
     this.store = store;
     const logger: Logger = { ...silentLogger, error: (fields) => void this.errors.push(fields) };

@@ -9,7 +9,7 @@ import type {
   Ulimit,
 } from "../../shared/domain/spec.ts";
 import { parseIp } from "../../shared/ip.ts";
-import type { FileKind } from "./file-writes.ts";
+import type { FileKind } from "../secret-rollouts/versions.ts";
 
 const AT = "TaskTemplate.ContainerSpec";
 const MS = 1_000_000;

@@ -28,7 +28,7 @@ test.each([
   const text = JSON.stringify(document);
   expect(text.length).toBeGreaterThan(800_000);
   const [parse, stringify] = [vi.spyOn(JSON, "parse"), vi.spyOn(JSON, "stringify")];
-  await control.createHere(
+  await control.writes.create(
     { kind, specJson: encoder.encode(text), registryAuth: NO_BYTES },
     signal,
   );
@@ -46,7 +46,7 @@ test.each([
   const { control } = await gatewayForTest();
   const parse = vi.spyOn(JSON, "parse");
   const request = { kind, specJson: new Uint8Array(most + 1), registryAuth: NO_BYTES };
-  await expect(control.createHere(request, signal)).rejects.toMatchObject({
+  await expect(control.writes.create(request, signal)).rejects.toMatchObject({
     code: "INVALID_ARGUMENT",
     message: `body: ${most + 1} bytes: expected at most ${most}`,
   });
@@ -58,7 +58,7 @@ test("refuses a spec with more than 1,000 template actions", async () => {
   const create = (actions: number): Promise<unknown> => {
     const Env = [`A=${"{{.Node.ID}}".repeat(actions)}`];
     const specJson = encoder.encode(JSON.stringify({ ...service({ Env }), Name: `s${actions}` }));
-    return control.createHere({ kind: "service", specJson, registryAuth: NO_BYTES }, signal);
+    return control.writes.create({ kind: "service", specJson, registryAuth: NO_BYTES }, signal);
   };
   await create(1_000);
   await expect(create(1_001)).rejects.toThrow("1001 template actions: expected at most 1000");

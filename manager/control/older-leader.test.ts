@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { node, service } from "../../test/lib/objects.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { State } from "../store/state.ts";
 import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
 
@@ -22,7 +23,7 @@ function ledBy(skepVersion: string): State {
 function forward(state: State, document: object, id?: string): () => void {
   const specJson = new TextEncoder().encode(JSON.stringify(document));
   const request = { kind: "service", specJson, ...(id !== undefined && { id }) };
-  return () => checkLeaderKnows(state, LEADER, "b" as NodeId, request);
+  return () => checkLeaderKnows(state, LEADER, "b" as NodeId, request, SERVICE_LABELS);
 }
 
 test("a label that the leader does not know is not forwarded, however the spec is spelt", () => {

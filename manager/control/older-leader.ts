@@ -6,12 +6,13 @@
 import { conform, parseJson } from "../../shared/document.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/feature-level.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
-import { newFeature } from "../store/features.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
+import { featuresByTable, newFeature } from "../store/new-feature.ts";
 import { KINDS, TABLE_NAMES } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 
@@ -37,13 +38,19 @@ export function checkLeaderKnows(
   leaderId: NodeId,
   self: NodeId | undefined,
   { kind, id = "", specJson }: Forwarded,
+  labels: readonly Label[],
 ): void {
   const leader = olderLeader(tx, leaderId);
   const table = TABLE_NAMES.find((name) => name === kind);
   const shape = table && KINDS[table].spec;
   if (leader === undefined || table === undefined || !shape || specJson === undefined) return;
   const spec = conform(parseJson(specJson), shape, "");
-  const feature = newFeature(table, tx.get(table, id), { spec }, levelOf(leader));
+  const feature = newFeature(
+    featuresByTable(labels)[table],
+    tx.get(table, id),
+    { spec },
+    levelOf(leader),
+  );
   if (feature !== undefined) checkManagersKnow(tx, feature, self);
 }
 

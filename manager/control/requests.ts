@@ -32,7 +32,15 @@ export type LiveUsageRequest = DecodedRequest<skep.v1.LiveUsageQuery.$Properties
 
 export type ServiceActionRequest = DecodedRequest<skep.v1.ServiceActionRequest.$Properties>;
 
+export type ClusterActionRequest = DecodedRequest<skep.v1.ClusterActionRequest.$Properties>;
+
 export type ReachTaskRequest = DecodedRequest<skep.v1.ReachTaskRequest.$Properties>;
+
+export type CreateResult = DecodedRequest<skep.v1.CreateResponse.$Properties>;
+
+export type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
+
+export type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
 

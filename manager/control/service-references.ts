@@ -11,9 +11,9 @@ import {
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { isPredefined, publishesIngress } from "../allocator/needs.ts";
+import type { FileKind } from "../secret-rollouts/versions.ts";
 import type { ReadTx } from "../store/types.ts";
 import { type FileReference, idAndName } from "./container-rules.ts";
-import type { FileKind } from "./file-writes.ts";
 
 export function checkReferences(tx: ReadTx, spec: ServiceSpec): void {
   const container = spec.TaskTemplate?.ContainerSpec;

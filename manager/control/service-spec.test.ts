@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { ClusterError } from "../../shared/errors.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { parseServiceSpec } from "./service-spec.ts";
+
+const parse = (document: unknown, stored?: object) =>
+  parseServiceSpec(document, SERVICE_LABELS, stored);
 
 const CONTAINER = { Image: "nginx:1.27" };
 
@@ -28,7 +32,7 @@ function gpu(Value: string): object {
 
 function refusal(document: unknown): string {
   try {
-    parseServiceSpec(document);
+    parse(document);
   } catch (error) {
     if (error instanceof ClusterError) return `${error.code} ${error.message}`;
     throw error;
@@ -215,14 +219,14 @@ describe("accepted service specs", () => {
 
   it("keeps the largest 64-bit numbers readable for Go clients", () => {
     const longest = JSON.parse('{"StopGracePeriod":9223372036854775807}');
-    const kept = JSON.stringify(parseServiceSpec(withContainer(longest)));
+    const kept = JSON.stringify(parse(withContainer(longest)));
     const [, digits = ""] = /"StopGracePeriod":(\d+)/.exec(kept) ?? [];
     expect(BigInt(digits)).toBeLessThan(2n ** 63n);
     expect(BigInt(digits)).toBeGreaterThan(2n ** 63n - 2048n);
   });
 
   it("accepts field names in any case, empty strings and nulls, like Go", () => {
-    const spec = parseServiceSpec({
+    const spec = parse({
       name: "web",
       tasktemplate: { containerspec: { image: "nginx", env: null } },
       EndpointSpec: { Mode: "" },
@@ -247,7 +251,7 @@ describe("swap", () => {
   ])("refuses %j, unless the service has it already", (Resources, message) => {
     const spec = withTask({ Resources });
     expect(refusal(spec)).toContain(message);
-    expect(parseServiceSpec(spec, spec)).toEqual(spec);
+    expect(parse(spec, spec)).toEqual(spec);
   });
 });
 

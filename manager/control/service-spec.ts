@@ -2,9 +2,11 @@
  * Validates a ServiceSpec without the cluster's state. Keeps Swarm's messages, because clients
  * match on them.
  */
+
 import { checkLabels, conform, refuse, show } from "../../shared/document.ts";
 import { parseConstraints } from "../../shared/domain/constraint.ts";
 import { countActions, expandSpec } from "../../shared/domain/expand-spec.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -36,11 +38,15 @@ const ALIAS = /^[a-zA-Z0-9_](?:[a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$/;
  * @param stored the spec that an update replaces. A rule that is newer than a release accepts what
  * it has already, or a service of that release could not be changed any more.
  */
-export function parseServiceSpec(document: unknown, stored: ServiceSpec = {}): ServiceSpec {
+export function parseServiceSpec(
+  document: unknown,
+  labels: readonly Label[],
+  stored: ServiceSpec = {},
+): ServiceSpec {
   const spec = conform(document, SERVICE_SPEC, "");
   checkDnsName(spec.Name);
   checkLabels(spec.Labels, "Labels");
-  checkServiceLabels(spec, stored);
+  checkServiceLabels(spec, labels, stored);
   checkTask(spec.TaskTemplate);
   checkSwap(spec.TaskTemplate?.Resources ?? {}, stored.TaskTemplate?.Resources ?? {});
   checkMode(spec);

@@ -1,12 +1,13 @@
 /** Creates, updates, rolls back and removes services. */
+
 import type { Instant } from "../../shared/clock.ts";
-import { refuse, show } from "../../shared/document.ts";
+import { refuse } from "../../shared/document.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { AFTER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
-import { isSame } from "../is-same.ts";
+import type { ManagerFeature, ServiceWrite } from "../feature.ts";
+import { keepRevision } from "../orchestrator/history.ts";
 import {
   changedService,
   newService,
@@ -14,18 +15,20 @@ import {
   type ServiceWithRevision,
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
-import { hasSameTimes } from "../orchestrator/schedule.ts";
-import { dependenciesOf, findCircle, reasonToWait } from "../orchestrator/start-order.ts";
+import { keepVersions } from "../secret-rollouts/versions.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
-import { keepVersions } from "./file-writes.ts";
 import { find } from "./find.ts";
 import type { UpdateRequest } from "./requests.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 
-/** Characters. */
-const MAX_CLIENT = 100;
+const MAX_CLIENT_CHARACTERS = 100;
+
+export interface WriteContext {
+  readonly now: Instant;
+  readonly features: readonly ManagerFeature[];
+}
 
 /** @returns warnings for the client */
 export function createService(
@@ -33,17 +36,14 @@ export function createService(
   id: ServiceId,
   given: ServiceSpec,
   auth: Uint8Array,
-  now: Instant,
+  { now, features }: WriteContext,
 ): readonly string[] {
   checkNameIsFree(tx, given.Name ?? "");
   const spec = resolveNetworks(tx, given);
-  const warnings = checkService(tx, spec, undefined);
-  checkStartOrder(tx, spec);
+  const warnings = checkService(tx, spec, undefined, features);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
-  checkNextRun(write.service, {});
-  const waitsFor = reasonToWait(tx, spec);
-  const held = waitsFor === undefined ? {} : { waitsFor };
-  tx.create("service", { ...write.service, ...held, specSince: tx.index });
+  const asked = { service: write.service, stored: undefined, isRollback: false };
+  tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, write.revision);
   return warnings;
 }
@@ -53,7 +53,7 @@ export function updateService(
   tx: WriteTx,
   request: UpdateRequest,
   spec: ServiceSpec,
-  now: Instant,
+  { now, features }: WriteContext,
 ): readonly string[] {
   const service = find(tx, "service", request.id as ServiceId);
   const auth = authOf(service, request);
@@ -73,17 +73,22 @@ export function updateService(
     refuse("", "service mode change is not allowed", "UNIMPLEMENTED");
   }
   const wanted = resolveNetworks(tx, asked);
-  const warnings = checkService(tx, wanted, service);
-  // A service that has started waits for no other, so the order that it keeps blocks nothing.
-  const keepsOrder = rollback || isSame(dependenciesOf(wanted), dependenciesOf(service.spec));
-  if (!keepsOrder || service.waitsFor !== undefined) checkStartOrder(tx, wanted);
+  const warnings = checkService(tx, wanted, service, features);
   const write = rollback
     ? rolledBackService(service, auth, now)
     : changedService(service, wanted, auth, now);
-  if (!rollback) checkNextRun(write.service, service.spec);
-  tx.update("service", { ...write.service, ...decidedOn(tx, service, request.versionIndex) });
+  const change = { service: write.service, stored: service, isRollback: rollback };
+  const next = admitted(tx, change, features);
+  tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
   return warnings;
+}
+
+/** Each feature gets the service as the features before it have left it. */
+function admitted(tx: ReadTx, write: ServiceWrite, features: readonly ManagerFeature[]): Service {
+  let { service } = write;
+  for (const { admit } of features) service = admit?.(tx, { ...write, service }) ?? service;
+  return service;
 }
 
 export function removeService(tx: WriteTx, id: ServiceId): void {
@@ -91,7 +96,7 @@ export function removeService(tx: WriteTx, id: ServiceId): void {
   tx.remove("service", id);
 }
 
-/** A client that read the spec before is out of sequence then. */
+/** After this write, a client that read the older spec gets `update out of sequence`. */
 export function writeSpec(
   tx: WriteTx,
   { service, revision }: ServiceWithRevision,
@@ -102,29 +107,9 @@ export function writeSpec(
 }
 
 function askedBy(revision: SpecRevision, client: string): SpecRevision {
-  return client === "" ? revision : { ...revision, client: plainLine(client, MAX_CLIENT) };
-}
-
-export function keepRevision(tx: WriteTx, revision: SpecRevision): void {
-  if (tx.get("specRevision", revision.id) === undefined) {
-    tx.create("specRevision", revision);
-  }
-}
-
-/** A job that has had its last run can still be changed. */
-function checkNextRun({ spec, schedule }: Service, before: ServiceSpec): void {
-  if (schedule === undefined || schedule.nextMs !== undefined) return;
-  if (hasSameTimes(spec, before)) return;
-  refuse(
-    'Labels["skep.cron"]',
-    `${show(spec.Labels?.["skep.cron"])}: expected a run in the future`,
-  );
-}
-
-function checkStartOrder(tx: ReadTx, spec: ServiceSpec): void {
-  const circle = findCircle(tx, spec);
-  if (circle === undefined) return;
-  refuse(`Labels["${AFTER_LABEL}"]`, `these services would wait for each other: ${circle}`);
+  return client === ""
+    ? revision
+    : { ...revision, client: plainLine(client, MAX_CLIENT_CHARACTERS) };
 }
 
 function authOf(service: Service, request: UpdateRequest): Uint8Array | undefined {

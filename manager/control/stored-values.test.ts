@@ -2,9 +2,9 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { SERVICE_LABELS } from "../../shared/domain/service-labels.ts";
 import type { ContainerSpec, Labels, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, ServiceId } from "../../shared/ids.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import {
   CLUSTER_ID,
   type GatewayForTest,
@@ -50,22 +50,24 @@ const stored = (): Service | undefined => gateway.store.view((tx) => tx.get("ser
 
 async function create(spec: ServiceSpec): Promise<readonly string[]> {
   const request = { kind: "service", specJson: jsonBytes(spec), registryAuth: NO_BYTES } as const;
-  return (await gateway.control.createHere(request, signal)).warnings;
+  return (await gateway.control.writes.create(request, signal)).warnings;
 }
 
 async function update(spec: object, more: Partial<UpdateRequest> = {}): Promise<readonly string[]> {
   const versionIndex = stored()?.meta.versionIndex ?? 0;
   const request = { kind: "service", id: ID, versionIndex, specJson: jsonBytes(spec) } as const;
-  return (await gateway.control.updateHere(updateRequest({ ...request, ...more }), signal))
+  return (await gateway.control.writes.update(updateRequest({ ...request, ...more }), signal))
     .warnings;
 }
 
 async function act(action: string, given: object = {}): Promise<void> {
   const request = { serviceId: ID, action, argumentsJson: jsonBytes(given), client: "" };
-  await gateway.control.actOnServiceHere(request, signal);
+  await gateway.control.writes.actOnService(request, signal);
 }
 
-const oldLabels = Object.keys(SERVICE_LABELS).filter((label) => !/lb|ingress|publish/.test(label));
+const oldLabels = SERVICE_LABELS.map(({ name }) => name).filter(
+  (label) => !/lb|ingress|publish/.test(label),
+);
 const STORED: readonly (readonly [string, ServiceSpec])[] = [
   ...oldLabels.flatMap((label) => [
     [`${label}=junk`, specOf({ [label]: "junk" })] as const,

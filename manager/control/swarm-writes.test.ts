@@ -1,4 +1,5 @@
 /** Tests which changes of the swarm start a root rotation. */
+
 import { X509Certificate } from "node:crypto";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { Cluster, RootCa } from "../../shared/domain/objects.ts";
@@ -10,6 +11,7 @@ import { seededRng } from "../../shared/rng.ts";
 import { newRootFacts } from "../ca/bootstrap.ts";
 import { prepareRotation } from "../ca/next-root.ts";
 import { bareCluster } from "../ca/testing.ts";
+import { FEATURES } from "../features.ts";
 import { storeForTest } from "../store/testing.ts";
 import { Control, type ControlPorts } from "./control-server.ts";
 import { updateRequest } from "./requests.ts";
@@ -37,6 +39,7 @@ interface Swarm {
 async function swarm(prepare: ControlPorts["prepareRotation"] = prepared): Promise<Swarm> {
   const { store, consensus } = storeForTest();
   const control = new Control({
+    features: FEATURES,
     store,
     consensus,
     leader: { call: unexpected },

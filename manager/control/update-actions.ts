@@ -1,8 +1,9 @@
 /** `skep update`: promotes, pauses, resumes and aborts a service's update; and goes back further. */
-import type { Instant } from "../../shared/clock.ts";
+
 import { refuse } from "../../shared/document.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { specRevisionId } from "../../shared/ids.ts";
+import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
@@ -11,12 +12,12 @@ import type { WriteTx } from "../store/types.ts";
 import { checkService } from "./service-checks.ts";
 import { writeSpec } from "./service-writes.ts";
 
-export function promoteUpdate(tx: WriteTx, service: Service, now: Instant): void {
+export function promoteUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
   if (!isHeldBack(service)) refuseState(service, "an update with a canary");
   tx.update("service", promoted(service, now));
 }
 
-export function pauseUpdate(tx: WriteTx, service: Service, now: Instant): void {
+export function pauseUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
   const state = stateOf(service);
   const message = `paused by a user. Go on: skep update resume ${service.spec.Name}`;
   if (state === "rollback_started") {
@@ -29,7 +30,7 @@ export function pauseUpdate(tx: WriteTx, service: Service, now: Instant): void {
   tx.update("service", isWaiting ? { ...paused, canary: { phase: "replacing" } } : paused);
 }
 
-export function resumeUpdate(tx: WriteTx, service: Service, now: Instant): void {
+export function resumeUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
   const state = stateOf(service);
   if (service.canary?.phase === "waiting") {
     refuseState(service, "an update that was paused: its canary waits for promote or abort");
@@ -43,13 +44,8 @@ export function resumeUpdate(tx: WriteTx, service: Service, now: Instant): void 
   tx.update("service", withStatus(rest, next, "resumed by a user", now));
 }
 
-export function abortUpdate(
-  tx: WriteTx,
-  service: Service,
-  now: Instant,
-  _: object,
-  client: string,
-): void {
+export function abortUpdate(tx: WriteTx, service: Service, context: ActionContext): void {
+  const { now, client, features } = context;
   const state = stateOf(service);
   const isUnderWay = state === "updating" || state === "paused";
   if (!isUnderWay || service.previousSpec === undefined)
@@ -59,10 +55,10 @@ export function abortUpdate(
   // After a scaling or new secrets, the previous spec is one of this update too.
   const isOther = before !== specVersion && before !== previousSpecVersion;
   if (isOther && tx.get("specRevision", specRevisionId(id, before)) !== undefined) {
-    returnToVersion(tx, service, now, { To: before }, client);
+    returnToVersion(tx, service, context, { To: before });
     return;
   }
-  checkService(tx, service.previousSpec, service);
+  checkService(tx, service.previousSpec, service, features);
   writeSpec(tx, rolledBackService(service, service.previousRegistryAuth, now), client);
 }
 
@@ -70,9 +66,8 @@ export function abortUpdate(
 export function returnToVersion(
   tx: WriteTx,
   service: Service,
-  now: Instant,
+  { now, client, features }: ActionContext,
   { To: version }: { readonly To?: number },
-  client: string,
 ): void {
   const known = historyOf(service).flatMap(
     (one) => tx.get("specRevision", specRevisionId(service.id, one)) ?? [],
@@ -85,7 +80,7 @@ export function returnToVersion(
     refuse("To", `${version ?? "nothing"}: ${expected}`);
   }
   const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
-  checkService(tx, spec, service);
+  checkService(tx, spec, service, features);
   const message = `manually requested rollback to version ${version}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);

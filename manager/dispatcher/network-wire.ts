@@ -12,10 +12,10 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { NETWORK_LABELS } from "../../shared/domain/service-labels.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NetworkId, TaskId } from "../../shared/ids.ts";
+import { NETWORK_LABELS } from "../../shared/network/labels.ts";
 import { isWithin } from "../../shared/network/segments.ts";
 import { networksOf, overlaysOf } from "../allocator/needs.ts";
 
@@ -92,7 +92,7 @@ export function networksOfService(
 export function serviceRow(service: Service, networkIds: readonly NetworkId[]): ServiceRow {
   const { spec, endpoint } = service;
   const labels = Object.entries(spec.Labels ?? {}).filter(([key]) =>
-    Object.hasOwn(NETWORK_LABELS, key),
+    NETWORK_LABELS.some(({ name }) => name === key),
   );
   return {
     id: service.id,

@@ -1,7 +1,6 @@
 /** /secrets and /configs. */
 import type { Config, Secret } from "../../shared/domain/objects.ts";
 import { filtersOf, versionOf } from "../../shared/node/docker-query.ts";
-import { renderMeta } from "../api/json.ts";
 import { lookUp } from "../api/lookup.ts";
 import {
   type ApiRequest,
@@ -13,8 +12,8 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import { dataVersionOf, type FileKind, versionsOf } from "../control/file-writes.ts";
 import { NO_BYTES, updateRequest } from "../control/requests.ts";
+import type { FileKind } from "../secret-rollouts/versions.ts";
 import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
 import type { GatewayPorts } from "./ports.ts";
 import { renderConfig, renderSecret } from "./render-file.ts";
@@ -54,22 +53,6 @@ const inspectSecret: Handler = (request, ports) =>
 
 const inspectConfig: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => json(renderConfig(lookUp(tx, "config", idOf(request)))));
-
-/** Lists the versions of a file, newest first, and the services that use each. */
-function history(kind: FileKind): Handler {
-  return (request, ports) =>
-    read(ports, request.signal, (tx) => {
-      const { spec } = lookUp<FileKind>(tx, kind, idOf(request));
-      const versions = versionsOf(tx, kind, spec.Name ?? "").map((version) => ({
-        ID: version.id,
-        Version: dataVersionOf(version),
-        CreatedAt: renderMeta(version.meta).CreatedAt,
-        Newest: isNewest(version),
-        Services: tx.by("service", kind, version.id).map((service) => service.spec.Name),
-      }));
-      return json(versions);
-    });
-}
 
 function create(kind: FileKind): Handler {
   return async (request, ports) => {
@@ -120,13 +103,6 @@ export const FILE_ROUTES: readonly Route[] = [
     plan: true,
     about: "Takes Docker's update, which may have new `Data` here (`skep secret set`).",
   },
-  {
-    method: "GET",
-    path: "/skep/v1/secrets/:id/history",
-    handler: history("secret"),
-    plan: true,
-    about: "Lists the versions of a secret (`skep secret history`).",
-  },
   { method: "GET", path: "/configs", handler: listConfigs, plan: true },
   { method: "GET", path: "/configs/:id", handler: inspectConfig, plan: true },
   { method: "POST", path: "/configs/create", handler: create("config"), plan: true },
@@ -138,12 +114,5 @@ export const FILE_ROUTES: readonly Route[] = [
     handler: update("config", WITH_DATA),
     plan: true,
     about: "Takes Docker's update, which may have new `Data` here (`skep config set`).",
-  },
-  {
-    method: "GET",
-    path: "/skep/v1/configs/:id/history",
-    handler: history("config"),
-    plan: true,
-    about: "Lists the versions of a config (`skep config history`).",
   },
 ];

@@ -1,6 +1,7 @@
 /**
  * Sends hostile requests to every route. Each gets an answer, and a refused one changes nothing.
  */
+
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Method } from "../../proto/method.ts";
@@ -8,7 +9,8 @@ import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { serveControl } from "../control/adapters/remote-control-server.ts";
-import { ROUTES } from "./router.ts";
+import { FEATURES } from "../features.ts";
+import { routesOf } from "./router.ts";
 import { type GatewayForTest, gatewayForTest } from "./testing/gateway.ts";
 import { listen, type TestClient } from "./testing/http-client.ts";
 
@@ -76,7 +78,7 @@ const id = fc.oneof(words, fc.string({ minLength: 1 }), fc.constant("a".repeat(6
 const prefix = fc.constantFrom("", "/v1.24", "/v1.40", "/v1.50", "/v1.51", "/v1", "/v0.0");
 
 const request = fc.record({
-  route: fc.constantFrom(...ROUTES),
+  route: fc.constantFrom(...routesOf(FEATURES)),
   prefix,
   id,
   query,

@@ -1,10 +1,12 @@
 /** What the gateway needs from the rest of the manager. */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { ApiAnswer } from "../api/route.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
 import type { Control } from "../control/control-server.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
+import type { ManagerFeature } from "../feature.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { EventTable, Store } from "../store/types.ts";
@@ -80,6 +82,7 @@ export interface Plans {
 export interface GatewayPorts extends MemoryOption {
   readonly store: Store;
   readonly consensus: Consensus;
+  readonly features: readonly ManagerFeature[];
   readonly control: Control;
   readonly logs: LogReader;
   readonly events: EventSource;

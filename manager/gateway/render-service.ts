@@ -8,8 +8,8 @@ import {
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
+import { describeSchedule } from "../cron/render-schedule.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";
-import { describeSchedule } from "./render-schedule.ts";
 
 export interface ServiceStatus {
   readonly RunningTasks: number;

@@ -1,38 +1,38 @@
 /** Finds the handler of a request, whatever connection the request came over. */
+
 import findMyWay, { type HTTPMethod } from "find-my-way";
 import { MAX_API_VERSION, requireSupported, splitTarget } from "../../shared/docker-api.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { ApiAnswer, ApiRequest, Handler, Route } from "../api/route.ts";
+import type { ManagerFeature } from "../feature.ts";
 import { FILE_ROUTES } from "./file-routes.ts";
 import { NETWORK_ROUTES } from "./network-routes.ts";
 import { OPERATIONS_ROUTES } from "./operations-routes.ts";
 import { PLAN_ROUTES } from "./plan-routes.ts";
 import type { GatewayPorts } from "./ports.ts";
-import { REBALANCE_ROUTES } from "./rebalance-routes.ts";
-import { SCHEDULE_ROUTES } from "./schedule-routes.ts";
 import { SERVICE_ROUTES } from "./service-routes.ts";
 import { STREAM_ROUTES } from "./stream-routes.ts";
 import { SWARM_ROUTES } from "./swarm-routes.ts";
 import { SYSTEM_ROUTES } from "./system-routes.ts";
 import { TASK_LIMIT_ROUTES } from "./task-limit-routes.ts";
 import { UI_TOKEN_ROUTES } from "./ui-token-routes.ts";
-import { VOLUME_ROUTES } from "./volume-routes.ts";
 
-export const ROUTES: readonly Route[] = [
+const CORE_ROUTES: readonly Route[] = [
   ...SWARM_ROUTES,
   ...SERVICE_ROUTES,
-  ...SCHEDULE_ROUTES,
   ...STREAM_ROUTES,
   ...FILE_ROUTES,
   ...NETWORK_ROUTES,
   ...SYSTEM_ROUTES,
   ...OPERATIONS_ROUTES,
   ...PLAN_ROUTES,
-  ...REBALANCE_ROUTES,
   ...TASK_LIMIT_ROUTES,
   ...UI_TOKEN_ROUTES,
-  ...VOLUME_ROUTES,
 ];
+
+export function routesOf(features: readonly ManagerFeature[]): readonly Route[] {
+  return [...CORE_ROUTES, ...features.flatMap(({ routes = [] }) => routes)];
+}
 
 type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promise<ApiAnswer>;
 
@@ -40,7 +40,7 @@ type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promis
 export function createRouter(ports: GatewayPorts): (method: string, url: string) => Answerer {
   const router = findMyWay({ ignoreTrailingSlash: true, maxParamLength: 512 });
   const handlers = new Map<unknown, Handler>();
-  for (const route of ROUTES) {
+  for (const route of routesOf(ports.features)) {
     // find-my-way needs a distinct function per route.
     const mark = (): void => {};
     handlers.set(mark, route.handler);

@@ -2,7 +2,9 @@
  * Feeds the live thread from the manager's main thread: each Raft entry becomes a small patch, and
  * some patches together a message.
  */
+
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
 import { asClusterError, ClusterError, messageOf } from "../../shared/errors.ts";
 import type { LiveChanges } from "../../shared/live/protocol.ts";
 import type { Logger } from "../../shared/logger.ts";
@@ -25,6 +27,8 @@ import type { Election } from "./timeline-events.ts";
 
 export interface LiveFeedOptions extends LiveThreadOptions {
   readonly store: Pick<Store, "view" | "watch" | "freeze">;
+  /** The page marks those of these labels whose value is invalid. */
+  readonly labels: readonly Label[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -126,7 +130,7 @@ export class LiveFeed {
   /** An error here would end every manager. */
   #project(changes: readonly Change[]): LiveChanges {
     try {
-      return projectChanges(changes);
+      return projectChanges(changes, this.#options.labels);
     } catch (error) {
       const [first] = changes;
       if (first === undefined || changes.length > 1) {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { silentLogger } from "../../shared/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { service } from "../../test/lib/objects.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { storeForTest } from "../store/testing.ts";
 import type { Change, ChangeBatch } from "../store/types.ts";
 import { LiveFeed } from "./live-feed-driver.ts";
@@ -12,6 +13,7 @@ test("logs a change that it can't show, and does not stop the manager", () => {
   const logged: object[] = [];
   let tell = (_batch: ChangeBatch): void => {};
   new LiveFeed({
+    labels: SERVICE_LABELS,
     store: {
       view: (read) => store.view(read),
       freeze: () => store.freeze(),

@@ -10,6 +10,7 @@ import { applyChanges, emptyMaps, liveState } from "../../shared/live/live-table
 import type { LiveState } from "../../shared/live/protocol.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { storeForTest } from "../store/testing.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { LiveBatch } from "./feed-messages.ts";
@@ -114,7 +115,7 @@ test("the state with all patches is the state projected from scratch", async () 
       const maps = emptyMaps();
       store.watch(
         () => undefined,
-        ({ changes }) => applyChanges(maps, projectChanges(changes)),
+        ({ changes }) => applyChanges(maps, projectChanges(changes, SERVICE_LABELS)),
       );
       for (const [at, steps] of all.entries()) {
         await store.update((tx) => {

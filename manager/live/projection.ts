@@ -3,10 +3,10 @@
  * commands, no environment variables, no secrets.
  */
 
-import { labelProblem } from "../../shared/domain/label-values.ts";
+import { labelProblems } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { portTexts } from "../../shared/domain/port-ranges.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { type Label, STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
   LiveChanges,
@@ -47,12 +47,12 @@ function engineOf(description: Node["description"]): string {
   return description.runtime === "process" ? "processes" : "fake";
 }
 
-export function liveService(service: Service): LiveService {
+function liveService(service: Service, known: readonly Label[]): LiveService {
   const { id, meta, spec, specVersion, waitsFor, schedule } = service;
   const labels = spec.Labels ?? NO_LABELS;
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);
-  const invalidLabels = Object.keys(labels).filter((label) => labelProblem(spec, label));
+  const invalidLabels = [...labelProblems(spec, known).keys()];
   return {
     ...{ id, labels },
     name: spec.Name ?? id,
@@ -137,7 +137,7 @@ export function* allCreated(tx: FrozenTx): Generator<Change> {
   }
 }
 
-export function projectChanges(changes: readonly Change[]): LiveChanges {
+export function projectChanges(changes: readonly Change[], labels: readonly Label[]): LiveChanges {
   const set: { -readonly [T in keyof LiveTables]?: Patch<LiveTables[T]>[] } = {};
   const removed: { -readonly [T in keyof LiveTables]?: string[] } = {};
   for (const change of changes) {
@@ -147,7 +147,7 @@ export function projectChanges(changes: readonly Change[]): LiveChanges {
       removed[table] ??= [];
       removed[table].push(change.before.id);
     } else {
-      const patch = patchOf(change);
+      const patch = patchOf(change, labels);
       if (patch === undefined) continue;
       set[table] ??= [];
       (set[table] as Patch<{ id: string }>[]).push(patch);
@@ -164,7 +164,7 @@ function tableOf(change: Change): keyof LiveTables | undefined {
   return change.table === "service" ? "services" : undefined;
 }
 
-function patchOf(change: Change): Patch<{ id: string }> | undefined {
+function patchOf(change: Change, labels: readonly Label[]): Patch<{ id: string }> | undefined {
   switch (change.table) {
     case "task":
       if (change.kind !== "update") return change.after && liveTask(change.after);
@@ -173,8 +173,8 @@ function patchOf(change: Change): Patch<{ id: string }> | undefined {
       if (change.kind !== "update") return change.after && liveNode(change.after);
       return difference(liveNode(change.before), liveNode(change.after));
     case "service":
-      if (change.kind !== "update") return change.after && liveService(change.after);
-      return difference(liveService(change.before), liveService(change.after));
+      if (change.kind !== "update") return change.after && liveService(change.after, labels);
+      return difference(liveService(change.before, labels), liveService(change.after, labels));
     default:
       return undefined;
   }

@@ -1,7 +1,9 @@
 /** Parts of a live thread without the thread, for tests and benchmarks. */
+
 import type { Clock } from "../../shared/clock.ts";
 import { applyChanges, emptyMaps, liveState } from "../../shared/live/live-tables.ts";
 import type { LiveState } from "../../shared/live/protocol.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { AesGcmCipher, KEY_BYTES } from "../raft/log/adapters/aes-gcm.ts";
 import type { Ciphers } from "../raft/log/cipher.ts";
 import type { ChangeBatch, ReadTx } from "../store/types.ts";
@@ -42,13 +44,13 @@ export function loopForTest(options: {
 }
 
 export function batchOf({ index, origin, changes }: ChangeBatch): LiveBatch {
-  return { index, atMs: origin.writtenMs, changes: projectChanges(changes) };
+  return { index, atMs: origin.writtenMs, changes: projectChanges(changes, SERVICE_LABELS) };
 }
 
 /** The state projected from scratch. */
 export function projectState(tx: ReadTx): LiveState {
   const maps = emptyMaps();
-  applyChanges(maps, projectChanges([...allCreated(tx)]));
+  applyChanges(maps, projectChanges([...allCreated(tx)], SERVICE_LABELS));
   return liveState(maps);
 }
 

@@ -1,9 +1,10 @@
 /** Plans an update's canary: which slots have it, and when the others may follow. */
-import { labelOf } from "../../shared/domain/label-values.ts";
+
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { canarySize, canaryWaitMs, isHeldBack, promoted } from "./canary.ts";
 import type { Plan } from "./context.ts";
+import { CANARY_WAIT_LABEL } from "./labels.ts";
 import { endedByItself, updateRulesOf } from "./policy.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
 
@@ -106,8 +107,9 @@ export function planWaitingCanary(
 }
 
 function messageOf({ spec }: Service, tasks: number, all: number): string {
-  const wait = labelOf(spec, "skep.update.canary.wait");
-  const alone = wait === undefined ? "" : `; it goes on by itself after ${wait} of health`;
+  const wait = spec.Labels?.[CANARY_WAIT_LABEL.name];
+  const waitsForUser = canaryWaitMs(spec) === undefined;
+  const alone = waitsForUser ? "" : `; it goes on by itself after ${wait} of health`;
   const has = tasks === 1 ? "has" : "have";
   return (
     `the canary waits: ${tasks} of ${all} tasks ${has} the new spec${alone}. ` +

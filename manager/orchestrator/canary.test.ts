@@ -3,6 +3,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
+import type { ActionContext } from "../api/action.ts";
 import {
   abortUpdate,
   pauseUpdate,
@@ -10,6 +11,7 @@ import {
   resumeUpdate,
   returnToVersion,
 } from "../control/update-actions.ts";
+import { FEATURES } from "../features.ts";
 import type { WriteTx } from "../store/types.ts";
 
 const MINUTE_MS = 60_000;
@@ -45,11 +47,12 @@ async function changeImage(model: ModelCluster, image: string, steps = 20): Prom
 
 async function act(
   model: ModelCluster,
-  action: (tx: WriteTx, service: Service, now: number, given: object, client: string) => void,
+  action: (tx: WriteTx, service: Service, context: ActionContext) => void,
 ): Promise<void> {
   await model.store.update((tx) => {
     const service = tx.get("service", "s" as ServiceId);
-    if (service !== undefined) action(tx, service, model.clock.now(), {}, "");
+    if (service !== undefined)
+      action(tx, service, { now: model.clock.now(), client: "", features: FEATURES });
   });
   await model.clock.advance(0);
 }
@@ -340,12 +343,12 @@ describe("the history", () => {
     await changeImage(model, "web:2", 80);
     await changeImage(model, "web:3", 80);
     await model.changeService("s", (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 6 } } }));
-    await act(model, (tx, service, now) => returnToVersion(tx, service, now, { To: 1 }, ""));
+    await act(model, (tx, service, context) => returnToVersion(tx, service, context, { To: 1 }));
     await model.run(150);
     expect(images(model)).toEqual({ "web:1": 6 });
     expect(model.service("s").history).toEqual([2, 4, 5]);
-    const wrong = act(model, (tx, service, now) =>
-      returnToVersion(tx, service, now, { To: 3 }, ""),
+    const wrong = act(model, (tx, service, context) =>
+      returnToVersion(tx, service, context, { To: 3 }),
     );
     await expect(wrong).rejects.toThrow("To: 3: expected 2, 4");
   });

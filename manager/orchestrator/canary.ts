@@ -2,28 +2,29 @@
  * An update with a canary (the label `skep.update.canary`) replaces a few tasks, waits for their
  * health or for a user, and replaces the others then. `Service.canary` says how far it is.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Canary, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { parseDuration } from "../../shared/duration.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isFinished } from "./history.ts";
+import { CANARY_LABEL, CANARY_WAIT_LABEL } from "./labels.ts";
 
 export function hasCanary(spec: ServiceSpec): boolean {
-  return labelOf(spec, "skep.update.canary") !== undefined;
+  return labelOf(spec, CANARY_LABEL) !== undefined;
 }
 
 /** @param slots all of the service */
 export function canarySize(spec: ServiceSpec, slots: number): number {
-  const size = labelOf(spec, "skep.update.canary") ?? "";
-  const count = size.endsWith("%") ? (Number.parseInt(size, 10) * slots) / 100 : Number(size);
+  const size = labelOf(spec, CANARY_LABEL) ?? { tasks: 0 };
+  const count = "percent" in size ? (size.percent * slots) / 100 : size.tasks;
   return Math.min(Math.ceil(count), slots);
 }
 
 /** How long the canary must be healthy; undefined to wait for a user. */
 export function canaryWaitMs(spec: ServiceSpec): number | undefined {
-  return parseDuration(labelOf(spec, "skep.update.canary.wait") ?? "");
+  return labelOf(spec, CANARY_WAIT_LABEL);
 }
 
 /** Whether only the canary's tasks may have the new spec. */

@@ -1,5 +1,6 @@
 /** The input and output of plans. */
 import type { Instant } from "../../shared/clock.ts";
+import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -15,7 +16,7 @@ import {
 } from "./failover.ts";
 import { ANY_NODE, newTask } from "./new-task.ts";
 import type { ActionGroup } from "./orchestrator-actions.ts";
-import { isPerNode, isUnreachable } from "./policy.ts";
+import { isPerNode } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 
 /** The state that a service's tasks are to reach. */

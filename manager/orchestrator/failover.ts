@@ -13,13 +13,13 @@ import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { FAILOVER_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import { parseDuration } from "../../shared/duration.ts";
+import { isScheduled } from "../cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { clusterWaits, homedVolumesOf, waitsForHome } from "../volumes/policy.ts";
-import { isJob, isPerNode, isScheduled, modeOf, replicasOf } from "./policy.ts";
+import { FAILOVER_LABEL } from "./labels.ts";
+import { isJob, isPerNode, modeOf, replicasOf } from "./policy.ts";
 
 export interface FailoverContext {
   readonly nodes: ReadonlyMap<string, Node>;
@@ -42,17 +42,17 @@ const KEEP_MS = 16_000;
 const NEW_LEADER_MS = 6_000;
 
 export function neverFailsOver(spec: ServiceSpec): boolean {
-  return spec.Labels?.[FAILOVER_LABEL] === "never";
+  return labelOf(spec, FAILOVER_LABEL) === "never";
 }
 
 /** How long the service's node may be silent before its task gets a replacement. */
 function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
   // To remove a node is the operator's word that the machine is off.
   if (node === undefined) return 0;
-  if (neverFailsOver(spec)) return NEVER;
+  const chosenMs = labelOf(spec, FAILOVER_LABEL);
+  if (chosenMs === "never") return NEVER;
   const absence = absenceOf(node);
   if (absence === "gone") return 0;
-  const chosenMs = parseDuration(labelOf(spec, FAILOVER_LABEL) ?? "");
   if (chosenMs !== undefined) return chosenMs;
   if (writesData(spec)) return PATIENT_MS;
   const isPatient = isJob(modeOf(spec)) || replicasOf(spec, 1) < 2;
@@ -115,7 +115,7 @@ function describeAbsence(
   const down = `node ${name} is down`;
   if (neverFailsOver(spec)) {
     const remedy = `if the machine is off: docker node rm ${name}`;
-    return `${down}, and with ${FAILOVER_LABEL}=never nothing replaces the task; ${remedy}`;
+    return `${down}, and with ${FAILOVER_LABEL.name}=never nothing replaces the task; ${remedy}`;
   }
   if (!isOutOfTouch(task, node)) return undefined;
   const failoverMs = failoverMsOf(spec, node);

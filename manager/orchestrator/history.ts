@@ -3,8 +3,10 @@
  * update brought to all tasks, oldest first; their specs are kept as revisions. The current version
  * is the last one, unless its update is unfinished.
  */
+
 import { cached } from "../../shared/cached.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
+import type { WriteTx } from "../store/types.ts";
 import { compareSpecs } from "./dirty.ts";
 import type { ServiceView } from "./service-view.ts";
 
@@ -63,4 +65,10 @@ export function unneededRevisions(view: ServiceView): readonly SpecRevision[] {
     bytes += sizeOf(revision);
     return bytes > MAX_BYTES;
   });
+}
+
+export function keepRevision(tx: WriteTx, revision: SpecRevision): void {
+  if (tx.get("specRevision", revision.id) === undefined) {
+    tx.create("specRevision", revision);
+  }
 }

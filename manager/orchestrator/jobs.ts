@@ -1,15 +1,16 @@
 /**
  * Plans jobs, whose tasks run until they complete. A new iteration starts with an update of the
- * service, or as its schedule says (schedule.ts).
+ * service, or as its schedule says (../cron).
  */
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { isScheduled } from "../cron/labels.ts";
+import { currentRun, scheduleOf } from "../cron/schedule.ts";
+import { isStopping, planSchedule } from "../cron/scheduled-job.ts";
 import type { Plan } from "./context.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
-import { isScheduled, restartRulesOf } from "./policy.ts";
-import { currentRun, scheduleOf } from "./schedule.ts";
-import { isStopping, planSchedule } from "./scheduled-job.ts";
+import { restartRulesOf } from "./policy.ts";
 import type { Touched } from "./service-view.ts";
 import { planSlot } from "./slot-plan.ts";
 

@@ -1,13 +1,16 @@
 /** What replaces a service's tasks, all at once: updates, canaries, rebalances, drains, failures. */
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { seededRng } from "../../shared/rng.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
+import { parseAction } from "../api/action.ts";
 import { NO_BYTES } from "../control/requests.ts";
-import { parseServiceAction } from "../control/service-actions.ts";
-import { SETTLE_MS } from "./rebalance-loop.ts";
+import { SERVICE_ACTIONS } from "../control/service-actions.ts";
+import { FEATURES } from "../features.ts";
+import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 
 const REPLICAS = 4;
 const NODES = ["n1", "n2", "n3"] as const;
@@ -119,9 +122,11 @@ function changeNode(model: ModelCluster, id: string, fate: Fate): Promise<void> 
 /** Some actions are refused, depending on the service's state. */
 async function ask(model: ModelCluster, action: string): Promise<void> {
   const request = { serviceId: "s", action, argumentsJson: NO_BYTES, client: "" };
-  const run = parseServiceAction(request);
+  const ofFeatures = FEATURES.map(({ serviceActions = {} }) => serviceActions);
+  const run = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
+  const context = { now: model.clock.now(), client: "", features: FEATURES };
   const service = model.service("s");
-  await model.store.update((tx) => run(tx, service, model.clock.now())).catch(() => {});
+  await model.store.update((tx) => run(tx, service, context)).catch(() => {});
   await model.clock.advance(0);
 }
 

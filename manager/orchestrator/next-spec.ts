@@ -9,11 +9,12 @@ import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
+import { isScheduled } from "../cron/labels.ts";
+import { scheduleOf } from "../cron/schedule.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { canaryAfter, previousAfter } from "./canary.ts";
 import { historyAfter, historyOf, withVersion } from "./history.ts";
-import { isJob, isScheduled, modeOf } from "./policy.ts";
-import { scheduleOf } from "./schedule.ts";
+import { isJob, modeOf } from "./policy.ts";
 
 export interface ServiceWithRevision {
   readonly service: Service;

@@ -1,11 +1,13 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
+
 import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
-import { compareTaskStates, isOnNode } from "../../shared/domain/task-state.ts";
-import { parseDuration } from "../../shared/duration.ts";
+import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { isScheduled } from "../cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
+import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 
 const NANOS_A_MS = 1e6;
 const DEFAULT_HISTORY_LIMIT = 5;
@@ -38,11 +40,6 @@ export function isPerNode(mode: Mode): boolean {
 
 export function isJob(mode: Mode): boolean {
   return mode === "replicated-job" || mode === "global-job";
-}
-
-/** Such a job runs as its schedule says, and not when its spec changes. */
-export function isScheduled(spec: ServiceSpec): boolean {
-  return labelOf(spec, "skep.cron") !== undefined;
 }
 
 export interface RestartRules {
@@ -116,7 +113,7 @@ export function updateRulesOf(service: Service, waitsForVolumes = false): Update
     startFirst:
       (config.Order ?? DEFAULTS.update.Order) === "start-first" &&
       !hasOneWriter(service, waitsForVolumes),
-    timeoutMs: parseDuration(labelOf(service.spec, "skep.update.timeout") ?? ""),
+    timeoutMs: labelOf(service.spec, UPDATE_TIMEOUT_LABEL),
   };
 }
 
@@ -134,16 +131,6 @@ export function historyLimitOf(
 
 export function isLost(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "down" || node.spec.Availability === "drain";
-}
-
-/** No agent will stop a task there. */
-export function isUnreachable(node: Node | undefined): boolean {
-  return node === undefined || node.status.state === "down";
-}
-
-/** Whether the task's node has it and can still stop it. */
-export function mustStop(task: Task, nodes: ReadonlyMap<string, Node>): boolean {
-  return isOnNode(task) && !isUnreachable(nodes.get(task.nodeId));
 }
 
 /** Returns the task whose state is the most advanced. */

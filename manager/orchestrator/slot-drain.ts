@@ -2,13 +2,15 @@
  * Moves the tasks of a drained node as a start-first update would: a new task runs elsewhere before
  * the old one stops, so that the service never has too few.
  */
+
+import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { desire } from "./orchestrator-actions.ts";
-import { endedByItself, furthest, isLost, isUnreachable, restartRulesOf } from "./policy.ts";
+import { endedByItself, furthest, isLost, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 
 /** Whether the task, on a lost or drained node, stays until the slot's next one runs. */

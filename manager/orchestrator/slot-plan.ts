@@ -4,6 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
+import { mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
 import {
@@ -12,6 +13,7 @@ import {
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
+import { isLostRun } from "../cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { AT_ONCE, NEVER } from "./failover.ts";
@@ -21,12 +23,10 @@ import {
   isJob,
   isLost,
   isPerNode,
-  mustStop,
   type RestartRules,
   restartRulesOf,
   shouldRestart,
 } from "./policy.ts";
-import { isLostRun } from "./scheduled-job.ts";
 import type { Slot } from "./service-view.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";

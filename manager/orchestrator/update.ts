@@ -1,4 +1,6 @@
 /** Plans rolling updates: which slots to replace now, and whether the update failed or finished. */
+
+import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
@@ -8,15 +10,9 @@ import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { failsOverAt } from "./failover.ts";
 import { isFinished } from "./history.ts";
+import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
-import {
-  endedByItself,
-  furthest,
-  isUnreachable,
-  mustStop,
-  type UpdateRules,
-  updateRulesOf,
-} from "./policy.ts";
+import { endedByItself, furthest, type UpdateRules, updateRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
@@ -161,7 +157,7 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
     return false;
   }
   const { err, message } = newest.status;
-  const timeout = service.spec.Labels?.["skep.update.timeout"];
+  const timeout = service.spec.Labels?.[UPDATE_TIMEOUT_LABEL.name];
   failUpdate(plan, service, `because no new task began to run for ${timeout}: ${err || message}`);
   return true;
 }

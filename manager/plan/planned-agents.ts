@@ -10,7 +10,7 @@ import {
 import { faultText } from "../../shared/domain/volume-identity.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
-import { dependenciesOf } from "../orchestrator/start-order.ts";
+import { dependenciesOf } from "../start-order/start-order.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { noteVolumes } from "../volumes/reports.ts";

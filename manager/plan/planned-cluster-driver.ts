@@ -2,6 +2,7 @@
  * A copy of the cluster on which a client tries its changes. The managers' own code decides, on a
  * clock that jumps, and every agent is healthy.
  */
+
 import { setMaxListeners } from "node:events";
 import type { Instant } from "../../shared/clock.ts";
 import { splitTarget } from "../../shared/docker-api.ts";
@@ -15,17 +16,19 @@ import { refusalOf } from "../api/refusal.ts";
 import { type ApiAnswer, json } from "../api/route.ts";
 import { Control } from "../control/control-server.ts";
 import { startDeciding } from "../deciding-duties.ts";
+import { FEATURES, SERVICE_LABELS } from "../features.ts";
 import type { GatewayPorts, PlanQuestion } from "../gateway/ports.ts";
 import { createRouter } from "../gateway/router.ts";
 import { canaryWaitMs } from "../orchestrator/canary.ts";
-import { SETTLE_MS } from "../orchestrator/rebalance-loop.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../raft/node/loop-counters.ts";
+import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 import { RaftStore } from "../store/store.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
+import { NO_USAGE } from "../telemetry/recent-usage.ts";
 import { homedVolumesOf } from "../volumes/policy.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
@@ -69,7 +72,7 @@ export class PlannedCluster {
 
   static async open(origin: PlanOrigin, image: AsyncIterable<Uint8Array>): Promise<PlannedCluster> {
     const clock = new JumpingClock(origin.now);
-    const store = new RaftStore({ clock });
+    const store = new RaftStore({ labels: SERVICE_LABELS, clock });
     await store.restore(origin.index as LogIndex, image);
     return new PlannedCluster(origin, clock, store);
   }
@@ -129,6 +132,8 @@ export class PlannedCluster {
       rng: systemRng(),
       logger: silentLogger,
       memory: this.#memory,
+      features: FEATURES,
+      usage: NO_USAGE,
     };
     startDeciding(common, signal);
     startPlannedAgents(this.#store, this.#clock, signal);
@@ -233,6 +238,7 @@ function portsOf(
   const control = new Control({
     ...{ store, consensus, rng: systemRng(), now },
     memory: origin.memory,
+    features: FEATURES,
     leader: { call: unable("leads itself") },
     freshSecrets: () => ({ workerSecret: "", managerSecret: "", unlockKey: new Uint8Array() }),
     prepareRotation: unable("cannot rotate the root certificate"),
@@ -244,6 +250,7 @@ function portsOf(
   return {
     ...{ store, consensus, control, now, logger: silentLogger },
     memory: origin.memory,
+    features: FEATURES,
     logs: { read: unable("has no logs") },
     events: { events: unable("has no events") },
     details: () => NO_DETAILS,

@@ -4,11 +4,11 @@ import type { Instant } from "../../shared/clock.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, isAt } from "../volumes/home.ts";
+import { VOLUME_LABEL } from "../volumes/labels.ts";
 import { needsHome } from "../volumes/policy.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";
@@ -104,7 +104,7 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[]): VolumeChoi
 }
 
 function waysOut(names: string): string {
-  const label = `${VOLUME_LABEL}=anywhere`;
+  const label = `${VOLUME_LABEL.name}=anywhere`;
   return `To start without the data: \`skep volume forget ${names}\`, or the label ${label}`;
 }
 
@@ -130,7 +130,7 @@ export function writerReason({ view, task, needs }: VolumeTask): string | undefi
     const wayOut =
       node?.status.state === "down"
         ? `If it has ended: \`docker node rm ${node.id}\``
-        : `If both may write: the label ${VOLUME_LABEL}=shared`;
+        : `If both may write: the label ${VOLUME_LABEL.name}=shared`;
     const earlier = `task ${writer.id.slice(0, 12)} on ${hostname}`;
     return `waits for the end of ${earlier}, which may still write volume ${need.name}. ${wayOut}`;
   }

@@ -2,6 +2,7 @@
  * Compares the levels of all that is stored with testdata/released-levels.txt. What has no level of
  * its own counts as released, so the test fails until a new kind, field or label has one.
  */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
@@ -9,6 +10,7 @@ import { expect, test } from "vitest";
 import type { Shape } from "../../shared/document.ts";
 import { BASE_LEVEL, FEATURE_LEVEL, levelOfVersion } from "../../shared/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { KINDS, TABLE_NAMES, tableNamed } from "./schema.ts";
 
 const RELEASED = new URL("testdata/released-levels.txt", import.meta.url);
@@ -44,12 +46,11 @@ function ofShape(shape: Shape, path: string, least: number): readonly Declared[]
 
 function declared(): ReadonlyMap<string, number> {
   const ofKinds = TABLE_NAMES.flatMap((table): readonly Declared[] => {
-    const { level, spec, labels = {} } = KINDS[table];
+    const { level, spec } = KINDS[table];
+    const labels = table === "service" ? SERVICE_LABELS : [];
     return [
       ...(spec === undefined ? [] : ofShape(spec, `spec ${table}`, level)),
-      ...Object.entries(labels).map(
-        ([name, rule]): Declared => [`label ${name}`, rule.level ?? level],
-      ),
+      ...labels.map((label): Declared => [`label ${label.name}`, label.level ?? level]),
     ];
   });
   const levels = new Map<string, number>();
@@ -74,7 +75,7 @@ test("every kind, field and label that no release has says its level", () => {
   const lines = linesUpTo(last);
   const how =
     `No release has these. Give each the level ${last + 1}: @level(…) in types.proto, ` +
-    "atLevel(…) in spec.ts, `level` in service-labels.ts or schema.ts";
+    "atLevel(…) in spec.ts, `level` in the label or in schema.ts";
   expect(
     lines.filter((line) => !released.includes(line)),
     how,

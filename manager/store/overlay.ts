@@ -10,8 +10,8 @@ import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { encodeUpdate } from "./actions.ts";
 import type { EntryWriter } from "./entry-writer.ts";
-import { newFeature } from "./features.ts";
 import { checkManagersKnow } from "./managers-level.ts";
+import { type FeaturesByTable, newFeature } from "./new-feature.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
 import type { State } from "./state.ts";
 import { TableIndexes } from "./table-indexes.ts";
@@ -48,6 +48,7 @@ export class OverlayTx implements WriteTx {
   readonly #layers: Readonly<Record<TableName, Layer>>;
   readonly #entry: EntryWriter;
   readonly #leader: () => NodeId | undefined;
+  readonly #features: FeaturesByTable;
   #undo: Undo[] = [];
   #level: number;
 
@@ -57,7 +58,9 @@ export class OverlayTx implements WriteTx {
     nowMs: number,
     nextPendingVersion: () => number,
     leader: () => NodeId | undefined,
+    features: FeaturesByTable,
   ) {
+    this.#features = features;
     this.#leader = leader;
     this.#level = base.level;
     this.#base = base;
@@ -184,7 +187,7 @@ export class OverlayTx implements WriteTx {
 
   /** Raises the level in use to what the write needs, or throws if a manager is below that. */
   #admit(table: TableName, before: AnyObject | undefined, after: AnyObject): void {
-    const feature = newFeature(table, before, after, this.#level);
+    const feature = newFeature(this.#features[table], before, after, this.#level);
     if (feature === undefined) return;
     checkManagersKnow(this, feature, this.#leader());
     this.#level = feature.level;

@@ -29,7 +29,6 @@ import {
 } from "../../shared/domain/gen/objects.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
-import { type LabelRule, SERVICE_LABELS } from "../../shared/domain/service-labels.ts";
 import {
   NETWORK_SPEC,
   NODE_SPEC,
@@ -60,9 +59,8 @@ interface Kind<T extends TableName> {
   readonly indexes: { readonly [I in Indexes[T]]: IndexRule<Tables[T]> };
   /** Whether `docker events` reports its changes. */
   readonly events: T extends EventTable ? true : false;
-  /** The fields and labels of its `spec`, which have levels too. */
+  /** The fields of its `spec`, which have levels too. */
   readonly spec?: Shape;
-  readonly labels?: Readonly<Record<string, LabelRule>>;
 }
 
 function single<T>(key: (object: T) => string): IndexRule<T> {
@@ -156,7 +154,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     },
     events: true,
     spec: SERVICE_SPEC,
-    labels: SERVICE_LABELS,
   },
   task: {
     level: 2,

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES, type TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { KINDS } from "./schema.ts";
 import { State } from "./state.ts";
 import { RaftStore } from "./store.ts";
@@ -182,11 +183,17 @@ test("replicas are equal after the same entries, with or without a snapshot", as
       }
       const { entries } = leader;
       const at = cut % (entries.length + 1);
-      const first = new RaftStore({ clock: { now: () => 0, after: () => ({ cancel() {} }) } });
+      const first = new RaftStore({
+        labels: SERVICE_LABELS,
+        clock: { now: () => 0, after: () => ({ cancel() {} }) },
+      });
       first.apply(entries.slice(0, at));
       const image = first.image();
       first.apply(entries.slice(at));
-      const second = new RaftStore({ clock: { now: () => 0, after: () => ({ cancel() {} }) } });
+      const second = new RaftStore({
+        labels: SERVICE_LABELS,
+        clock: { now: () => 0, after: () => ({ cancel() {} }) },
+      });
       await second.restore(image.index, chunksOf(image.chunks()));
       second.apply(entries.slice(at));
       second.view(checkIndexes);

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { LogIndex, NodeId, ServiceId, TaskId, Term } from "../../shared/ids.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { RaftStore } from "./store.ts";
@@ -129,6 +130,7 @@ test("stores a message that was cut in the middle of a character", async () => {
 test("skips and reports an unreadable entry, then applies the next one", () => {
   const unreadable: string[] = [];
   const store = new RaftStore({
+    labels: SERVICE_LABELS,
     clock: { now: () => 0, after: () => ({ cancel() {} }) },
     onUnreadable: ({ index, term }, error) => unreadable.push(`${index}/${term}: ${error}`),
   });
@@ -160,7 +162,10 @@ test("skips and reports an unreadable entry, then applies the next one", () => {
 
 test("the leader reuses the task it wrote, unless another entry came first", async () => {
   const apply = (entry: "own" | "foreign first"): Promise<boolean> => {
-    const store = new RaftStore({ clock: { now: () => 0, after: () => ({ cancel() {} }) } });
+    const store = new RaftStore({
+      labels: SERVICE_LABELS,
+      clock: { now: () => 0, after: () => ({ cancel() {} }) },
+    });
     let index = 0;
     const foreign = removalOf("t9");
     const commit = (data: Uint8Array): number => {

@@ -1,5 +1,7 @@
 /** One manager's store: Raft's state machine, and the API to read, write and watch it. */
+
 import type { Clock } from "../../shared/clock.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { LogIndex, NodeId } from "../../shared/ids.ts";
 import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raft/consensus.ts";
@@ -8,6 +10,7 @@ import { whyLater } from "./entry-form.ts";
 import { raisingEntry } from "./entry-level.ts";
 import { EntryWriter, type Origin, type WrittenEntry } from "./entry-writer.ts";
 import { imageChunks, readImage } from "./image.ts";
+import { type FeaturesByTable, featuresByTable } from "./new-feature.ts";
 import { OverlayTx, WriteTooLarge } from "./overlay.ts";
 import { State } from "./state.ts";
 import type { ChangeBatch, FrozenTx, ReadTx, Store, Subscription, WriteTx } from "./types.ts";
@@ -29,6 +32,8 @@ interface Job {
 
 export interface StoreOptions {
   readonly clock: Clock;
+  /** The store refuses a label of services that is above the level of a manager. */
+  readonly labels: readonly Label[];
   /** `elapsedMs`: from the proposal until it was applied. */
   readonly onCommit?: (elapsedMs: number) => void;
   /** No manager applies such an entry. */
@@ -37,6 +42,7 @@ export interface StoreOptions {
 
 export class RaftStore implements Store, StateMachine {
   readonly #clock: Clock;
+  readonly #features: FeaturesByTable;
   readonly #onCommit: StoreOptions["onCommit"];
   readonly #onUnreadable: StoreOptions["onUnreadable"];
   readonly #listeners: Set<(batch: ChangeBatch) => void> = new Set();
@@ -52,6 +58,7 @@ export class RaftStore implements Store, StateMachine {
 
   constructor(options: StoreOptions) {
     this.#clock = options.clock;
+    this.#features = featuresByTable(options.labels);
     this.#onCommit = options.onCommit;
     this.#onUnreadable = options.onUnreadable;
   }
@@ -176,7 +183,8 @@ export class RaftStore implements Store, StateMachine {
     const entry = new EntryWriter();
     const nextVersion = (): number => --this.#pendingVersion;
     const leader = (): NodeId | undefined => consensus.status().leader?.nodeId;
-    const overlay = new OverlayTx(this.#state, entry, this.#clock.now(), nextVersion, leader);
+    const now = this.#clock.now();
+    const overlay = new OverlayTx(this.#state, entry, now, nextVersion, leader, this.#features);
     const done: { readonly job: Job; readonly result: unknown }[] = [];
     let at = from;
     for (; at < queue.length && !isFull(entry); at++) {

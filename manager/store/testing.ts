@@ -1,5 +1,7 @@
 /** A RaftStore on a single-member consensus, for tests and benchmarks. */
+
 import type { Clock } from "../../shared/clock.ts";
+import { SERVICE_LABELS } from "../features.ts";
 import type { CommittedEntry } from "../raft/consensus.ts";
 import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { RaftStore } from "./store.ts";
@@ -20,7 +22,7 @@ export interface StoreForTestOptions {
 const stillClock: Clock = { now: () => 0, after: () => ({ cancel: () => {} }) };
 
 export function storeForTest(options: StoreForTestOptions = {}): StoreForTest {
-  const store = new RaftStore({ clock: options.clock ?? stillClock });
+  const store = new RaftStore({ labels: SERVICE_LABELS, clock: options.clock ?? stillClock });
   const entries: CommittedEntry[] = [];
   const keep = options.keepEntries ?? true;
   const consensus = new LoopbackConsensus({

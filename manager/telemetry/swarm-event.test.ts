@@ -2,11 +2,12 @@ import { describe, expect, test } from "vitest";
 import type { JobRun, Network, Node, Service } from "../../shared/domain/objects.ts";
 import type { NetworkId } from "../../shared/ids.ts";
 import { META, node, service, task } from "../../test/lib/objects.ts";
+import { FEATURES } from "../features.ts";
 import type { Change } from "../store/types.ts";
 import { eventsOf } from "./swarm-event.ts";
 
 const place = { index: 12, order: 3 };
-const of = (change: Change) => eventsOf(change, place, 5_000);
+const of = (change: Change) => eventsOf(change, place, 5_000, FEATURES);
 const updated = (before: Service, after: Service): Change => ({
   table: "service",
   kind: "update",

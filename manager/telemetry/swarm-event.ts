@@ -1,36 +1,22 @@
 /** Derives Docker's events from the store's changes. As in Swarm, tasks have none. */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
+import { changeOf, type EventAttributes, type FeatureEvent } from "../api/event.ts";
+import type { ManagerFeature } from "../feature.ts";
 import { isSame } from "../is-same.ts";
-import { changedRuns } from "../orchestrator/schedule.ts";
 import { hasEvents } from "../store/schema.ts";
 import type { Change, EventTable } from "../store/types.ts";
-import { homeEvent } from "../volumes/event.ts";
 
-export interface SwarmEvent {
-  readonly type: EventTable | "volume";
-  readonly action: "create" | "update" | "remove";
+export interface SwarmEvent extends FeatureEvent {
   readonly id: string;
-  readonly attributes: Readonly<Record<string, string>>;
   readonly timeMs: Instant;
   /** Below the millisecond. */
   readonly timeNanos: number;
 }
 
-type Attributes = Record<string, string>;
-
-/** A service's first update has no old state. */
-function addChange(
-  attributes: Attributes,
-  name: string,
-  before: string | number = "",
-  after: string | number = "",
-): void {
-  if (before === after) return;
-  if (before !== "") attributes[`${name}.old`] = String(before);
-  attributes[`${name}.new`] = String(after);
-}
+type Features = readonly ManagerFeature[];
 
 function imageOf(service: Service): string {
   return service.spec.TaskTemplate?.ContainerSpec?.Image ?? "";
@@ -42,51 +28,36 @@ function replicasOf(service: Service): number | undefined {
   return mode.Replicated.Replicas ?? DEFAULTS.replicated.Replicas;
 }
 
-function serviceAttributes(before: Service, after: Service): Attributes {
-  const attributes: Attributes = { name: after.spec.Name ?? "" };
-  addChange(attributes, "image", imageOf(before), imageOf(after));
+function serviceAttributes(before: Service, after: Service, features: Features): EventAttributes {
   const [old, wanted] = [replicasOf(before), replicasOf(after)];
-  if (old !== undefined && wanted !== undefined) {
-    addChange(attributes, "replicas", old, wanted);
-  }
-  addChange(attributes, "updatestate", before.updateStatus?.state, after.updateStatus?.state);
-  addChange(attributes, "rebalance", before.rebalance?.state, after.rebalance?.state);
-  addChange(attributes, "moved", before.rebalance?.moved, after.rebalance?.moved);
-  addChange(attributes, "waitsfor", before.waitsFor, after.waitsFor);
-  addSchedule(attributes, before, after);
-  return attributes;
-}
-
-/** The start or the end of a scheduled job's run, or a pause. */
-function addSchedule(attributes: Attributes, before: Service, after: Service): void {
-  const isPaused = after.schedule?.paused ?? false;
-  if (isPaused !== (before.schedule?.paused ?? false)) {
-    attributes["schedule"] = isPaused ? "paused" : "resumed";
-  }
-  const run = changedRuns(before, after).at(-1);
-  if (run === undefined) return;
-  attributes["run"] = run.result;
-  if (run.tickMs !== undefined) attributes["run.due"] = new Date(run.tickMs).toISOString();
+  return Object.assign(
+    { name: after.spec.Name ?? "" },
+    changeOf("image", imageOf(before), imageOf(after)),
+    old === undefined || wanted === undefined ? {} : changeOf("replicas", old, wanted),
+    changeOf("updatestate", before.updateStatus?.state, after.updateStatus?.state),
+    ...features.map(({ serviceEvent }) => serviceEvent?.(before, after)),
+  );
 }
 
 function nodeName(node: Node): string {
   return node.spec.Name || node.description?.hostname || "";
 }
 
-function nodeAttributes(before: Node, after: Node): Attributes {
-  const attributes: Attributes = { name: nodeName(after) };
+function nodeAttributes(before: Node, after: Node): EventAttributes {
   const availability = (node: Node): string => node.spec.Availability ?? "active";
-  addChange(attributes, "availability", availability(before), availability(after));
-  addChange(attributes, "role", before.role, after.role);
-  addChange(attributes, "state", before.status.state, after.status.state);
-  return attributes;
+  return {
+    name: nodeName(after),
+    ...changeOf("availability", availability(before), availability(after)),
+    ...changeOf("role", before.role, after.role),
+    ...changeOf("state", before.status.state, after.status.state),
+  };
 }
 
 type Named = Extract<Change, { table: EventTable }>;
 
-function attributesOf(change: Named): Attributes {
+function attributesOf(change: Named, features: Features): EventAttributes {
   if (change.kind === "update") {
-    if (change.table === "service") return serviceAttributes(change.before, change.after);
+    if (change.table === "service") return serviceAttributes(change.before, change.after, features);
     if (change.table === "node") return nodeAttributes(change.before, change.after);
   }
   if (change.table === "node") return { name: nodeName(change.after ?? change.before) };
@@ -110,27 +81,31 @@ function isAllocation(change: Named): boolean {
   );
 }
 
-function describe(change: Change): Pick<SwarmEvent, "type" | "action" | "attributes"> | undefined {
-  if (!isNamed(change) || isAllocation(change)) return undefined;
-  return { type: change.table, action: change.kind, attributes: attributesOf(change) };
+function describe(change: Change, features: Features): readonly FeatureEvent[] {
+  if (!isNamed(change)) return features.flatMap(({ event }) => event?.(change) ?? []);
+  if (isAllocation(change)) return [];
+  return [{ type: change.table, action: change.kind, attributes: attributesOf(change, features) }];
 }
 
-/** The same on every manager. */
+/** A change has the same place on every manager. */
 export interface ChangePlace {
   readonly index: number;
   readonly order: number;
 }
 
 /** All managers derive the same events, except for the time of a removal, which is `now`. */
-export function eventsOf(change: Change, place: ChangePlace, now: Instant): readonly SwarmEvent[] {
-  const described = change.table === "volumeHome" ? homeEvent(change) : describe(change);
-  if (described === undefined) return [];
-  return [
-    {
-      ...described,
-      id: (change.after ?? change.before).id,
-      timeMs: change.after === undefined ? now : change.after.meta.updatedMs || now,
-      timeNanos: (place.index * 100 + place.order) % 1_000_000,
-    },
-  ];
+export function eventsOf(
+  change: Change,
+  place: ChangePlace,
+  now: Instant,
+  features: Features,
+): readonly SwarmEvent[] {
+  // Most changes are a task's.
+  if (change.table === "task") return [];
+  return describe(change, features).map((described) => ({
+    ...described,
+    id: (change.after ?? change.before).id,
+    timeMs: change.after === undefined ? now : change.after.meta.updatedMs || now,
+    timeNanos: (place.index * 100 + place.order) % 1_000_000,
+  }));
 }

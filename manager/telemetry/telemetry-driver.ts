@@ -1,20 +1,23 @@
 /** Opens the configured telemetry store. */
+
 import type { Clock, Instant } from "../../shared/clock.ts";
 import { type UsagePoint, usageChart } from "../../shared/live/usage-lines.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
+import type { ManagerFeature } from "../feature.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { ReadTx, Store } from "../store/types.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
+import { RecentUsage, type UsageReader } from "./recent-usage.ts";
 import { eventsOf } from "./swarm-event.ts";
 import type { TaskUsageSample, TelemetryStore } from "./telemetry-store.ts";
-import { UsageSums } from "./usage-sums.ts";
 
 const MAX_TASKS = 200;
 
 export interface TelemetryOptions {
   readonly store: Store;
   readonly consensus: Pick<Consensus, "leadership">;
+  readonly features: readonly ManagerFeature[];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly clusterId: string;
@@ -24,6 +27,7 @@ export interface TelemetryOptions {
 
 export interface Telemetry {
   readonly store: TelemetryStore;
+  readonly recent: UsageReader;
   /** For what agents report. */
   readonly recorder: Pick<TelemetryStore, "recordUsage" | "recordHealth">;
   /** UsageTotals, or a UsageChart of a service's tasks, as JSON. */
@@ -42,29 +46,32 @@ export interface Telemetry {
 
 /** Also records events from the cluster's changes. */
 export async function openTelemetry(options: TelemetryOptions): Promise<Telemetry> {
-  const { store, clock } = options;
+  const { store, clock, features } = options;
   const now = (): number => clock.now();
   const telemetry = await openStore(options, now);
   const { subscription } = store.watch(
     () => undefined,
     ({ index, changes }) => {
       const at = now();
-      const events = changes.flatMap((change, order) => eventsOf(change, { index, order }, at));
+      const events = changes.flatMap((change, order) =>
+        eventsOf(change, { index, order }, at, features),
+      );
       if (events.length > 0) telemetry.recordEvents(index, events);
     },
   );
-  const sums = new UsageSums((taskId) => store.view((tx) => tx.get("task", taskId))?.serviceId);
+  const recent = new RecentUsage((taskId) => store.view((tx) => tx.get("task", taskId))?.serviceId);
   return {
     store: telemetry,
+    recent,
     recorder: {
       recordUsage: (batch) => {
         telemetry.recordUsage(batch);
-        sums.record(batch);
+        recent.record(batch);
       },
       recordHealth: (records) => telemetry.recordHealth(records),
     },
     async liveUsage({ serviceId, fromMs, toMs, points }, signal) {
-      if (serviceId === "") return encode(sums.totals(now()));
+      if (serviceId === "") return encode(recent.totals(now()));
       const taskIds = store.view((tx) => newestTasks(tx, serviceId));
       const range = { fromMs, toMs, points };
       if (taskIds.length === 0) return encode(usageChart([], range));

@@ -6,7 +6,7 @@ import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import type { ClusterAction } from "../control/cluster-actions.ts";
+import type { ClusterAction } from "../api/action.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";

@@ -1,18 +1,10 @@
 /** Tells `docker events` of each start on a new volume, and of each forgotten home. */
+import type { FeatureEvent } from "../api/event.ts";
 import type { Change } from "../store/types.ts";
 import { binds, newWarning } from "./home.ts";
 
-export interface HomeEvent {
-  readonly type: "volume";
-  readonly action: "update";
-  readonly attributes: Readonly<Record<string, string>>;
-}
-
-export function homeEvent({
-  before,
-  after,
-}: Extract<Change, { table: "volumeHome" }>): HomeEvent | undefined {
-  if (after === undefined) return undefined;
+export function homeEvent({ table, before, after }: Change): FeatureEvent | undefined {
+  if (table !== "volumeHome" || after === undefined) return undefined;
   const warning = newWarning(before, after);
   const isForgotten = binds(before) && before.used && after.nodeId === "";
   if (warning === undefined && !isForgotten) return undefined;

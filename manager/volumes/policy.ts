@@ -11,9 +11,9 @@
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "../store/types.ts";
+import { VOLUME_LABEL } from "./labels.ts";
 
 type Described = Pick<Service, "id" | "spec">;
 

@@ -3,12 +3,12 @@
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { VOLUME_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mayStartFirst } from "../../shared/domain/update-order.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
+import { VOLUME_LABEL } from "./labels.ts";
 import { clusterWaits, hasOneWriter, homedVolumesOf, waitsForHome } from "./policy.ts";
 
 type Described = Pick<Service, "id" | "spec">;
@@ -30,7 +30,7 @@ export function orderWarnings(service: Described, byDefault: boolean): readonly 
   const name = homedVolumesOf(service).find(({ writes }) => writes)?.name;
   return [
     `${Name}: start-first runs as stop-first, because two tasks would write volume ${name}. ` +
-      `If they may, add the label ${VOLUME_LABEL}=shared`,
+      `If they may, add the label ${VOLUME_LABEL.name}=shared`,
   ];
 }
 

@@ -1,11 +1,18 @@
 /** Reads which Docker API a service's tasks get, and recognizes the usual paths of its sockets. */
 import { ClusterError } from "../errors.ts";
 import { labelOf } from "./label-values.ts";
-import { API_LABEL } from "./service-labels.ts";
+import { type Label, oneOf } from "./service-labels.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";
 
 /** "full" is skepd's own API, which a service without the label gets. */
 export type ApiAccess = "full" | "engine" | "read";
+
+export const API_LABEL: Label<"read" | "engine"> = {
+  name: "skep.api",
+  level: 3,
+  ...oneOf("read", "engine"),
+  about: "The tasks get this API at [`/var/run/docker.sock`](../docker-socket.md).",
+};
 
 /** Programs look for the Docker API there. */
 export const DOCKER_SOCKET = "/var/run/docker.sock";
@@ -15,9 +22,8 @@ export const USUAL_SOCKETS: readonly string[] = [DOCKER_SOCKET, PODMAN_SOCKET, S
 
 export function apiAccessOf(spec: ServiceSpec): ApiAccess {
   // Managers refuse the label in this place, but those of 0.2.0 store it.
-  if (spec.TaskTemplate?.ContainerSpec?.Labels?.[API_LABEL] === "read") return "read";
-  const value = labelOf(spec, API_LABEL);
-  return value === "read" || value === "engine" ? value : "full";
+  if (spec.TaskTemplate?.ContainerSpec?.Labels?.[API_LABEL.name] === "read") return "read";
+  return labelOf(spec, API_LABEL) ?? "full";
 }
 
 /** Removes dots and surplus slashes as the engine does, and spells /var/run as /run. */
@@ -50,7 +56,7 @@ export function hostPathOf(mount: Mount): string | undefined {
 /** Continues the name of a mount's field. */
 export function exposesSocket(path: string, socket: string): string {
   return (
-    `${JSON.stringify(path)} would show ${socket} to a task with ${API_LABEL}=read: ` +
+    `${JSON.stringify(path)} would show ${socket} to a task with ${API_LABEL.name}=read: ` +
     "expected a bind mount of the socket itself, or of a folder without it"
   );
 }
@@ -58,7 +64,7 @@ export function exposesSocket(path: string, socket: string): string {
 export function readRefusal(method: string, path: string): ClusterError {
   return new ClusterError(
     "PERMISSION_DENIED",
-    `${method} ${path.slice(0, 100)}: ${API_LABEL}=read allows only GET of /_ping, /version, ` +
+    `${method} ${path.slice(0, 100)}: ${API_LABEL.name}=read allows only GET of /_ping, /version, ` +
       "/info, /services, /tasks, /nodes, /networks and /events",
   );
 }

@@ -4,48 +4,51 @@
  */
 import { cached } from "../cached.ts";
 import { show } from "../document.ts";
-import { SERVICE_LABELS } from "./service-labels.ts";
+import type { Label } from "./service-labels.ts";
 import type { ServiceSpec } from "./spec.ts";
 
-/** Undefined if the service lacks the label, or if `labelProblem` finds one. */
-export function labelOf(spec: ServiceSpec, label: string): string | undefined {
-  return labelProblem(spec, label) === undefined ? spec.Labels?.[label] : undefined;
+interface Reading {
+  readonly value?: unknown;
+  readonly problem?: string;
 }
 
-/** By spec, because the orchestrator asks for each task, and a cron expression is slow to parse. */
-const problems: WeakMap<ServiceSpec, ReadonlyMap<string, string>> = new WeakMap();
+const ABSENT: Reading = {};
 
-/** Says why a known label of this service is invalid. Undefined if it is valid or absent. */
-export function labelProblem(spec: ServiceSpec, label: string): string | undefined {
-  if (spec.Labels?.[label] === undefined) return undefined;
-  return cached(problems, spec, () => findProblems(spec)).get(label);
+/** Each label of a spec is parsed once, because the orchestrator asks again for every task. */
+const readings: WeakMap<ServiceSpec, Map<Label, Reading>> = new WeakMap();
+
+/** Returns undefined if the service lacks the label, or if `labelProblem` finds a problem. */
+export function labelOf<Value>(spec: ServiceSpec, label: Label<Value>): Value | undefined {
+  return readingOf(spec, label).value as Value | undefined;
 }
 
-function findProblems(spec: ServiceSpec): ReadonlyMap<string, string> {
-  const found = new Map<string, string>();
-  for (const [label, { accepts, expected }] of Object.entries(SERVICE_LABELS)) {
-    const value = spec.Labels?.[label];
-    if (value === undefined) continue;
-    const problem = accepts(value)
-      ? misplaced(spec, label)
-      : `${show(value)}: expected ${expected}`;
-    if (problem !== undefined) found.set(label, problem);
-  }
-  return found;
+/** Says why the service's label is invalid. Returns undefined if it is valid or absent. */
+export function labelProblem(spec: ServiceSpec, label: Label): string | undefined {
+  return readingOf(spec, label).problem;
 }
 
-/** Some labels need a mode of the service, or another label. */
-function misplaced({ Mode = {}, Labels = {} }: ServiceSpec, label: string): string | undefined {
-  const isJob = Mode.ReplicatedJob !== undefined || Mode.GlobalJob !== undefined;
-  const needs = (other: string): string | undefined =>
-    Labels[other] === undefined ? `expected the label ${other} too` : undefined;
-  if (label.startsWith("skep.cron")) {
-    if (isJob) return needs("skep.cron");
-    const mode = Mode.Global === undefined ? "replicated" : "global";
-    return `${mode}: expected a service of the mode replicated-job or global-job`;
+/** Returns the problem of each known label that is invalid, by name and in the spec's order. */
+export function labelProblems(
+  spec: ServiceSpec,
+  known: readonly Label[],
+): ReadonlyMap<string, string> {
+  const problems = new Map<string, string>();
+  for (const name of Object.keys(spec.Labels ?? {})) {
+    const label = known.find((one) => one.name === name);
+    const problem = label && labelProblem(spec, label);
+    if (problem !== undefined) problems.set(name, problem);
   }
-  if (label.startsWith("skep.update.") && isJob) {
-    return "expected no job, because a job has no rolling updates";
-  }
-  return label === "skep.update.canary.wait" ? needs("skep.update.canary") : undefined;
+  return problems;
+}
+
+function readingOf(spec: ServiceSpec, label: Label): Reading {
+  const text = spec.Labels?.[label.name];
+  if (text === undefined) return ABSENT;
+  const ofSpec = cached(readings, spec, () => new Map<Label, Reading>());
+  return cached(ofSpec, label, (): Reading => {
+    const value = label.parse(text);
+    if (value === undefined) return { problem: `${show(text)}: expected ${label.expected}` };
+    const problem = label.misplaced?.(spec);
+    return problem === undefined ? { value } : { problem };
+  });
 }

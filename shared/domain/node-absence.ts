@@ -1,5 +1,6 @@
 /** Tells from a node's status what the managers know about the tasks of a node that is down. */
-import type { Node } from "./objects.ts";
+import type { Node, Task } from "./objects.ts";
+import { isOnNode } from "./task-state.ts";
 
 /** The status messages of nodes that said, or of which the managers know, why they are down. */
 export const DOWN_BECAUSE = {
@@ -23,4 +24,14 @@ export function absenceOf(node: Pick<Node, "status"> | undefined): Absence | und
   if (state !== "down") return undefined;
   if (message === DOWN_BECAUSE.left || message === DOWN_BECAUSE.restored) return "gone";
   return message === DOWN_BECAUSE.shutdown ? "stopping" : "silent";
+}
+
+/** True if no agent will stop a task on this node. */
+export function isUnreachable(node: Node | undefined): boolean {
+  return node === undefined || node.status.state === "down";
+}
+
+/** True if the task's node has the task and can still stop it. */
+export function mustStop(task: Task, nodes: ReadonlyMap<string, Node>): boolean {
+  return isOnNode(task) && !isUnreachable(nodes.get(task.nodeId));
 }

@@ -1,4 +1,5 @@
 /** Reads the log, the snapshot and the backup that each release wrote (main.ts makes them). */
+
 import { execFileSync } from "node:child_process";
 import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Entry, isConfChange } from "raft-ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { SERVICE_LABELS } from "../../manager/features.ts";
 import { NodeDisk } from "../../manager/raft/log/adapters/node-disk.ts";
 import { KeyRing } from "../../manager/raft/log/keyring.ts";
 import { RAFT_DIR, SNAPSHOT_DIR, WAL_DIR } from "../../manager/raft/log/raft-folders.ts";
@@ -36,6 +38,7 @@ function apply(store: RaftStore, entries: readonly Entry[]): RaftStore {
 
 function emptyStore(): RaftStore {
   return new RaftStore({
+    labels: SERVICE_LABELS,
     clock,
     onUnreadable: (_entry, error) => {
       throw error;

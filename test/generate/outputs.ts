@@ -1,4 +1,5 @@
 /** Lists the files that `npm run generate` writes from the code. */
+import { renderLabelNames, renderLabelsReference } from "./labels.ts";
 import { renderRoutesReference } from "./routes-reference.ts";
 import { renderSkepReference } from "./skep-reference.ts";
 import { renderSkepdReference } from "./skepd-reference.ts";
@@ -16,4 +17,6 @@ export const OUTPUTS: readonly Output[] = [
   { file: "docs/reference/skep.md", render: renderSkepReference },
   { file: "docs/reference/skepd.md", render: renderSkepdReference },
   { file: "docs/reference/spec.md", render: renderSpecReference },
+  { file: "shared/gen/labels.ts", render: renderLabelNames },
+  { file: "docs/reference/labels.md", render: renderLabelsReference },
 ];

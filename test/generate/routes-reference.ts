@@ -1,11 +1,14 @@
-import { ROUTES } from "../../manager/gateway/router.ts";
+import { FEATURES } from "../../manager/features.ts";
+import { routesOf } from "../../manager/gateway/router.ts";
 
 /** Writes the manual's page of Skep's own routes. */
 export function renderRoutesReference(): string {
-  const rows = ROUTES.filter(({ path }) => path.startsWith("/skep/")).map(
-    ({ method, path, about, page, plan }) =>
-      `| \`${method} ${path.replaceAll(/:(\w+)/g, "{$1}")}\` | ${about} | ${page ?? "no"} | ${plan ? "yes" : "no"} |`,
-  );
+  const rows = routesOf(FEATURES)
+    .filter(({ path }) => path.startsWith("/skep/"))
+    .map(
+      ({ method, path, about, page, plan }) =>
+        `| \`${method} ${path.replaceAll(/:(\w+)/g, "{$1}")}\` | ${about} | ${page ?? "no"} | ${plan ? "yes" : "no"} |`,
+    );
   return `# Routes
 
 <!-- \`npm run generate\` writes this page from the routes' declarations. Do not edit it. -->

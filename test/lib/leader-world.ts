@@ -1,12 +1,15 @@
 /** A store with one manager, and the leader's duties on virtual time. */
+
 import { setMaxListeners } from "node:events";
 import { onTestFinished } from "vitest";
 import { startDeciding } from "../../manager/deciding-duties.ts";
+import { FEATURES } from "../../manager/features.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { type StoreForTest, storeForTest } from "../../manager/store/testing.ts";
 import { updateInParts } from "../../manager/store/update-in-parts.ts";
 import type { ManagersMemory } from "../../manager/task-limit/limit.ts";
 import { dropSurplusTasks } from "../../manager/task-limit/limit-loop.ts";
+import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -82,7 +85,7 @@ export async function worldOf(stored: Stored): Promise<World> {
         logger: { ...silentLogger, warn },
       };
       await dropSurplusTasks(options, leadership.signal);
-      startDeciding(options, leadership.signal);
+      startDeciding({ ...options, features: FEATURES, usage: NO_USAGE }, leadership.signal);
       await clock.advance(0);
     },
   };

@@ -1,9 +1,10 @@
 /** A real store and orchestrator on virtual time; `step` plays scheduler and agents. */
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
-import { isLost, isUnreachable } from "../../manager/orchestrator/policy.ts";
-import { RebalanceLoop } from "../../manager/orchestrator/rebalance-loop.ts";
+import { isLost } from "../../manager/orchestrator/policy.ts";
+import { RebalanceLoop } from "../../manager/rebalance/rebalance-loop.ts";
 import { type StoreForTest, storeForTest } from "../../manager/store/testing.ts";
+import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";

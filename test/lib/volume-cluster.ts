@@ -1,17 +1,21 @@
 /** The managers' deciding duties and the agents' task loops on virtual time, without a network. */
+
 import { setMaxListeners } from "node:events";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
-import { parseClusterAction } from "../../manager/control/cluster-actions.ts";
+import { parseAction } from "../../manager/api/action.ts";
 import { removeNode } from "../../manager/control/node-writes.ts";
 import { checkService } from "../../manager/control/service-checks.ts";
 import { startDeciding } from "../../manager/deciding-duties.ts";
 import { applyStatuses, type ReportedStatus } from "../../manager/dispatcher/statuses.ts";
+import { FEATURES } from "../../manager/features.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
+import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
 import { eventsOf } from "../../manager/telemetry/swarm-event.ts";
+import { VOLUMES } from "../../manager/volumes/feature.ts";
 import { reportVolumes } from "../../manager/volumes/report.ts";
 import { VolumeView } from "../../manager/volumes/volume-view.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
@@ -66,7 +70,9 @@ export class VolumeCluster {
     store.watch(
       () => {},
       ({ changes }) => {
-        const all = changes.flatMap((change) => eventsOf(change, { index: 0, order: 0 }, 0));
+        const all = changes.flatMap((change) =>
+          eventsOf(change, { index: 0, order: 0 }, 0, FEATURES),
+        );
         for (const { type, attributes } of all) if (type === "volume") events.push(attributes);
       },
     );
@@ -81,7 +87,10 @@ export class VolumeCluster {
     this.#lead = new AbortController();
     setMaxListeners(0, this.#lead.signal);
     const { store, clock } = this;
-    startDeciding({ store, clock, rng: this.#rng, logger: silentLogger }, this.#lead.signal);
+    startDeciding(
+      { store, clock, rng: this.#rng, logger: silentLogger, features: FEATURES, usage: NO_USAGE },
+      this.#lead.signal,
+    );
   }
 
   async addNode(id: string, options: NodeOptions = {}): Promise<void> {
@@ -140,7 +149,7 @@ export class VolumeCluster {
     const spec = { ...given, Name };
     const write = newService(newId<ServiceId>(this.#rng), spec, undefined, this.clock.now());
     return this.store.update((tx) => {
-      const warnings = checkService(tx, spec, undefined);
+      const warnings = checkService(tx, spec, undefined, FEATURES);
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
       return warnings;
@@ -157,7 +166,7 @@ export class VolumeCluster {
       const write = changedService(service, spec, undefined, this.clock.now());
       tx.update("service", write.service);
       tx.create("specRevision", write.revision);
-      return checkService(tx, spec, service);
+      return checkService(tx, spec, service, FEATURES);
     });
   }
 
@@ -177,7 +186,7 @@ export class VolumeCluster {
 
   async act(action: string, document: object): Promise<readonly string[]> {
     const argumentsJson = new TextEncoder().encode(JSON.stringify(document));
-    const act = parseClusterAction({ action, argumentsJson });
+    const act = parseAction([VOLUMES.clusterActions ?? {}], { action, argumentsJson });
     return await this.store.update((tx) => act(tx, this.clock.now()));
   }
 

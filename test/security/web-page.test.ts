@@ -1,6 +1,8 @@
 /** The managers' web page lets people do what their token allows, for as long as it allows it. */
+
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ROUTES } from "../../manager/gateway/router.ts";
+import { FEATURES } from "../../manager/features.ts";
+import { routesOf } from "../../manager/gateway/router.ts";
 import { runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { PageClient } from "../lib/page-client.ts";
@@ -63,9 +65,11 @@ describe.skipIf(unavailable("docker"))("the web page of managers", () => {
     const [service] = (await page.call("GET", "/api/services")).json;
     const nodes = (await page.call("GET", "/api/nodes")).json as readonly { readonly ID: string }[];
     const ids = ["web", nodes[0]?.ID ?? ""];
-    const writes = ROUTES.filter(({ method }) => method !== "GET").flatMap(({ method, path }) =>
-      ids.map((id) => [method, path.replace(":id", id).replace(":action", "restart")] as const),
-    );
+    const writes = routesOf(FEATURES)
+      .filter(({ method }) => method !== "GET")
+      .flatMap(({ method, path }) =>
+        ids.map((id) => [method, path.replace(":id", id).replace(":action", "restart")] as const),
+      );
     const more = [
       ...["/swarm/leave?force=1", "/swarm/init", "/containers/web.1/exec", "/containers/create"],
       ...["/images/prune", "/skep/v1/restore", "/services/web/update?version=1&rollback=previous"],

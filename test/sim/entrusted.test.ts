@@ -74,14 +74,14 @@ class Scenario {
     await world.sleep(1_000);
     clients.stop();
     const policy = { action: "set-volume-policy", argumentsJson: jsonBytes({ Policy: "home" }) };
-    await this.#ask((control, signal) => control.actOnClusterHere(policy, signal));
+    await this.#ask((control, signal) => control.writes.actOnCluster(policy, signal));
     for (const one of SERVICES) {
       const request = {
         kind: "service",
         specJson: jsonBytes(one),
         registryAuth: new Uint8Array(),
       } as const;
-      await this.#ask((control, signal) => control.createHere(request, signal));
+      await this.#ask((control, signal) => control.writes.create(request, signal));
     }
     this.#sample();
     while (world.now() < this.#until) {
@@ -145,7 +145,7 @@ class Scenario {
       const { id, meta } = service;
       const specJson = jsonBytes({ ...service.spec, TaskTemplate });
       const request = { kind: "service", id, versionIndex: meta.versionIndex, specJson } as const;
-      return control.updateHere(updateRequest(request), signal);
+      return control.writes.update(updateRequest(request), signal);
     });
   }
 
@@ -154,7 +154,7 @@ class Scenario {
       const node = store.view((tx) => tx.get("node", name as never));
       const specJson = jsonBytes({ ...node?.spec, Availability });
       const versionIndex = node?.meta.versionIndex ?? 0;
-      return control.updateHere(
+      return control.writes.update(
         updateRequest({ kind: "node", id: name, versionIndex, specJson }),
         signal,
       );

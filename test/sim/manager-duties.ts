@@ -1,13 +1,16 @@
-/** A manager's parts besides Raft, as in manager-service.ts. */
+/** A manager's parts besides Raft, as in manager/services-driver.ts. */
+
 import { theCluster } from "../../manager/ca/issuance.ts";
 import { startRoleLoop } from "../../manager/ca/role-loop.ts";
 import { Control, type LeaderControl } from "../../manager/control/control-server.ts";
 import { startDeciding } from "../../manager/deciding-duties.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
+import { FEATURES } from "../../manager/features.ts";
 import { followLeadership } from "../../manager/leader-loop.ts";
 import type { RaftMember } from "../../manager/raft/consensus.ts";
 import type { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
+import { RecentUsage } from "../../manager/telemetry/recent-usage.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { silentLogger } from "../../shared/logger.ts";
@@ -28,9 +31,10 @@ export interface Duties {
 const NO_BYTES = new Uint8Array(0);
 
 export function takeUpDuties(options: DutyOptions): Duties {
-  const common = { ...options, logger: silentLogger };
-  const { consensus, clock } = options;
-  const telemetry = { recordUsage: () => {}, recordHealth: () => {} };
+  const common = { ...options, logger: silentLogger, features: FEATURES };
+  const { store, consensus, clock } = options;
+  const usage = new RecentUsage((id) => store.view((tx) => tx.get("task", id))?.serviceId);
+  const telemetry = { recordUsage: usage.record.bind(usage), recordHealth: () => {} };
   const dispatcher = new Dispatcher({ ...common, telemetry });
   const control = new Control({
     ...common,
@@ -49,7 +53,7 @@ export function takeUpDuties(options: DutyOptions): Duties {
     logger: silentLogger,
     before: async () => {},
     duties: [
-      (signal) => void startDeciding(common, signal),
+      (signal) => void startDeciding({ ...common, usage }, signal),
       (signal) => dispatcher.start(signal),
       (signal) => startRoles(options, signal),
     ],

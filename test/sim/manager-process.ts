@@ -1,4 +1,5 @@
 /** A manager's consensus and store in simulated threads, as in a real process. */
+import { SERVICE_LABELS } from "../../manager/features.ts";
 import type { CommittedEntry, StateMachine } from "../../manager/raft/consensus.ts";
 import { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
 import type { FromLoop, ToLoop } from "../../manager/raft/loop-protocol.ts";
@@ -60,7 +61,10 @@ export class ManagerProcess {
     this.#options = options;
     this.name = machine.name;
     this.life = new Life(world, machine.name);
-    this.store = new RaftStore({ clock: this.life.wallClock(() => machine.clockOffsetMs) });
+    this.store = new RaftStore({
+      labels: SERVICE_LABELS,
+      clock: this.life.wallClock(() => machine.clockOffsetMs),
+    });
     this.consensus = new HostConsensus({
       machine: this.#watched(),
       post: (message) => void this.life.after(HOP_MS, () => this.#toLoop(message)),

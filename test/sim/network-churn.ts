@@ -177,7 +177,7 @@ export class NetworkChurn {
       };
       const request = { kind: "service" as const, specJson: encode(spec) };
       const signal = new AbortController().signal;
-      await leader?.duties?.control.createHere(
+      await leader?.duties?.control.writes.create(
         { ...request, registryAuth: new Uint8Array() },
         signal,
       );
@@ -207,7 +207,7 @@ export class NetworkChurn {
     world.after(TIMEOUT_MS, () => at.life.enter(() => over.abort(new Error("given up"))));
     this.#network.send("operator", at.name, () => {
       at.life.enter(() => {
-        at.duties?.control.updateHere(request, over.signal).then(
+        at.duties?.control.writes.update(request, over.signal).then(
           () => world.note(`${service.spec.Name} scaled to ${Replicas}`),
           (error: unknown) => world.note(`not scaled: ${(error as Error).message}`),
         );

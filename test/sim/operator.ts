@@ -88,7 +88,7 @@ export class Operator {
     else if (dice < 15) this.#update(at, service, this.#changed(service.spec));
     else if (dice < 16) {
       this.#call(at, `remove ${service.spec.Name}`, ({ control }, signal) =>
-        control.removeHere({ kind: "service", id: service.id, force: false }, signal),
+        control.writes.remove({ kind: "service", id: service.id, force: false }, signal),
       );
     } else if (dice < 17) {
       const request = {
@@ -98,7 +98,7 @@ export class Operator {
         client: "",
       };
       this.#call(at, `rebalance ${service.spec.Name}`, ({ control }, signal) =>
-        control.actOnServiceHere(request, signal),
+        control.writes.actOnService(request, signal),
       );
     } else {
       const availability = world.pick(["active", "active", "pause", "drain"] as const) ?? "active";
@@ -139,7 +139,7 @@ export class Operator {
     };
     const specJson = encode(spec);
     this.#call(at, `create ${name}`, ({ control }, signal) =>
-      control.createHere({ kind: "service", specJson, registryAuth: new Uint8Array(0) }, signal),
+      control.writes.create({ kind: "service", specJson, registryAuth: new Uint8Array(0) }, signal),
     );
   }
 
@@ -166,7 +166,7 @@ export class Operator {
       specJson: encode(spec),
     });
     this.#call(at, `update ${spec.Name}`, ({ control }, signal) =>
-      control.updateHere(request, signal),
+      control.writes.update(request, signal),
     );
   }
 
@@ -180,7 +180,7 @@ export class Operator {
       specJson: encode({ ...node.spec, ...change }),
     });
     this.#call(at, `${Object.values(change).join()} ${id}`, ({ control }, signal) =>
-      control.updateHere(request, signal),
+      control.writes.update(request, signal),
     );
   }
 

@@ -37,19 +37,19 @@ export function serveControl(
       return answer(request as DecodedRequest<Request>, signal, context);
     });
   serve(controlService.create, (request, signal) =>
-    control.createHere(checkCreate(request), signal),
+    control.writes.create(checkCreate(request), signal),
   );
   serve(controlService.update, (request, signal) =>
-    control.updateHere(checkUpdate(request), signal),
+    control.writes.update(checkUpdate(request), signal),
   );
   serve(controlService.remove, (request, signal) =>
-    control.removeHere(checkRemove(request), signal),
+    control.writes.remove(checkRemove(request), signal),
   );
   serve(controlService.actOnService, (request, signal) =>
-    control.actOnServiceHere(request, signal),
+    control.writes.actOnService(request, signal),
   );
   serve(controlService.actOnCluster, (request, signal) =>
-    control.actOnClusterHere(request, signal),
+    control.writes.actOnCluster(request, signal),
   );
   serve(controlService.queryUsage, (request, signal) => control.usageHere(request, signal));
   serve(controlService.queryLiveUsage, (request, signal) =>
@@ -59,7 +59,7 @@ export function serveControl(
     control.reachTaskHere(request, nodeOf({}, from)),
   );
   serve(controlService.leave, (request, signal, from) =>
-    control.leaveHere(nodeOf(request, from), signal),
+    control.writes.leave(nodeOf(request, from), signal),
   );
 }
 

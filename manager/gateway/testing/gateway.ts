@@ -1,4 +1,5 @@
 /** A gateway for tests, with the real store and control. */
+
 import type { RequestListener } from "node:http";
 import type { Cluster, Node, RootRotation } from "../../../shared/domain/objects.ts";
 import type { ClusterId, NodeId } from "../../../shared/ids.ts";
@@ -8,6 +9,8 @@ import { SKEP_VERSION } from "../../../shared/version.ts";
 import { rotationBasis } from "../../ca/wanted-root.ts";
 import { Control, type LeaderControl } from "../../control/control-server.ts";
 import type { LogLine } from "../../dispatcher/log-broker/log-types.ts";
+import type { ManagerFeature } from "../../feature.ts";
+import { FEATURES } from "../../features.ts";
 import type { LoopbackConsensus } from "../../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../../raft/node/loop-counters.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -100,7 +103,9 @@ export function nodeForTest(id: NodeId, given: Partial<Node> = {}): Node {
 
 const nowhere: LeaderControl = { call: () => Promise.reject(new Error("no leader")) };
 
-export async function gatewayForTest(): Promise<GatewayForTest> {
+export async function gatewayForTest(
+  features: readonly ManagerFeature[] = FEATURES,
+): Promise<GatewayForTest> {
   let time = START_MS;
   const now = (): number => time++;
   const { store, consensus } = storeForTest({
@@ -110,6 +115,7 @@ export async function gatewayForTest(): Promise<GatewayForTest> {
   const lines: LogLine[] = [];
   const events: SwarmEvent[] = [];
   const control = new Control({
+    features,
     store,
     consensus,
     leader: nowhere,
@@ -127,6 +133,7 @@ export async function gatewayForTest(): Promise<GatewayForTest> {
     now,
   });
   const ports: GatewayPorts = {
+    features,
     store,
     consensus,
     control,

@@ -168,11 +168,6 @@ export class ClusterMetrics {
         "Tasks that a rebalance started on another node, since this manager started.",
         samples(({ moves }) => moves),
       ),
-      gauge(
-        "skep_service_waiting",
-        "1 for a service whose first start waits for another service.",
-        samples(({ service }) => Number(service.waitsFor !== undefined)),
-      ),
       histogram(
         "skep_service_scheduling_delay_seconds",
         "Time from a task's creation to its running, while this manager led.",

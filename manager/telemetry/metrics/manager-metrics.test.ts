@@ -3,6 +3,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { renderFamilies } from "../../../shared/metrics.ts";
 import { node, service, task } from "../../../test/lib/objects.ts";
+import { FEATURES } from "../../features.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { MemoryTelemetryStore } from "../memory-store.ts";
 import { ClusterMetrics } from "./cluster-metrics.ts";
@@ -16,6 +17,7 @@ afterEach(() => {
 function managed(now = () => 0) {
   const world = storeForTest({ clock: { now, after: () => ({ cancel: () => {} }) } });
   const metrics = new ManagerMetrics({
+    features: FEATURES,
     store: world.store,
     consensus: world.consensus,
     telemetry: new MemoryTelemetryStore(now),

@@ -1,4 +1,5 @@
 /** Collects and renders one manager's metrics. */
+
 import type { Instant } from "../../../shared/clock.ts";
 import {
   counter,
@@ -11,6 +12,7 @@ import {
 import { ProcessMetrics } from "../../../shared/node/metrics/process-metrics.ts";
 import { comparisonFamilies } from "../../consistency/comparison-metrics.ts";
 import type { LastComparison } from "../../consistency/messages.ts";
+import type { FeatureMetrics, ManagerFeature } from "../../feature.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import { BUCKET_BOUNDS, Histogram } from "../../raft/histogram.ts";
 import type { RaftDetails } from "../../raft/options.ts";
@@ -20,13 +22,13 @@ import type { TelemetryState } from "../telemetry-store.ts";
 import { ClusterMetrics } from "./cluster-metrics.ts";
 import { MeteredStore } from "./metered-store.ts";
 import { detailFamilies, distribution, latency, statusFamilies } from "./raft-metrics.ts";
-import { ScheduleMetrics } from "./schedule-metrics.ts";
 
 const COUNTED = ["service", "network", "secret", "config"] as const;
 
 export interface ManagerMetricsOptions {
   readonly store: Store;
   readonly consensus: Consensus & { details?: () => RaftDetails };
+  readonly features: readonly ManagerFeature[];
   readonly telemetry: { state(): TelemetryState };
   readonly now: () => Instant;
   /** Undefined while this manager does not lead. */
@@ -43,13 +45,14 @@ export class ManagerMetrics {
   readonly #options: ManagerMetricsOptions;
   readonly #process = new ProcessMetrics("manager");
   readonly #cluster = new ClusterMetrics();
-  readonly #schedules = new ScheduleMetrics();
+  readonly #features: readonly FeatureMetrics[];
   readonly #schedulingDelay = new Histogram();
   readonly #batches = new Histogram();
   readonly #calls = new Map<string, { count: number; readonly seconds: Histogram }>();
 
   constructor(options: ManagerMetricsOptions) {
     this.#options = options;
+    this.#features = options.features.flatMap(({ metrics }) => metrics?.() ?? []);
     this.store = new MeteredStore(options.store);
   }
 
@@ -61,7 +64,7 @@ export class ManagerMetrics {
         if (reset) return store.view((tx) => this.#cluster.load(tx));
         const at = now();
         for (const change of changes) {
-          if (this.#leads()) this.#schedules.record(change);
+          if (this.#leads()) for (const one of this.#features) one.record?.(change);
           const delayMs = this.#cluster.apply(change, at);
           if (delayMs === undefined || !this.#leads()) continue;
           this.#schedulingDelay.recordMs(delayMs);
@@ -99,7 +102,7 @@ export class ManagerMetrics {
     const families: readonly MetricFamily[] = [
       ...this.#options.store.view((tx) => this.#cluster.families(tx, this.#leads())),
       ...this.#objectFamilies(),
-      ...this.#scheduleFamilies(),
+      ...this.#featureFamilies(),
       ...statusFamilies(consensus.status()),
       ...(details === undefined ? [] : detailFamilies(details)),
       ...comparisonFamilies(this.#options.comparison?.()),
@@ -134,9 +137,11 @@ export class ManagerMetrics {
     );
   }
 
-  #scheduleFamilies(): readonly MetricFamily[] {
+  #featureFamilies(): readonly MetricFamily[] {
     const { store, now } = this.#options;
-    return store.view((tx) => this.#schedules.families(tx.all("service"), this.#leads(), now()));
+    return store.view((tx) =>
+      this.#features.flatMap((one) => one.families(tx, this.#leads(), now())),
+    );
   }
 
   #latencies(): readonly MetricFamily[] {

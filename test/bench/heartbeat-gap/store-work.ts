@@ -1,4 +1,5 @@
 /** Store and scheduler load for a manager's main thread. */
+import { SERVICE_LABELS } from "../../../manager/features.ts";
 import { SchedulerLoop } from "../../../manager/scheduler/scheduler-loop.ts";
 import { RaftStore } from "../../../manager/store/store.ts";
 import type { NodeId, ServiceId } from "../../../shared/ids.ts";
@@ -13,7 +14,7 @@ const NODE = id("n", 0) as NodeId;
 const SERVICE = id("s", 0) as ServiceId;
 
 export class StoreWork {
-  readonly store: RaftStore = new RaftStore({ clock: systemClock });
+  readonly store: RaftStore = new RaftStore({ labels: SERVICE_LABELS, clock: systemClock });
   #tasks = 0;
 
   async touch(): Promise<void> {

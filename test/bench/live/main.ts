@@ -3,10 +3,12 @@
  *
  *     npm run bench:live [-- --nodes 1000 --tasks 20000 --rate 500 --seconds 20]
  */
+
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { SERVICE_LABELS } from "../../../manager/features.ts";
 import { LiveFeed } from "../../../manager/live/live-feed-driver.ts";
 import { batchOf, loopForTest, projectState, sendState } from "../../../manager/live/testing.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
@@ -100,6 +102,7 @@ async function measureMainThread(folder: string): Promise<void> {
   const without = await costs();
   const before = mainThreadMs();
   const feed = new LiveFeed({
+    labels: SERVICE_LABELS,
     ...{ store, clock: systemClock, logger: silentLogger, socket: join(folder, "s") },
     ...{ stateDir: folder, sealingKey: { kind: "local" }, historyBytes: 2 ** 30 },
   });

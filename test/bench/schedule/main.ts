@@ -8,6 +8,7 @@
  * `--full-gc` collects all garbage before each round. That also discards V8's compiled code, since
  * the hidden classes that it depends on die with the round before.
  */
+import { SERVICE_LABELS } from "../../../manager/features.ts";
 import { LoopbackConsensus } from "../../../manager/raft/host/loopback-consensus.ts";
 import { SchedulerLoop } from "../../../manager/scheduler/scheduler-loop.ts";
 import { RaftStore } from "../../../manager/store/store.ts";
@@ -74,7 +75,7 @@ function emptyYoungGeneration(): void {
 
 /** @returns seconds */
 async function measure(which: Case): Promise<number> {
-  const store = new RaftStore({ clock });
+  const store = new RaftStore({ labels: SERVICE_LABELS, clock });
   store.attach(new LoopbackConsensus(store));
   await fill(store, which);
   if (values["full-gc"]) globalThis.gc?.();

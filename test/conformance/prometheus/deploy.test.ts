@@ -1,10 +1,12 @@
 /** The Prometheus and Grafana files in deploy/ match Skep's metrics. */
+
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { AgentMetrics } from "../../../agent/stats/agent-metrics.ts";
 import { UsageLoop } from "../../../agent/stats/stats-loop.ts";
+import { FEATURES } from "../../../manager/features.ts";
 import { Histogram } from "../../../manager/raft/histogram.ts";
 import type { RaftDetails } from "../../../manager/raft/options.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
@@ -50,6 +52,7 @@ async function managerText(): Promise<string> {
     messagesDropped: 0,
   });
   const metrics = new ManagerMetrics({
+    features: FEATURES,
     store,
     consensus: Object.assign(consensus, { details }),
     telemetry: new MemoryTelemetryStore(() => 0),

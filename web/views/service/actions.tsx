@@ -1,7 +1,9 @@
 /** Scale, update, roll back, restart; and the runs of a scheduled job. */
+
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import type { Schedule, ServiceVersion } from "../../../shared/domain/service-report.ts";
+import { LABELS } from "../../../shared/gen/labels.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
 import { formatDuration } from "../../format.ts";
 import { useAnswer } from "../answer-client.ts";
@@ -29,7 +31,7 @@ interface Action {
 }
 
 export const isScheduled = ({ labels, invalidLabels = [] }: LiveService): boolean =>
-  labels["skep.cron"] !== undefined && !invalidLabels.includes("skep.cron");
+  labels[LABELS.cron.name] !== undefined && !invalidLabels.includes(LABELS.cron.name);
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   scale: { label: "Scale", isOffered: ({ replicas }) => replicas !== undefined, Form: Scale },

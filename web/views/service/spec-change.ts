@@ -3,6 +3,7 @@
 import { taggedImage } from "../../../shared/domain/image-name.ts";
 import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { LABELS } from "../../../shared/gen/labels.ts";
 import { formatCount, formatDuration } from "../../format.ts";
 
 export interface TemplateChange {
@@ -66,7 +67,7 @@ export function explainReplacement(spec: ServiceSpec, tasks: number): string {
     UpdateConfig: rules = DEFAULTS.service.UpdateConfig,
   } = spec;
   if (mode?.ReplicatedJob !== undefined || mode?.GlobalJob !== undefined)
-    return labels["skep.cron"] === undefined ? "Runs the job again." : "The next run uses it.";
+    return labels[LABELS.cron.name] === undefined ? "Runs the job again." : "The next run uses it.";
   const {
     Parallelism: atOnce,
     Delay: delay = 0,
@@ -90,9 +91,9 @@ export function explainReplacement(spec: ServiceSpec, tasks: number): string {
 }
 
 function canaryOf(labels: Readonly<Record<string, string>>): string {
-  const size = labels["skep.update.canary"];
+  const size = labels[LABELS.updateCanary.name];
   if (size === undefined) return "";
-  const wait = labels["skep.update.canary.wait"];
+  const wait = labels[LABELS.updateCanaryWait.name];
   const first = size === "1" ? "One task gets" : `${size}${size.endsWith("%") ? "" : " tasks"} get`;
   const then = wait === undefined ? "until you promote it" : `until it has run well for ${wait}`;
   return `${first} it first, as a canary; the others wait ${then}.`;

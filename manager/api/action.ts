@@ -1,0 +1,48 @@
+/** Actions are the writes that Docker's API lacks. The leader parses and runs them. */
+import type { Instant } from "../../shared/clock.ts";
+import { conform, parseJson, refuse, type Shape } from "../../shared/document.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ManagerFeature } from "../feature.ts";
+import type { WriteTx } from "../store/types.ts";
+
+export interface ActionContext {
+  readonly now: Instant;
+  /** Who asks, for the service's history. */
+  readonly client: string;
+  readonly features: readonly ManagerFeature[];
+}
+
+/** Gets the service as it is stored. It throws a ClusterError to refuse. */
+export type ServiceAct = (tx: WriteTx, service: Service, context: ActionContext) => void;
+/** Parses the arguments of an action on one service. */
+export type ServiceAction = (document: unknown) => ServiceAct;
+
+/** Returns warnings for the client. It throws a ClusterError to refuse. */
+export type ClusterAct = (tx: WriteTx, now: Instant) => readonly string[];
+/** Parses the arguments of an action that concerns no single service. */
+export type ClusterAction = (document: unknown) => ClusterAct;
+
+/** Makes an action whose arguments have this shape. */
+export function serviceAction<Arguments>(
+  shape: Shape<Arguments>,
+  act: (tx: WriteTx, service: Service, context: ActionContext, given: Arguments) => void,
+): ServiceAction {
+  return (document) => {
+    const given = conform(document, shape, "");
+    return (tx, service, context) => act(tx, service, context, given);
+  };
+}
+
+/** Finds the request's action in the tables, and parses its arguments. */
+export function parseAction<Act>(
+  tables: readonly Readonly<Record<string, (document: unknown) => Act>>[],
+  { action, argumentsJson }: { readonly action: string; readonly argumentsJson: Uint8Array },
+): Act {
+  const actions = new Map(tables.flatMap((table) => Object.entries(table)));
+  const parse = actions.get(action);
+  if (parse === undefined) {
+    const known = [...actions.keys()].join(", ");
+    refuse("action", `${action.slice(0, 40)}: expected one of ${known}`, "NOT_FOUND");
+  }
+  return parse(argumentsJson.length === 0 ? {} : parseJson(argumentsJson));
+}

@@ -1,0 +1,24 @@
+/** The parts of `docker events` that features contribute. */
+import type { EventTable } from "../store/types.ts";
+
+export type EventAttributes = Readonly<Record<string, string>>;
+
+/** An event without its id and time, which the change supplies. */
+export interface FeatureEvent {
+  readonly type: EventTable | "volume";
+  readonly action: "create" | "update" | "remove";
+  readonly attributes: EventAttributes;
+}
+
+/** Returns `NAME.old` and `NAME.new` if the value changed. An empty old value is left out. */
+export function changeOf(
+  name: string,
+  before: string | number = "",
+  after: string | number = "",
+): EventAttributes {
+  if (before === after) return {};
+  return {
+    ...(before !== "" && { [`${name}.old`]: String(before) }),
+    [`${name}.new`]: String(after),
+  };
+}

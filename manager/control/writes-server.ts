@@ -1,0 +1,232 @@
+/** On the leader: validates each request that writes, and stores its result. */
+import type { Instant } from "../../shared/clock.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
+import type { SwarmSpec } from "../../shared/domain/spec.ts";
+import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
+import { ClusterError } from "../../shared/errors.ts";
+import {
+  type ClusterId,
+  type NetworkId,
+  type NodeId,
+  newId,
+  type ServiceId,
+} from "../../shared/ids.ts";
+import { nodeLocalId } from "../../shared/network/node-local.ts";
+import type { Rng } from "../../shared/rng.ts";
+import { parseAction } from "../api/action.ts";
+import { wantedRoot } from "../ca/wanted-root.ts";
+import { labelsOf, type ManagerFeature } from "../feature.ts";
+import type { Consensus } from "../raft/consensus.ts";
+import type { Store, WriteTx } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
+import { setTaskLimit, withinTaskLimit } from "../task-limit/limit-writes.ts";
+import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
+import { find } from "./find.ts";
+import { named } from "./generated-name.ts";
+import { isNodeLocalSpec, parseNetworkSpec } from "./network-rules.ts";
+import { createNetwork, removeNetwork } from "./network-writes.ts";
+import {
+  leaveNode,
+  parseNodeSpec,
+  type RaftGroupView,
+  removeNode,
+  updateNode,
+} from "./node-writes.ts";
+import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
+import type {
+  ClusterActionRequest,
+  CreateRequest,
+  CreateResult,
+  RemoveRequest,
+  ServiceActionRequest,
+  UpdateRequest,
+  UpdateResult,
+} from "./requests.ts";
+import { SERVICE_ACTIONS } from "./service-actions.ts";
+import { parseServiceSpec } from "./service-spec.ts";
+import {
+  createService,
+  removeService,
+  updateService,
+  type WriteContext,
+} from "./service-writes.ts";
+import { type FreshSecrets, type PrepareRotation, updateCluster } from "./swarm-writes.ts";
+import { createUiToken, parseUiToken, removeUiToken } from "./ui-token-writes.ts";
+
+/** A write may return warnings for the client. */
+// biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
+type Write = (tx: WriteTx) => readonly string[] | void;
+
+export interface WritePorts extends MemoryOption {
+  readonly store: Store;
+  readonly consensus: Consensus;
+  readonly features: readonly ManagerFeature[];
+  readonly rng: Rng;
+  /** The secrets must come from a cryptographic source. */
+  readonly freshSecrets: () => FreshSecrets;
+  readonly prepareRotation: PrepareRotation;
+  /** Returns this machine's networks (CIDR), which new networks avoid. */
+  readonly hostNetworks: () => readonly string[];
+  readonly now: () => Instant;
+}
+
+export class LeaderWrites {
+  readonly #ports: WritePorts;
+  readonly #labels: readonly Label[];
+
+  constructor(ports: WritePorts) {
+    this.#ports = ports;
+    this.#labels = labelsOf(ports.features);
+  }
+
+  async create(request: CreateRequest, signal: AbortSignal): Promise<CreateResult> {
+    const document = parseDocument(request);
+    const fresh = newId<string>(this.#ports.rng);
+    const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
+    const plan = this.#planCreate(request, document, id);
+    return { id, warnings: [...((await this.#ports.store.update(plan, signal)) ?? [])] };
+  }
+
+  #planCreate(request: CreateRequest, document: unknown, id: string): Write {
+    switch (request.kind) {
+      case "service": {
+        const spec = parseServiceSpec(named(document, this.#ports.rng), this.#labels);
+        const context = this.#context();
+        return this.#limited(id, (tx) =>
+          createService(tx, id as ServiceId, spec, request.registryAuth, context),
+        );
+      }
+      case "secret":
+      case "config": {
+        const { kind } = request;
+        const file = parseFile(document);
+        return (tx) => createFile(tx, kind, id, file);
+      }
+      case "network": {
+        const spec = parseNetworkSpec(document);
+        const hostNetworks = this.#ports.hostNetworks();
+        return (tx) => createNetwork(tx, id as NetworkId, spec, hostNetworks);
+      }
+      case "ui-token": {
+        const spec = parseUiToken(document);
+        const at = this.#ports.now();
+        return (tx) => createUiToken(tx, id, spec, at);
+      }
+      case "volume":
+        throw new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
+    }
+  }
+
+  async update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
+    const plan = await this.#planUpdate(request);
+    return { warnings: [...((await this.#ports.store.update(plan, signal)) ?? [])] };
+  }
+
+  async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<(tx: WriteTx) => void> {
+    const { store, freshSecrets, prepareRotation } = this.#ports;
+    const fresh = freshSecrets();
+    const change = { ...request, id: request.id as ClusterId, spec };
+    const before = store.view((tx) => tx.get("cluster", change.id));
+    const wanted = before && wantedRoot(before, spec);
+    const prepared = before && wanted && (await prepareRotation(before.rootCa, wanted));
+    return (tx) => updateCluster(tx, change, fresh, prepared);
+  }
+
+  async #planUpdate(request: UpdateRequest): Promise<Write> {
+    const { store, now } = this.#ports;
+    const document = store.view((tx) => parseUpdateDocument(tx, request));
+    switch (request.kind) {
+      case "service": {
+        // If the spec changes before the write, the write fails as out of sequence.
+        const stored = store.view((tx) => tx.get("service", request.id as ServiceId));
+        const spec = parseServiceSpec(document, this.#labels, stored?.spec);
+        const context = this.#context();
+        return this.#limited(request.id, (tx) => updateService(tx, request, spec, context));
+      }
+      case "node": {
+        const spec = parseNodeSpec(document);
+        const id = request.id as NodeId;
+        return (tx) => updateNode(tx, id, request.versionIndex, spec, this.#membership());
+      }
+      case "cluster":
+        return this.#planSwarmUpdate(request, parseSwarmSpec(document));
+      case "secret":
+      case "config": {
+        const { kind } = request;
+        const file = parseFile(document);
+        const next = { id: newId<string>(this.#ports.rng), now: now() };
+        return (tx) => updateFile(tx, kind, request, file, next);
+      }
+      case "volume":
+        throw new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
+    }
+  }
+
+  async remove(request: RemoveRequest, signal: AbortSignal): Promise<object> {
+    await this.#ports.store.update((tx) => this.#remove(tx, request), signal);
+    return {};
+  }
+
+  #remove(tx: WriteTx, request: RemoveRequest): void {
+    switch (request.kind) {
+      case "service":
+        removeService(tx, request.id as ServiceId);
+        break;
+      case "secret":
+      case "config":
+        removeFile(tx, request.kind, request.id);
+        break;
+      case "node": {
+        const id = request.id as NodeId;
+        removeNode(tx, id, request.force, this.#ports.now(), this.#membership());
+        break;
+      }
+      case "network":
+        removeNetwork(tx, request.id as NetworkId);
+        break;
+      case "ui-token":
+        removeUiToken(tx, request.id);
+        break;
+      case "volume":
+        throw new ClusterError("NOT_FOUND", `volume ${request.id} not found`);
+    }
+  }
+
+  async actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<object> {
+    const ofFeatures = this.#ports.features.map(({ serviceActions = {} }) => serviceActions);
+    const act = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
+    const context = { ...this.#context(), client: request.client };
+    const id = request.serviceId as ServiceId;
+    const write = this.#limited(id, (tx) => act(tx, find(tx, "service", id), context));
+    await this.#ports.store.update(write, signal);
+    return {};
+  }
+
+  async actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<UpdateResult> {
+    const ofFeatures = this.#ports.features.map(({ clusterActions = {} }) => clusterActions);
+    const act = parseAction([{ "task-limit": setTaskLimit }, ...ofFeatures], request);
+    const now = this.#ports.now();
+    return { warnings: [...(await this.#ports.store.update((tx) => act(tx, now), signal))] };
+  }
+
+  async leave(nodeId: NodeId, signal: AbortSignal): Promise<object> {
+    await this.#ports.store.update((tx) => leaveNode(tx, nodeId, this.#ports.now()), signal);
+    return {};
+  }
+
+  #limited(serviceId: string, write: Write): Write {
+    return withinTaskLimit(serviceId as ServiceId, this.#ports.memory, write);
+  }
+
+  #membership(): RaftGroupView {
+    const { consensus } = this.#ports;
+    return {
+      members: consensus.status().members,
+      canRemove: (raftId) => consensus.canRemoveMember(raftId),
+    };
+  }
+
+  #context(): WriteContext {
+    return { now: this.#ports.now(), features: this.#ports.features };
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * What a feature's folder may add to a manager. All parts are optional. features.ts lists the
+ * features, and docs/architecture.md has an example.
+ */
+import type { Instant } from "../shared/clock.ts";
+import type { Service } from "../shared/domain/objects.ts";
+import type { Label } from "../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../shared/domain/spec.ts";
+import type { MetricFamily } from "../shared/metrics.ts";
+import type { Rng } from "../shared/rng.ts";
+import type { ClusterAction, ServiceAction } from "./api/action.ts";
+import type { EventAttributes, FeatureEvent } from "./api/event.ts";
+import type { Route } from "./api/route.ts";
+import type { DutyOptions } from "./store/duty.ts";
+import type { Change, ReadTx } from "./store/types.ts";
+import type { UsageReader } from "./telemetry/recent-usage.ts";
+
+export interface ManagerFeature {
+  /** The manager validates these labels, and the feature reads them with `labelOf`. */
+  readonly labels?: readonly Label[];
+  /** Runs for every request that gives a service a spec, also for an earlier one of its specs. */
+  readonly check?: ServiceCheck;
+  /**
+   * Gets the service that a client's create or update is about to store, and returns the service
+   * to store. It throws a ClusterError to refuse the request.
+   */
+  readonly admit?: (tx: ReadTx, write: ServiceWrite) => Service;
+  /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */
+  readonly duty?: (ports: DutyPorts, signal: AbortSignal) => void;
+  /** Any manager answers these routes. A route that writes asks the leader for an action. */
+  readonly routes?: readonly Route[];
+  /** The leader runs these for `POST /skep/v1/services/NAME/ACTION`. */
+  readonly serviceActions?: Readonly<Record<string, ServiceAction>>;
+  /** The leader runs these when a route calls `control.actOnCluster`. */
+  readonly clusterActions?: Readonly<Record<string, ClusterAction>>;
+  /** Returns attributes for the event of a service's update. */
+  readonly serviceEvent?: (before: Service, after: Service) => EventAttributes;
+  /** Returns the event of a change to a kind of object that Docker does not have. */
+  readonly event?: (change: Change) => FeatureEvent | undefined;
+  /** Each manager calls this once, so the result may keep counters. */
+  readonly metrics?: () => FeatureMetrics;
+}
+
+/**
+ * Throws a ClusterError to refuse. A rule that is newer than a release must accept what `stored`
+ * has already, or that service could not be changed any more.
+ *
+ * @param stored the service before the request; undefined for a new one
+ * @returns warnings, which the docker CLI and `skep` print after a create or an update
+ */
+export type ServiceCheck = (
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+) => readonly string[];
+
+export interface ServiceWrite {
+  readonly service: Service;
+  /** The service before the request; undefined for a new one. */
+  readonly stored: Service | undefined;
+  /** True if the client asked for the previous spec. */
+  readonly isRollback: boolean;
+}
+
+export interface DutyPorts extends DutyOptions {
+  readonly rng: Rng;
+  readonly usage: UsageReader;
+}
+
+export interface FeatureMetrics {
+  /** Only the leader's gets the store's changes, so that sums over managers are right. */
+  record?(change: Change): void;
+  /** Runs at each scrape. */
+  families(tx: ReadTx, isLeader: boolean, now: Instant): readonly MetricFamily[];
+}
+
+export function labelsOf(features: readonly ManagerFeature[]): readonly Label[] {
+  return features.flatMap(({ labels = [] }) => labels);
+}

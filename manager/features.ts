@@ -1,0 +1,30 @@
+/**
+ * The one list of a manager's features. The manager, `skep plan` and the simulator read it. After a
+ * change of labels or routes, run `npm run generate`.
+ */
+import type { Label } from "../shared/domain/service-labels.ts";
+import { NETWORK_LABELS } from "../shared/network/labels.ts";
+import { CRON } from "./cron/feature.ts";
+import { labelsOf, type ManagerFeature } from "./feature.ts";
+import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
+import { READ_API } from "./read-api/feature.ts";
+import { REBALANCE } from "./rebalance/feature.ts";
+import { SECRET_ROLLOUTS } from "./secret-rollouts/feature.ts";
+import { START_ORDER } from "./start-order/feature.ts";
+import { VOLUMES } from "./volumes/feature.ts";
+
+/** The labels that the orchestrator and the nodes' networks read. */
+const CORE: ManagerFeature = { labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS] };
+
+/** Checks run, and warnings appear, in this order. */
+export const FEATURES: readonly ManagerFeature[] = [
+  CORE,
+  READ_API,
+  CRON,
+  REBALANCE,
+  START_ORDER,
+  VOLUMES,
+  SECRET_ROLLOUTS,
+];
+
+export const SERVICE_LABELS: readonly Label[] = labelsOf(FEATURES);

@@ -1,0 +1,54 @@
+/** The labels that change how the orchestrator updates and replaces a service's tasks. */
+import { DURATION, type Label, lacks } from "../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+
+export type CanarySize = { readonly tasks: number } | { readonly percent: number };
+
+function needsUpdates({ Mode }: ServiceSpec): string | undefined {
+  const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
+  return isJob ? "expected no job, because a job has no rolling updates" : undefined;
+}
+
+function parseCanarySize(text: string): CanarySize | undefined {
+  if (/^[1-9]\d{0,6}$/.test(text)) return { tasks: Number(text) };
+  return /^([1-9]\d?|100)%$/.test(text) ? { percent: Number.parseInt(text, 10) } : undefined;
+}
+
+export const CANARY_LABEL: Label<CanarySize> = {
+  name: "skep.update.canary",
+  expected: "a number of tasks from 1, or a part from 1% to 100%",
+  examples: ["1", "10%"],
+  parse: parseCanarySize,
+  misplaced: needsUpdates,
+  about: "An update replaces [so many tasks first](../updates.md), and waits.",
+};
+
+export const CANARY_WAIT_LABEL: Label<number> = {
+  name: "skep.update.canary.wait",
+  ...DURATION,
+  misplaced: (spec) => needsUpdates(spec) ?? lacks(spec, CANARY_LABEL.name),
+  about: "The update goes on by itself when the canary has been healthy for that long.",
+};
+
+export const UPDATE_TIMEOUT_LABEL: Label<number> = {
+  name: "skep.update.timeout",
+  ...DURATION,
+  misplaced: needsUpdates,
+  about: "An update ends [when it is stuck](../updates.md#updates-that-are-stuck) for that long.",
+};
+
+export const FAILOVER_LABEL: Label<number | "never"> = {
+  name: "skep.failover",
+  level: 3,
+  expected: `never, or ${DURATION.expected}`,
+  examples: ["3s", "5m", "never"],
+  parse: (text) => (text === "never" ? text : DURATION.parse(text)),
+  about: "The tasks [wait for a lost node](../failover.md#choosing-the-wait) for that long.",
+};
+
+export const ORCHESTRATOR_LABELS: readonly Label[] = [
+  CANARY_LABEL,
+  CANARY_WAIT_LABEL,
+  UPDATE_TIMEOUT_LABEL,
+  FAILOVER_LABEL,
+];

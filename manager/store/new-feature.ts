@@ -1,0 +1,52 @@
+/** Tells which features a write begins to use. */
+
+import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
+import { BASE_LEVEL, type Feature, featuresOfShape, valuesOf } from "../../shared/feature-level.ts";
+import { isSame } from "../is-same.ts";
+import { KINDS, TABLE_NAMES } from "./schema.ts";
+import type { TableName } from "./types.ts";
+
+function featuresOfKind(table: TableName, labels: readonly Label[]): readonly Feature[] {
+  const { level, noun, spec } = KINDS[table];
+  const ofLabels = (table === "service" ? labels : []).map(({ name, level, parse }) => ({
+    name: `the label ${name}`,
+    level: level ?? BASE_LEVEL,
+    path: ["spec", "Labels", name],
+    accepts: (text: string) => parse(text) !== undefined,
+  }));
+  return [
+    { name: noun, level, path: [] },
+    ...(FIELD_FEATURES[table] ?? []),
+    ...(spec === undefined ? [] : featuresOfShape(spec, ["spec"])),
+    ...ofLabels,
+  ].filter((feature) => feature.level > BASE_LEVEL);
+}
+
+export type FeaturesByTable = Readonly<Record<TableName, readonly Feature[]>>;
+
+/** Lists the kinds, fields and labels of services that are above the base level. */
+export function featuresByTable(labels: readonly Label[]): FeaturesByTable {
+  const entries = TABLE_NAMES.map((table) => [table, featuresOfKind(table, labels)]);
+  return Object.fromEntries(entries) as FeaturesByTable;
+}
+
+/**
+ * Finds the feature of the highest level that `after` uses anew. A value that the object had
+ * before does not count: 0.1.0 stored any label, and its services must stay changeable.
+ * @param above only features of a higher level count
+ */
+export function newFeature(
+  features: readonly Feature[],
+  before: unknown,
+  after: unknown,
+  above: number,
+): Feature | undefined {
+  let found: Feature | undefined;
+  for (const feature of features) {
+    if (feature.level <= (found?.level ?? above)) continue;
+    const values = valuesOf(after, feature).filter((one) => feature.accepts?.(String(one)) ?? true);
+    if (values.length > 0 && !isSame(values, valuesOf(before, feature))) found = feature;
+  }
+  return found;
+}

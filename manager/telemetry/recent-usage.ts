@@ -1,0 +1,82 @@
+/** Keeps each node's last report of usage, for the page's sums and for the leader's duties. */
+
+import { cached } from "../../shared/cached.ts";
+import type { Instant } from "../../shared/clock.ts";
+import type { ServiceId } from "../../shared/ids.ts";
+import type { Usage, UsageTotals } from "../../shared/live/protocol.ts";
+import type { TaskUsageSample, UsageBatch } from "./telemetry-store.ts";
+
+interface NodeReport {
+  readonly atMs: Instant;
+  readonly node: Usage;
+  /** The samples of each service's tasks on the node. */
+  readonly services: ReadonlyMap<string, readonly TaskUsageSample[]>;
+}
+
+export interface UsageReader {
+  /**
+   * Returns the last sample of each of the service's tasks, in no order. A task has none if its
+   * node has been silent for a minute, or has not yet reported to this leader. In a plan no task
+   * has one. So a duty must not take a missing sample for an idle task.
+   */
+  ofService(id: ServiceId, now: Instant): readonly TaskUsageSample[];
+}
+
+export const NO_USAGE: UsageReader = { ofService: () => [] };
+
+/** Nodes report at least once a minute, unless they are away. */
+const MAX_AGE_MS = 60_000;
+
+export class RecentUsage implements UsageReader {
+  readonly #serviceOf: (taskId: TaskUsageSample["taskId"]) => string | undefined;
+  readonly #reports = new Map<string, NodeReport>();
+
+  constructor(serviceOf: (taskId: TaskUsageSample["taskId"]) => string | undefined) {
+    this.#serviceOf = serviceOf;
+  }
+
+  record({ node, tasks }: UsageBatch): void {
+    const services = new Map<string, TaskUsageSample[]>();
+    for (const sample of tasks) {
+      const service = this.#serviceOf(sample.taskId);
+      if (service) cached(services, service, () => []).push(sample);
+    }
+    const usage = [node.cpuRatio, node.memoryBytes] as const;
+    this.#reports.set(node.nodeId, { atMs: node.timestampMs, node: usage, services });
+  }
+
+  ofService(id: ServiceId, now: Instant): readonly TaskUsageSample[] {
+    this.#forgetOld(now);
+    return [...this.#reports.values()].flatMap(({ services }) => services.get(id) ?? []);
+  }
+
+  totals(now: Instant): UsageTotals {
+    this.#forgetOld(now);
+    const nodes: Record<string, Usage> = {};
+    const services = new Map<string, Usage>();
+    for (const [id, { node, services: ofNode }] of this.#reports) {
+      nodes[id] = rounded(node);
+      for (const [service, samples] of ofNode) {
+        services.set(service, samples.reduce(added, services.get(service) ?? [0, 0]));
+      }
+    }
+    return {
+      nodes,
+      services: Object.fromEntries([...services].map(([id, usage]) => [id, rounded(usage)])),
+    };
+  }
+
+  #forgetOld(now: Instant): void {
+    for (const [id, { atMs }] of this.#reports) {
+      if (atMs < now - MAX_AGE_MS) this.#reports.delete(id);
+    }
+  }
+}
+
+function added([cpu, memoryBytes]: Usage, sample: TaskUsageSample): Usage {
+  return [cpu + sample.cpuRatio, memoryBytes + sample.memoryBytes];
+}
+
+function rounded([cpu, memoryBytes]: Usage): Usage {
+  return [Math.round(cpu * 1_000) / 1_000, memoryBytes];
+}

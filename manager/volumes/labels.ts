@@ -1,0 +1,11 @@
+/** The label that says how a service's tasks stay with their local volumes. See policy.ts. */
+import { type Label, oneOf } from "../../shared/domain/service-labels.ts";
+
+export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared"> = {
+  name: "skep.volume",
+  level: 3,
+  ...oneOf("home", "anywhere", "shared"),
+  about:
+    "Says whether tasks wait for [the node that has their volumes](../volumes.md), " +
+    "and whether several may write them at once.",
+};

@@ -1,0 +1,51 @@
+/** The homes of local volumes, and the cluster's policy for them. */
+import type { VolumePolicy } from "../../shared/domain/volume-report.ts";
+import { type Handler, json, type Route, read, write } from "../api/route.ts";
+import { clusterWaits } from "./policy.ts";
+import { reportVolumes } from "./report.ts";
+import { VolumeView } from "./volume-view.ts";
+
+const listVolumes: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const view = VolumeView.of(tx);
+    return json(reportVolumes(view, view.names()));
+  });
+
+const getPolicy: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) =>
+    json({ Policy: clusterWaits(tx) ? "home" : "anywhere" } satisfies VolumePolicy),
+  );
+
+function acting(action: string): Handler {
+  return async ({ body, signal }, { control }) => {
+    const { warnings } = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
+    return json({ Warnings: warnings });
+  };
+}
+
+export const VOLUME_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/volumes",
+    handler: listVolumes,
+    about: "Lists the local volumes and their homes (`skep volume ls`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/forget",
+    handler: acting("forget-volumes"),
+    about: "Forgets where volumes have their homes (`skep volume forget`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volumes/policy",
+    handler: getPolicy,
+    about: "Shows whether tasks wait for their volume's home (`skep volume policy`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/policy",
+    handler: acting("set-volume-policy"),
+    about: "Sets whether tasks wait for their volume's home (`skep volume policy`).",
+  },
+];

@@ -1,0 +1,20 @@
+// `npm run generate` writes this file from manager/features.ts. Do not edit it.
+
+/** The labels of services, for the programs that cannot import a manager's features. */
+export const LABELS = {
+  after: { name: "skep.after", otherWords: ["dependson"] },
+  api: { name: "skep.api" },
+  cron: { name: "skep.cron", otherWords: ["schedule","crontab"] },
+  cronOverlap: { name: "skep.cron.overlap" },
+  cronTimezone: { name: "skep.cron.timezone", otherWords: ["crontz"] },
+  cronWindow: { name: "skep.cron.window" },
+  failover: { name: "skep.failover" },
+  ingressClientIp: { name: "skep.ingress.client-ip" },
+  lbSticky: { name: "skep.lb.sticky" },
+  publishAddress: { name: "skep.publish.address" },
+  rebalance: { name: "skep.rebalance" },
+  updateCanary: { name: "skep.update.canary" },
+  updateCanaryWait: { name: "skep.update.canary.wait" },
+  updateTimeout: { name: "skep.update.timeout" },
+  volume: { name: "skep.volume" },
+} as const;
