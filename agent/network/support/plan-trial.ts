@@ -3,9 +3,10 @@
  * Checking them shows whether this host's nft and kernel take Skep's rules.
  */
 import type { Port } from "../../../shared/domain/objects.ts";
+import { STICKY_LABEL } from "../../../shared/network/labels.ts";
 import { type CommandText, cmd, joined } from "../kernel/commands/command-text.ts";
 import { resolverChains, resolverOf } from "../kernel/container/plan-resolver.ts";
-import { NO_VIRTUAL, planVirtual, STICKY_LABEL } from "../kernel/container/plan-virtual.ts";
+import { NO_VIRTUAL, planVirtual } from "../kernel/container/plan-virtual.ts";
 import { withIngressIpv6 } from "../kernel/mesh/ingress-ipv6.ts";
 import { planEntryZones } from "../kernel/mesh/plan-entry-zones.ts";
 import { NO_MESH, planMesh } from "../kernel/mesh/plan-mesh.ts";
@@ -77,7 +78,7 @@ function trialTopology(scope: TrialScope): Topology {
   const isFull = scope === "full";
   const protocols = isFull ? (["tcp", "udp"] as const) : (["tcp"] as const);
   const services = [
-    { id: "single", ports: [80], labels: { [STICKY_LABEL]: isFull ? "on" : "off" } },
+    { id: "single", ports: [80], labels: { [STICKY_LABEL.name]: isFull ? "on" : "off" } },
     { id: "several", ports: [81, 82], labels: {} },
   ].map(({ id, ports, labels }, at) => ({
     id,

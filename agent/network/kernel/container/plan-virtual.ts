@@ -2,7 +2,9 @@
  * Plans a container's virtual addresses: connections to a service go to a ready task, or are
  * refused at once.
  */
+
 import type { IpAddress } from "../../../../shared/ip.ts";
+import { STICKY_LABEL } from "../../../../shared/network/labels.ts";
 import { groupBy } from "../../group-by.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
@@ -20,8 +22,6 @@ import {
   nftSet,
 } from "../nft/nft-table.ts";
 import { byId, type Topology, type TopologyMember, type TopologyService } from "../topology.ts";
-
-export const STICKY_LABEL = "skep.lb.sticky";
 
 export interface VirtualPlan {
   readonly table: NftTable;
@@ -87,7 +87,7 @@ interface VirtualIp {
 }
 
 export const isSticky = (service: TopologyService): boolean =>
-  !["", "false", "0", "off", "no"].includes(service.labels[STICKY_LABEL] ?? "");
+  !["", "false", "0", "off", "no"].includes(service.labels[STICKY_LABEL.name] ?? "");
 
 function planVirtualIp(
   addr: IpAddress,

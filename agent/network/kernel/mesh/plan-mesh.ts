@@ -4,7 +4,9 @@
  * The entry node rewrites only the destination, so that the task sees the client's address. Replies
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
+
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
+import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/network/labels.ts";
 import { groupBy } from "../../group-by.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
@@ -34,10 +36,6 @@ import {
   publishedBy,
 } from "./mesh-ports.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
-
-export const CLIENT_IP_LABEL = "skep.ingress.client-ip";
-/** The host's address to publish ingress ports on, such as `127.0.0.1`. */
-export const ADDRESS_LABEL = "skep.publish.address";
 
 export interface MeshPlan {
   readonly table: NftTable;
@@ -152,7 +150,7 @@ function planGroup(
   const { unshifted, targets: elements } = layoutOf(ports);
   const portMap = cmd`type inet_service : inet_service`;
   if (isShared) balancer.sets.set(cmd`t_${name}`, { kind: "map", type: portMap, elements });
-  const masked = ["off", "false", "0", "no"].includes(service.labels[CLIENT_IP_LABEL] ?? "");
+  const masked = ["off", "false", "0", "no"].includes(service.labels[CLIENT_IP_LABEL.name] ?? "");
   const mark = masked ? MARK_MASQUERADED : MARK_FORWARDED;
   const rules: CommandText[] = [];
   const zones: CommandText[] = [];
@@ -334,7 +332,7 @@ function bridgesOf(bridges: readonly CommandText[]): CommandText {
 
 /** Empty: all of the host's. */
 function addressOf({ labels }: TopologyService): IpAddress | "" | undefined {
-  const text = labels[ADDRESS_LABEL] ?? "";
+  const text = labels[ADDRESS_LABEL.name] ?? "";
   return text === "" || parseIp(text)?.bits === 0n ? "" : parseIpAddress(text);
 }
 
