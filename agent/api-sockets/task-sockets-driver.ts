@@ -10,6 +10,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { RunnableTask } from "../runtime/runtime.ts";
+import type { TaskHooks } from "../task/task-hooks.ts";
 import { FileFinder } from "./find-files-driver.ts";
 import {
   type FoundFile,
@@ -42,7 +43,7 @@ const FIND_BOUND_MS = 5_000;
 /** Programs such as Prometheus run as nobody, and the label has already granted the right. */
 const EVERYBODY = 0o666;
 
-export class TaskSockets {
+export class TaskSockets implements TaskHooks {
   readonly #options: TaskSocketsOptions;
   readonly #files: SocketFiles;
   readonly #finder = new FileFinder();
@@ -77,7 +78,7 @@ export class TaskSockets {
   }
 
   /** Returns the task with the mounts that the runtime must make. */
-  async give(runnable: RunnableTask, signal: AbortSignal): Promise<RunnableTask> {
+  async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<RunnableTask> {
     const { task, spec } = runnable;
     const { host } = this.#options;
     const paths = pathsToFind(spec, host);

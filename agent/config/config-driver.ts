@@ -1,8 +1,8 @@
 /** Reads the files that skepd's options name, and checks them before skepd changes anything. */
+import { spawnSync } from "node:child_process";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { messageOf } from "../../shared/errors.ts";
-import { socketGroup } from "../host-driver.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
 import { ConfigRefusal, refusal } from "./config-values.ts";
 import { pemOf } from "./saved-text.ts";
@@ -57,6 +57,18 @@ export function checkOnMachine(config: SkepdConfig): string | undefined {
     if (error instanceof ConfigRefusal) return error.message;
     throw error;
   }
+}
+
+/** Returns the group that may use skepd's sockets. */
+export function socketGroup(config: SkepdConfig): number {
+  return config.group === "" ? (process.getgid?.() ?? 0) : groupId(config.group);
+}
+
+function groupId(group: string): number {
+  if (/^\d+$/.test(group)) return Number(group);
+  const { status, stdout } = spawnSync("getent", ["group", group], { encoding: "utf8" });
+  if (status === 0) return Number(stdout.split(":")[2]);
+  throw new ClusterError("INVALID_ARGUMENT", `group: no group "${group}" on this machine`);
 }
 
 function readPem(path: string): string {

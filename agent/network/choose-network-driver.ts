@@ -4,9 +4,9 @@ import type { SkepdConfig } from "../config/config-schema.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { HostNetwork } from "./host/host-network-driver.ts";
 import { KernelNetwork, type KernelNetworkOptions } from "./kernel/kernel-network-driver.ts";
-import { type NamedNetwork, withNames } from "./names/with-names-driver.ts";
+import type { NameServerLink } from "./kernel/name-path-driver.ts";
 import type { NodeNetwork } from "./network.ts";
-import { networkNamespaceOf } from "./network-namespace-driver.ts";
+import { type NetworkNamespace, networkNamespaceOf } from "./network-namespace-driver.ts";
 import { NoNetwork } from "./no-network.ts";
 import type { NetworkSupport } from "./support/support-driver.ts";
 
@@ -20,32 +20,62 @@ export interface NetworkChoice extends Known {
   readonly support: Pick<NetworkSupport, "lacking">;
 }
 
-/** Call this before the node looks for its tasks. */
-export async function chooseNetwork(choice: NetworkChoice): Promise<NodeNetwork> {
-  const { runtime, config, logger, model, clock } = choice;
-  const { nodeAddr } = choice.own;
-  if (runtime.name === "process") return new HostNetwork({ nodeAddr, model, clock, logger });
-  if (runtime.name !== "docker") return new NoNetwork(undefined);
-  const lacking = await choice.support.lacking();
-  if (lacking !== undefined) return new NoNetwork(lacking);
-  return kernelNetwork(choice, config.engine);
+export interface ChosenNetwork {
+  readonly network: NodeNetwork;
+  /** Only the kernel's driver has this. */
+  readonly kernel?: KernelAccess;
 }
 
-async function kernelNetwork(choice: NetworkChoice, engine: string): Promise<NodeNetwork> {
-  const { nodeId, config, model, clock, logger } = choice;
-  const kernel = new KernelNetwork({
+/** What a capability can ask of the kernel's driver. */
+export interface KernelAccess {
+  /** The engine's network namespace, which has the bridges. */
+  readonly namespace: NetworkNamespace;
+  /**
+   * Reports when this agent becomes the owner of the network host, and when it loses that. The
+   * agent is no owner before the first state is applied.
+   */
+  onOwned(listener: (owned: boolean) => void): { close(): void };
+  /** Resolves when containers' DNS queries go to that link. */
+  leadQueries(link: NameServerLink): Promise<void>;
+}
+
+/** Call this before the node looks for its tasks. */
+export async function chooseNetwork(choice: NetworkChoice): Promise<ChosenNetwork> {
+  const { runtime, logger, model, clock } = choice;
+  const { nodeAddr } = choice.own;
+  if (runtime.name === "process") {
+    return { network: new HostNetwork({ nodeAddr, model, clock, logger }) };
+  }
+  if (runtime.name !== "docker") return { network: new NoNetwork(undefined) };
+  const lacking = await choice.support.lacking();
+  if (lacking !== undefined) return { network: new NoNetwork(lacking) };
+  return kernelNetwork(choice);
+}
+
+async function kernelNetwork(choice: NetworkChoice): Promise<ChosenNetwork> {
+  const { config } = choice;
+  const listeners = new Set<(owned: boolean) => void>();
+  const network = new KernelNetwork({
     ...choice,
     runFolder: config.execRoot,
-    engine,
-    onOwned: (owned) => network.own(owned),
+    engine: config.engine,
+    onOwned: (owned) => {
+      for (const listener of listeners) listener(owned);
+    },
     wireguard: {
       folder: join(config.dataRoot, "swarm", "certificates"),
       port: Number(config.wireguardPort),
       keyPeriodMs: config.wireguardKeyPeriod,
     },
   });
-  await kernel.open(AbortSignal.timeout(OPEN_TIMEOUT_MS));
-  const networkHost = networkNamespaceOf(engine);
-  const network: NamedNetwork = withNames({ nodeId, networkHost, model, clock, logger }, kernel);
-  return network;
+  await network.open(AbortSignal.timeout(OPEN_TIMEOUT_MS));
+  const kernel: KernelAccess = {
+    namespace: networkNamespaceOf(config.engine),
+    onOwned(listener) {
+      listeners.add(listener);
+      return { close: () => void listeners.delete(listener) };
+    },
+    leadQueries: (link) => network.leadQueries(link),
+  };
+  return { network, kernel };
 }

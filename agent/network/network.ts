@@ -6,8 +6,8 @@
 import type { NodeDescription } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { ContainerNetworking, RunnableTask } from "../runtime/runtime.ts";
+import type { Beside } from "./beside.ts";
 import type { NetworkChange } from "./model.ts";
-import type { Beside } from "./names/resolve.ts";
 import type { LeftOut } from "./parse-rows.ts";
 
 export interface NetworkDiagnosis {
@@ -19,8 +19,6 @@ export interface NetworkDiagnosis {
   readonly failed?: readonly LeftOut[];
   /** Rows of it that this node can't use. */
   readonly leftOut?: readonly LeftOut[];
-  /** Absent: none, or another agent runs it. */
-  readonly names?: NameServerStatus;
   /** Running containers whose namespaces this agent has programmed. */
   readonly containers?: readonly TaskProcess[];
   readonly closedPorts?: readonly { readonly port: string; readonly reason: string }[];
@@ -42,12 +40,6 @@ export interface EncryptionStatus {
   readonly namespace: string;
   /** UDP; both are in use during a key rotation. */
   readonly ports: readonly number[];
-}
-
-export interface NameServerStatus {
-  readonly running: boolean;
-  /** Why the last server did not start, else empty. */
-  readonly failing: string;
 }
 
 export type NetworkDescription = Pick<
@@ -76,7 +68,7 @@ export interface NodeNetwork {
     task: Pick<RunnableTask, "task" | "spec">,
     signal: AbortSignal,
   ): Promise<ContainerNetworking>;
-  /** Adds the names on the container's other networks. */
+  /** Tells the capabilities of the container's other networks. */
   beside?(taskId: TaskId, beside: Beside): void;
   /**
    * Programs the container's namespace before the task is RUNNING, and after an agent's restart.

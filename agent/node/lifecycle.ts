@@ -97,12 +97,12 @@ export interface JoinedNode {
 }
 
 /**
- * Why the agent's parts stop. Only "leave" removes the containers. After a "restart" the tasks
+ * Why the agent stops. Only "leave" removes the containers. After a "restart" the tasks
  * continue; after a "shutdown" they end with the machine.
  */
 export type StopReason = "leave" | "restart" | "shutdown" | "fallen-out";
 
-/** What the agent's parts know about this node, beyond what its session needs. */
+/** What the agent knows about this node, beyond what its session needs. */
 export interface NodeInCluster extends JoinedNode {
   /** host:port. */
   readonly listenAddr: string;
@@ -110,11 +110,13 @@ export interface NodeInCluster extends JoinedNode {
   readonly addressProblem: string;
 }
 
-export interface AgentParts {
+/** The networks, tasks, session and capabilities of a node in a cluster. */
+export interface RunningAgent {
+  /** Resolves when the agent's first session has begun. */
   readonly welcomed: Promise<void>;
   /** The node's addresses have changed, or those of its managers. */
   readdress(): void;
   stop(why: StopReason): Promise<void>;
 }
 
-export type StartAgentParts = (membership: NodeInCluster) => Promise<AgentParts> | AgentParts;
+export type StartAgent = (membership: NodeInCluster) => Promise<RunningAgent> | RunningAgent;

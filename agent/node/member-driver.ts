@@ -28,11 +28,11 @@ import {
 } from "./follow-addresses.ts";
 import type { Joined } from "./join-driver.ts";
 import type {
-  AgentParts,
   ClusterUpdate,
   ManagerAddr,
   NodeInCluster,
-  StartAgentParts,
+  RunningAgent,
+  StartAgent,
   StopReason,
 } from "./lifecycle.ts";
 import type { LocalManager, ManagerEvent } from "./local-manager-driver.ts";
@@ -48,7 +48,7 @@ export interface MemberOptions extends Joined, AddressWatchOptions {
     how: ManagerStart["how"],
     unlockKey: string,
   ) => ManagerStart;
-  readonly startParts: StartAgentParts;
+  readonly startAgent: StartAgent;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly log: Logger;
@@ -77,7 +77,7 @@ export class ClusterMember {
   readonly #addresses: AddressWatch;
   /** What the manager process was last started with. */
   #managerAt: ManagerAddresses;
-  #parts: AgentParts | undefined;
+  #agent: RunningAgent | undefined;
   #certified: NodeRole;
   #desired: NodeRole;
   #roleInDoubt = false;
@@ -139,25 +139,25 @@ export class ClusterMember {
     this.#options.manager.listen((event) => this.#onManager(event));
     this.#steps.wake();
     const { current } = this.#addresses;
-    this.#parts = await this.#options.startParts(this.#membership());
-    if (current !== this.#addresses.current) this.#parts.readdress();
-    // `stop()` came before the parts had started.
-    if (this.#over.signal.aborted) await this.#parts.stop("fallen-out");
+    this.#agent = await this.#options.startAgent(this.#membership());
+    if (current !== this.#addresses.current) this.#agent.readdress();
+    // `stop()` came before the agent had started.
+    if (this.#over.signal.aborted) await this.#agent.stop("fallen-out");
   }
 
   /** Also resolves when the node has left, or after `withinMs`. */
   async welcomed(withinMs: number): Promise<void> {
     const late = sleep(this.#options.clock, withinMs, this.#over.signal);
-    await Promise.race([late, this.#parts?.welcomed ?? late]);
+    await Promise.race([late, this.#agent?.welcomed ?? late]);
   }
 
-  /** Stops the parts first, because they still send messages. */
+  /** Stops the agent before the manager, because the agent still sends messages. */
   async stop(why: StopReason): Promise<void> {
     this.#over.abort();
     this.#addresses.stop();
-    const parts = this.#parts;
-    this.#parts = undefined;
-    await parts?.stop(why);
+    const agent = this.#agent;
+    this.#agent = undefined;
+    await agent?.stop(why);
     if (why === "leave") await this.#announceLeave();
     await this.#options.manager.stop();
     await this.#writes.run(async () => {});
@@ -191,7 +191,7 @@ export class ClusterMember {
     if (remotes.length > 0)
       this.#learnManagers(remotes.map((addr) => ({ nodeId: "" as NodeId, addr })));
     this.#addresses.set(addresses);
-    if (remotes.length > 0) this.#parts?.readdress();
+    if (remotes.length > 0) this.#agent?.readdress();
     await this.#writes.run(() => writeState(this.#options.stateDir, this.#state));
   }
 
@@ -211,7 +211,7 @@ export class ClusterMember {
     if (JSON.stringify(next) !== JSON.stringify(before.addresses)) {
       this.#store("node's addresses", () => writeState(stateDir, this.#state));
     }
-    if (moved || gone.join() !== before.gone.join()) this.#parts?.readdress();
+    if (moved || gone.join() !== before.gone.join()) this.#agent?.readdress();
     this.#steps.wake();
     onChange();
   }

@@ -44,7 +44,7 @@ import type {
   NodeLife,
   ReconnectRequest,
   RestoreRequest,
-  StartAgentParts,
+  StartAgent,
   SwarmJoinRequest,
 } from "./lifecycle.ts";
 import { LocalManager } from "./local-manager-driver.ts";
@@ -68,7 +68,7 @@ export interface NodeLifecycleOptions extends EntryOptions {
     ManagerStart,
     "raftPort" | "redis" | "historyBytes" | "logLevel" | "logFormat"
   >;
-  readonly startParts: StartAgentParts;
+  readonly startAgent: StartAgent;
   /** For an init that names none. */
   readonly defaultPools?: Pick<InitRequest, "defaultAddrPool" | "subnetSize">;
   readonly clock: Clock;
@@ -392,7 +392,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   async #enter(joined: Joined, forceNewCluster = false): Promise<void> {
-    const { stateDir, startParts, interfaces, defaultAdvertiseAddr, clock, rng, log } =
+    const { stateDir, startAgent, interfaces, defaultAdvertiseAddr, clock, rng, log } =
       this.#options;
     const member = new ClusterMember({
       ...joined,
@@ -402,7 +402,7 @@ export class NodeLifecycle implements NodeLife {
       managerStart: (at, how, key) => this.#managerStart(at, how, key),
       interfaces,
       defaultAdvertiseAddr,
-      startParts,
+      startAgent,
       clock,
       rng,
       log,

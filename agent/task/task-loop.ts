@@ -12,7 +12,6 @@ import type { TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import type { Rng } from "../../shared/rng.ts";
-import type { TaskSockets } from "../api-sockets/task-sockets-driver.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import {
   type ContainerNetworking,
@@ -29,13 +28,14 @@ import {
   type Verdict,
   verdictOfError,
 } from "./next-step.ts";
+import type { TaskHooks } from "./task-hooks.ts";
 import { TaskVolumes, type VolumeHost } from "./volumes-driver.ts";
 
 export interface TaskHost extends VolumeHost {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
   /** Absent in simulations. */
-  readonly sockets?: Pick<TaskSockets, "give" | "start"> | undefined;
+  readonly hooks?: Pick<TaskHooks, "prepare" | "start">;
   readonly rng: Rng;
   readonly logger: Logger;
   /** Aborts when the agent stops. */
@@ -321,19 +321,19 @@ export class TaskLoop {
   }
 
   #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {
-    const { runtime, sockets } = this.#host;
+    const { runtime, hooks } = this.#host;
     const start = (): Promise<Observed> => runtime.start(this.id, signal);
     const executors: { [K in SlottedStep["kind"]]: () => Promise<Observed | undefined> } = {
       inspect: () => runtime.inspect(this.id, signal),
       prepare: async () => {
         const networking = this.#attached;
         const written = this.#host.runnable(this.id);
-        const runnable = sockets === undefined ? written : await sockets.give(written, signal);
+        const runnable = hooks === undefined ? written : await hooks.prepare(written, signal);
         const onProgress = (text: string): void => this.#showProgress(text, signal);
         const prepared = { ...runnable, ...(networking && { networking }), onProgress };
         return await (this.#volumes ?? runtime).prepare(prepared, signal);
       },
-      start: () => sockets?.start(this.id, start) ?? start(),
+      start: () => hooks?.start(this.id, start) ?? start(),
       stop: async () => {
         const { signal: stopSignal, graceMs } = this.#host.stopOf(this.id);
         await runtime.stop(this.id, stopSignal, graceMs, signal);

@@ -13,11 +13,11 @@ import type { Logger } from "../../shared/logger.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Rng } from "../../shared/rng.ts";
-import type { TaskSockets } from "../api-sockets/task-sockets-driver.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";
 import type { SavedTasks, TaskDb } from "./task-db.ts";
+import type { TaskHooks } from "./task-hooks.ts";
 import { type TaskHost, TaskLoop } from "./task-loop.ts";
 
 export interface TaskWorkerOptions {
@@ -27,7 +27,7 @@ export interface TaskWorkerOptions {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
   /** Absent in simulations. */
-  readonly sockets?: TaskSockets | undefined;
+  readonly hooks?: TaskHooks;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -127,7 +127,7 @@ export class TaskWorker {
       onForgotten: (id) => {
         this.#loops.delete(id);
         this.#stopping.delete(id);
-        this.#options.sockets?.remove(id);
+        this.#options.hooks?.remove(id);
         this.#save({ kind: "gone", id });
       },
     };
@@ -249,7 +249,7 @@ export class TaskWorker {
       loop.found(observed);
       loop.release();
     }
-    if (listed !== undefined) this.#options.sockets?.keepOnly((id) => this.#loops.has(id));
+    if (listed !== undefined) this.#options.hooks?.keepOnly((id) => this.#loops.has(id));
   }
 
   async #list(): Promise<ReadonlyMap<TaskId, Observed> | undefined> {

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { clearNetworks } from "../../agent/network/kernel/clear-driver.ts";
+import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
 import { removeCgroup } from "../../agent/runtime/process/cgroup-driver.ts";
 import type { StartedRecord } from "../../agent/runtime/process/launch.ts";
 import { messageOf } from "../../shared/errors.ts";

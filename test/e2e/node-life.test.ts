@@ -69,7 +69,7 @@ function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
     interfaces: () => [],
     routeTo: () => Promise.resolve("127.0.0.1"),
     managerSettings: { raftPort: 7946, logLevel: "info", logFormat: "json" },
-    startParts: (given) => {
+    startAgent: (given) => {
       membership = given;
       const stop = (why: StopReason): Promise<void> => {
         stops.push(why);
@@ -84,7 +84,7 @@ function machine(name: string, requestTimeoutMs = 4 * BOUND_MS): TestNode {
   });
   lives.push(life);
   const known = (): JoinedNode => {
-    if (membership === undefined) throw new Error(`${name}: the agent's parts never started`);
+    if (membership === undefined) throw new Error(`${name}: the agent never started`);
     return membership;
   };
   return { life, stateDir, listenAddr, membership: known, stops };

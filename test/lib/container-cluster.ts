@@ -1,5 +1,5 @@
 /** A real cluster whose nodes share one real engine. */
-import { clearNetworks } from "../../agent/network/kernel/clear-driver.ts";
+import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { TestCluster, type TestNode } from "./cluster.ts";

@@ -49,12 +49,7 @@ const HEALTHY = { lacking: "", failing: "", failed: [], leftOut: [], closedPorts
 
 export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> {
   const { runtime, engine, nodeAddr, nodeId, model, managers } = options;
-  const {
-    names,
-    encryption,
-    containers = [],
-    ...diagnosis
-  } = { ...HEALTHY, ...options.diagnose() };
+  const { encryption, containers = [], ...diagnosis } = { ...HEALTHY, ...options.diagnose() };
   const hasKernel = runtime === "docker" && diagnosis.lacking === "";
   const host = new NetCommands(hasKernel ? enterProcess(networkNamespaceOf(engine).pid) : []);
   const signal = AbortSignal.timeout(BOUND_MS);
@@ -81,7 +76,6 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
       probes: probesOf(peer.nodeId),
       serves: serving.has(peer.nodeId),
     })),
-    names,
     asked,
     encryption: encryption && (await encryptionFacts(encryption, model, signal)),
   };

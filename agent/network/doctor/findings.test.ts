@@ -47,7 +47,6 @@ const WELL: DoctorFacts = {
   kernel: KERNEL,
   managers: [{ addr: "192.0.2.2:2377", reason: "" }],
   peers: [{ name: "n2", addr: "192.0.2.2", probes: [probe(12, 1), probe(1422, 2)] }],
-  names: { running: true, failing: "" },
   asked: [ASKED],
   closedPorts: [],
   encryption: undefined,
@@ -57,6 +56,14 @@ test("finds no problem on a healthy node", () => {
   const findings = findingsOf(WELL);
   expect(isSick(findings)).toBe(false);
   expect(findings.map(({ level }) => level)).toEqual(["ok", "ok", "ok", "ok", "ok"]);
+});
+
+test.each([
+  ["with", ""],
+  ["without", "nft is missing"],
+])("includes the capabilities' findings on a node %s networks", (_name, lacking) => {
+  const finding = { level: "problem", subject: "names", message: "it does not run" } as const;
+  expect(findingsOf({ ...WELL, lacking }, [finding])).toContain(finding);
 });
 
 const withKernel = (more: Partial<KernelFacts>): DoctorFacts => ({
@@ -118,16 +125,6 @@ test.each<[string, DoctorFacts, string]>([
     "large packets lost",
     { ...WELL, peers: [{ name: "n2", addr: "192.0.2.2", probes: [probe(12, 1), probe(1422)] }] },
     "those of 1422 bytes do not",
-  ],
-  [
-    "no name server",
-    { ...WELL, names: { running: false, failing: "" } },
-    "the name server does not run",
-  ],
-  [
-    "a name server that cannot start",
-    { ...WELL, names: { running: false, failing: "unshare: Operation not permitted" } },
-    "does not run: unshare: Operation not permitted",
   ],
   [
     "a container gets no answer",

@@ -1,5 +1,5 @@
 /** Turns facts about this node's networks into findings in words. */
-import type { NameServerStatus, NetworkDiagnosis } from "../network.ts";
+import type { NetworkDiagnosis } from "../network.ts";
 import { type AskedFact, containerFindings } from "./containers.ts";
 import { type SwarmFacts, swarmFinding } from "./docker-swarm.ts";
 import { type EncryptionFacts, encryptionFindings } from "./encryption.ts";
@@ -42,8 +42,7 @@ export interface KernelFacts {
   readonly blocking: readonly string[];
 }
 
-export interface DoctorFacts
-  extends Required<Omit<NetworkDiagnosis, "names" | "encryption" | "containers">> {
+export interface DoctorFacts extends Required<Omit<NetworkDiagnosis, "encryption" | "containers">> {
   readonly runtime: string;
   readonly nodeAddr: string;
   /** Set while an address of this node is gone. */
@@ -60,8 +59,6 @@ export interface DoctorFacts
     /** False: it has no ready task on this node's networks, and may be down. */
     readonly serves?: boolean;
   }[];
-  /** Undefined: another agent runs the name server. */
-  readonly names: NameServerStatus | undefined;
   readonly asked: readonly AskedFact[];
   readonly encryption: EncryptionFacts | undefined;
 }
@@ -70,22 +67,30 @@ export interface DoctorFacts
 const VXLAN_BYTES = 50;
 const WIREGUARD_BYTES = 130;
 
-export function findingsOf(facts: DoctorFacts): readonly Finding[] {
+/** @param ofCapabilities are the findings of the node's capabilities */
+export function findingsOf(
+  facts: DoctorFacts,
+  ofCapabilities: readonly Finding[] = [],
+): readonly Finding[] {
   const { addressProblem = "", swarm } = facts;
   return [
     ...foundBy([
       addressProblem !== "" && problem("address", addressProblem),
       swarm !== undefined && swarmFinding(swarm),
     ]),
-    ...clusterFindings(facts),
+    ...clusterFindings(facts, ofCapabilities),
   ];
 }
 
-function clusterFindings(facts: DoctorFacts): readonly Finding[] {
+function clusterFindings(
+  facts: DoctorFacts,
+  ofCapabilities: readonly Finding[],
+): readonly Finding[] {
   if (facts.lacking !== "") {
     return [
       problem("node", `cluster networks are unavailable on this node: ${facts.lacking}`),
       ...facts.managers.map(managerFinding),
+      ...ofCapabilities,
     ];
   }
   const { kernel, failing, encryption } = facts;
@@ -99,7 +104,7 @@ function clusterFindings(facts: DoctorFacts): readonly Finding[] {
     ...facts.managers.map(managerFinding),
     ...facts.peers.flatMap((peer) => peerFindings(facts, peer)),
     ...(encryption === undefined ? [] : encryptionFindings(encryption)),
-    ...namesFindings(facts),
+    ...ofCapabilities,
     ...containerFindings(facts.asked, kernel?.blocking ?? []),
     ...facts.closedPorts.map(({ port, reason }) =>
       problem("published ports", `${port} is not open here: ${reason}`),
@@ -215,13 +220,4 @@ function peerFindings(
   if (findings.length > 0) return findings;
   const slowest = Math.max(...probes.map(({ ms }) => ms ?? 0));
   return [ok(subject, `answers on ${networks.join(", ")} within ${Math.ceil(slowest)} ms`)];
-}
-
-function namesFindings({ names, asked }: DoctorFacts): readonly Finding[] {
-  if (names === undefined) return [];
-  if (!names.running) {
-    const because = names.failing === "" ? "" : `: ${names.failing}`;
-    return [problem("names", `the name server does not run${because}`)];
-  }
-  return asked.length > 0 ? [] : [ok("names", "the name server runs; no container here uses it")];
 }

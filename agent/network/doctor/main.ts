@@ -6,7 +6,7 @@ import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
 import { json } from "node:stream/consumers";
 import { AUTHORITATIVE_ANSWER, encode, RECURSION_DESIRED } from "dns-packet";
-import { frame, readFrames } from "../names/frames.ts";
+import { frame, readFrames } from "../dns-frames.ts";
 import type { Probe } from "./probe.ts";
 
 const DNS_PORT = 53;

@@ -1,7 +1,7 @@
 /**
  * Plans the path between containers and the name server, whose sockets are in a network namespace
- * of their own (../names/sockets). Packets move from device to device, so the server needs no port
- * of the host and no rule in the host's firewall.
+ * of their own (plan-name-sockets.ts). Packets move from device to device, so the server needs
+ * no port of the host and no rule in the host's firewall.
  */
 import { type CommandText, cmd, joined } from "./commands/command-text.ts";
 import { NAMES_TABLE } from "./names.ts";

@@ -14,9 +14,9 @@ import { type NftSet, type NftTable, renderTable } from "../kernel/nft/nft-table
 import { planGuard } from "../kernel/overlay/plan-guard.ts";
 import { planOverlay } from "../kernel/overlay/plan-overlay.ts";
 import { planNamePath } from "../kernel/plan-name-path.ts";
+import { TAKE_QUERIES } from "../kernel/plan-name-sockets.ts";
 import { type Topology, topologyOf } from "../kernel/topology.ts";
 import { NetworkModel } from "../model.ts";
-import { TAKE_QUERIES } from "../names/sockets/plan-namespace.ts";
 import { parseUpdate } from "../parse-rows.ts";
 
 /** `basic` leaves out what needs the kernel's hashes: published UDP ports and sticky services. */

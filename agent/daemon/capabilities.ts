@@ -1,0 +1,14 @@
+/** Lists the node's capabilities. They start in this order, and stop in reverse. */
+import type { Server } from "node:http";
+import { taskSockets } from "../api-sockets/capability.ts";
+import { containerAttachments } from "../attachments/capability.ts";
+import type { Capability } from "../capability/capability.ts";
+import { imageExchange } from "../images/capability.ts";
+import type { Images } from "../images/images-driver.ts";
+import { nameServer } from "../name-server/capability.ts";
+import { usage } from "../stats/capability.ts";
+
+/** The arguments are what skepd has outside a cluster too. */
+export function listCapabilities(createApi: () => Server, images: Images): readonly Capability[] {
+  return [nameServer, taskSockets(createApi), imageExchange(images), usage, containerAttachments];
+}

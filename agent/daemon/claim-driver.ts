@@ -1,0 +1,36 @@
+/**
+ * Locks the data root. A second skepd would take the first one's manager for an orphan and kill it.
+ */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ClusterError } from "../../shared/errors.ts";
+import {
+  bootId,
+  isAlive,
+  type StartedProcess,
+  startTicks,
+} from "../runtime/process/task-folder-driver.ts";
+
+export function claimDataRoot(dataRoot: string): () => void {
+  const file = join(dataRoot, "owner.json");
+  const other = readClaim(file);
+  if (other !== undefined && isAlive(other)) {
+    throw new ClusterError(
+      "FAILED_PRECONDITION",
+      `data-root ${dataRoot}: already in use by skepd, process ${other.pid}: ` +
+        "stop that one, or choose another --data-root",
+    );
+  }
+  const { pid } = process;
+  const claim: StartedProcess = { pid, startTicks: startTicks(pid) ?? "", bootId: bootId() };
+  writeFileSync(file, `${JSON.stringify(claim)}\n`);
+  return () => rmSync(file, { force: true });
+}
+
+function readClaim(file: string): StartedProcess | undefined {
+  try {
+    return JSON.parse(readFileSync(file, "utf8")) as StartedProcess;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,275 @@
+/** Assembles skepd: all that runs whether or not the node is in a cluster. */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { messageOf } from "../../shared/errors.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
+import { resolveLogFormat } from "../../shared/node/logger.ts";
+import { ProcessMetrics } from "../../shared/node/metrics/process-metrics.ts";
+import { packageFile } from "../../shared/node/package-file.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
+import { engineOptions } from "../beside-swarm/docker-swarm-driver.ts";
+import { addressPools } from "../config/config.ts";
+import type { SkepdConfig } from "../config/config-schema.ts";
+import { logFormatOf, logLevelOf } from "../config/log-settings.ts";
+import { parseEngineAddress } from "../engine/address.ts";
+import { EngineClient } from "../engine/client-driver.ts";
+import type { NetworkAccess } from "../engine-proxy/adapters/exchange.ts";
+import { createEngineProxy, type EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
+import { warnOfOpenAddresses } from "../engine-proxy/open-addresses.ts";
+import type { HostInfo } from "../engine-proxy/swarm-info.ts";
+import { ClusterImages } from "../images/cluster-images-loop.ts";
+import { Images } from "../images/images-driver.ts";
+import { NetworkSupport } from "../network/support/support-driver.ts";
+import type { StartAgent } from "../node/lifecycle.ts";
+import { NodeLifecycle } from "../node/node-loop.ts";
+import { findStopReason } from "../node/stop-reason-driver.ts";
+import { type NodePage, serveNodePage } from "../page/node-page-driver.ts";
+import { chooseRuntime } from "../runtime/choose-driver.ts";
+import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { AgentMetrics } from "../stats/agent-metrics.ts";
+import { type AgentOptions, startAgent } from "./agent-driver.ts";
+import { listCapabilities } from "./capabilities.ts";
+import { claimDataRoot } from "./claim-driver.ts";
+import {
+  hostFacts,
+  interfaceAddresses,
+  listenAll,
+  notifyReady,
+  routeTo,
+  writePidFile,
+} from "./host-driver.ts";
+import { serveMetrics } from "./metrics-server.ts";
+import { serveTaskCalls } from "./task-calls-driver.ts";
+
+const MANAGER_MODULE = packageFile("dist/manager/main.js");
+const PAGE_ASSETS = packageFile("dist/web/");
+const PAGE_MODULE = packageFile("dist/agent/page/main.js");
+
+/** What skepd has found on its machine. */
+interface Machine {
+  readonly config: SkepdConfig;
+  readonly host: HostInfo;
+  readonly runtime: Runtime;
+  readonly images: Images;
+  readonly logger: Logger;
+}
+
+/** Resolves when skepd listens, with the function that stops it. */
+export async function startDaemon(
+  config: SkepdConfig,
+  logger: Logger,
+): Promise<() => Promise<void>> {
+  for (const folder of [config.dataRoot, config.execRoot]) {
+    mkdirSync(folder, { recursive: true, mode: 0o711 });
+  }
+  const releaseDataRoot = claimDataRoot(config.dataRoot);
+  const removePidFile = writePidFile(config.pidfile);
+  const daemon = new Daemon(await openMachine(config, logger));
+  await daemon.start();
+  return async () => {
+    await daemon.stop();
+    removePidFile();
+    releaseDataRoot();
+  };
+}
+
+class Daemon {
+  readonly #machine: Machine;
+  readonly #end = new AbortController();
+  readonly #networkSupport: NetworkSupport;
+  readonly #metrics: AgentMetrics;
+  readonly #life: NodeLifecycle;
+  readonly #proxy: EngineProxy;
+  /** Set while the node is in a cluster. */
+  #networks: NetworkAccess | undefined;
+  #page: (() => NodePage) | undefined;
+
+  constructor(machine: Machine) {
+    const { runtime, images, logger } = machine;
+    this.#machine = machine;
+    this.#networkSupport = new NetworkSupport(logger.child({ part: "network" }));
+    this.#metrics = new AgentMetrics({
+      process: new ProcessMetrics("agent"),
+      status: () => this.#life.status(),
+      version: SKEP_VERSION,
+      runtime: runtime.name,
+    });
+    this.#metrics.attach(images);
+    const agent = this.#agentOptions();
+    this.#life = createLifecycle(machine, (membership) => startAgent(agent, membership));
+    this.#proxy = this.#createProxy();
+  }
+
+  async start(): Promise<void> {
+    const { config, runtime, logger } = this.#machine;
+    const networksTried = runtime.name === "docker" ? this.#networkSupport.lacking() : undefined;
+    // These ports open first, so that a taken one fails before any task is touched.
+    if (config.metricsAddr !== "") await this.#serveMetrics();
+    if (config.uiAddr !== "") await this.#servePage();
+    await Promise.all([this.#life.start(), networksTried]);
+    await listenAll(config, () => this.#proxy.createServer());
+    const where = { hosts: config.hosts, runtime: runtime.name, metrics: config.metricsAddr };
+    logger.info(where, "skepd listens");
+    tellWhenReady(this.#life, logger);
+  }
+
+  async stop(): Promise<void> {
+    const { runtime, images, logger } = this.#machine;
+    this.#end.abort();
+    images.close();
+    this.#proxy.close();
+    const isActive = this.#life.status().state === "active";
+    const why = isActive ? await findStopReason(runtime, logger) : "restart";
+    logger.info({ why }, "stopping");
+    await this.#life.stop(why);
+  }
+
+  #agentOptions(): AgentOptions {
+    const { config, host, runtime, images, logger } = this.#machine;
+    return {
+      config,
+      hostname: host.hostname,
+      runtime,
+      networkSupport: this.#networkSupport,
+      capabilities: listCapabilities(() => this.#proxy.createServer(), images),
+      clock,
+      rng: systemRng(),
+      logger,
+      showMetrics: (source) => this.#metrics.attach(source),
+      showNetworks: (networks) => {
+        this.#networks = networks;
+      },
+      serveTask: serveTaskCalls({
+        runtime,
+        images,
+        serveContainer: (connection, id) => this.#proxy.serveContainer(connection, id),
+        logger,
+        signal: this.#end.signal,
+      }),
+    };
+  }
+
+  #createProxy(): EngineProxy {
+    const { config, host, runtime, images, logger } = this.#machine;
+    const warnings = warnOfOpenAddresses(config);
+    for (const warning of warnings) logger.warn({}, warning.replaceAll(/\s+/g, " "));
+    const clusterImages = new ClusterImages({
+      images,
+      life: this.#life,
+      clock,
+      logger: logger.child({ part: "images" }),
+      signal: this.#end.signal,
+    });
+    clusterImages.start();
+    return createEngineProxy({
+      life: this.#life,
+      engine: runtime.name === "docker" ? parseEngineAddress(config.engine) : undefined,
+      host,
+      networks: () => this.#networks,
+      images: () => clusterImages,
+      page: () => this.#page?.(),
+      version: SKEP_VERSION,
+      warnings: () => [...warnings, ...this.#networkSupport.warnings],
+      now: () => Date.now(),
+      logger: logger.child({ part: "api" }),
+    });
+  }
+
+  async #serveMetrics(): Promise<void> {
+    const { config, logger } = this.#machine;
+    const options = {
+      addr: config.metricsAddr,
+      text: () => this.#metrics.text(),
+      life: this.#life,
+      logger,
+      awaitsAddress: await this.#life.wasInCluster(),
+    };
+    await serveMetrics(options, this.#end.signal);
+  }
+
+  async #servePage(): Promise<void> {
+    const { config, host, logger } = this.#machine;
+    const options = {
+      config,
+      module: PAGE_MODULE,
+      assets: PAGE_ASSETS,
+      hostname: host.hostname,
+      addresses: () => interfaceAddresses().map(({ address }) => address),
+      life: this.#life,
+      api: this.#proxy.createPageApi(),
+      logger: logger.child({ part: "page" }),
+    };
+    this.#page = await serveNodePage(options, this.#end.signal);
+  }
+}
+
+async function openMachine(config: SkepdConfig, logger: Logger): Promise<Machine> {
+  const host = hostFacts(config);
+  const images = new Images({
+    dataRoot: config.dataRoot,
+    hostname: host.hostname,
+    registryPort: Number(config.registryPort),
+    clock,
+    logger: logger.child({ part: "images" }),
+  });
+  const runtime = await pickRuntime(config, logger, images);
+  // Another machine's engine cannot reach the registry on this machine's loopback.
+  const isNear = runtime.name === "docker" && config.engine.startsWith("unix:");
+  if (isNear) images.exchangeWith(new EngineClient(config.engine));
+  return { config, host, runtime, images, logger };
+}
+
+async function pickRuntime(config: SkepdConfig, logger: Logger, images: Images): Promise<Runtime> {
+  if (config.runtime === "fake") return new FakeRuntime({ clock, rng: systemRng() });
+  const engine = config.runtime === "process" || config.engine === "none" ? "" : config.engine;
+  return chooseRuntime({
+    engine,
+    engineRequired: config.runtime === "docker",
+    dataRoot: config.dataRoot,
+    runFolder: config.execRoot,
+    images,
+    clock,
+    logger,
+  });
+}
+
+function createLifecycle(machine: Machine, start: StartAgent): NodeLifecycle {
+  const { config, host, runtime, logger } = machine;
+  return new NodeLifecycle({
+    stateDir: join(config.dataRoot, "swarm"),
+    apiSocket: join(config.execRoot, "manager.sock"),
+    managerModule: MANAGER_MODULE,
+    hostname: host.hostname,
+    defaultAdvertiseAddr: config.defaultAdvertiseAddr,
+    interfaces: interfaceAddresses,
+    routeTo,
+    ...engineOptions(config, runtime),
+    managerSettings: {
+      raftPort: Number(config.raftPort),
+      logLevel: logLevelOf(config),
+      logFormat: resolveLogFormat(logFormatOf(config)),
+      ...(config.redis === "" ? {} : { redis: config.redis }),
+      historyBytes: config.historySize,
+    },
+    defaultPools: addressPools(config),
+    startAgent: start,
+    clock,
+    rng: systemRng(),
+    log: logger.child({ part: "node" }),
+  });
+}
+
+/** Does not block, so that skepd can stop while it waits. */
+function tellWhenReady(life: NodeLifecycle, logger: Logger): void {
+  life
+    .resumed()
+    .then(() => {
+      logger.info({}, "skepd is ready");
+      return notifyReady(process.env);
+    })
+    .catch((error: unknown) => {
+      logger.error({ error: messageOf(error) }, "could not tell systemd that skepd is ready");
+    });
+}

@@ -1,0 +1,40 @@
+/** Serves the connections on which a manager reaches a task's container or this node's images. */
+import type { Duplex } from "node:stream";
+import { messageOf } from "../../shared/errors.ts";
+import type { Logger } from "../../shared/logger.ts";
+import type { Images } from "../images/images-driver.ts";
+import { serveNodeImages } from "../images/node-images-server.ts";
+import { ProcessRuntime } from "../runtime/process/process-driver.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { ProcessApi, type ServedTask } from "../task-api/process-api-server.ts";
+
+export interface TaskCallsOptions {
+  readonly runtime: Runtime;
+  readonly images: Images;
+  /** Passes the connection's calls on to the engine, for one container. */
+  readonly serveContainer: (connection: Duplex, containerId: string) => void;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+/** The returned function serves the node's images if it gets no task. */
+export function serveTaskCalls(
+  options: TaskCallsOptions,
+): (connection: Duplex, task: ServedTask | undefined) => void {
+  const { runtime, images, serveContainer, logger, signal } = options;
+  const serveImages = serveNodeImages(images, logger.child({ part: "images" }));
+  const processes = runtime instanceof ProcessRuntime ? new ProcessApi(runtime, logger) : undefined;
+  const serveTask = async (connection: Duplex, task: ServedTask): Promise<void> => {
+    const observed = await runtime.inspect(task.id, signal);
+    if (processes !== undefined) processes.serve(connection, task);
+    // Given a task's id, the engine answers that there is no such container.
+    else serveContainer(connection, observed?.containerId ?? task.id);
+  };
+  return (connection, task) => {
+    if (task === undefined) return serveImages(connection);
+    serveTask(connection, task).catch((error: unknown) => {
+      logger.warn({ task: task.id, error: messageOf(error) }, "cannot serve a task's API");
+      connection.destroy();
+    });
+  };
+}

@@ -1,0 +1,56 @@
+/** Serves the cluster's names to containers, on the agent that owns the network host. */
+import type { Capability, ContainerHooks } from "../capability/capability.ts";
+import { checkedNames } from "../network/own-service.ts";
+import { currentRows } from "./current-rows.ts";
+import { nameServerFindings } from "./findings.ts";
+import { plainAddress } from "./name-index.ts";
+import { NameServer } from "./name-server-driver.ts";
+
+export const nameServer: Capability = {
+  name: "names",
+  start({ kernel, membership, model, clock, logger }) {
+    if (kernel === undefined) return undefined;
+    const server = new NameServer({ kernel, nodeId: membership.nodeId, model, clock, logger });
+    const ownership = kernel.onOwned((owned) => (owned ? server.start() : void server.stop()));
+    return {
+      // A task loses its names before the kernel loses the way to it.
+      beforeApply({ members }) {
+        const leaving = members.filter(({ before, after }) => before?.ready && !after?.ready);
+        if (leaving.length === 0) return;
+        server.apply(currentRows(model, { networks: [], services: [], members: leaving }));
+      },
+      // New names wait until the kernel can reach their addresses.
+      apply(change) {
+        if (change.networks.length + change.services.length + change.members.length === 0) return;
+        server.apply(currentRows(model, change));
+      },
+      containers: containerHooks(server),
+      diagnose: ({ asked }) => nameServerFindings(server.status, asked.length > 0),
+      async stop(why) {
+        ownership.close();
+        if (why === "leave") await server.stop();
+        else server.release();
+      },
+    };
+  },
+};
+
+/** Tells the server who its clients are. It holds a client's answers until `started`. */
+function containerHooks(server: NameServer): ContainerHooks {
+  return {
+    attached({ task, spec }, { networks }) {
+      if (networks.length === 0) return;
+      server.tell(task.id, {
+        addresses: networks
+          .flatMap(({ ipv4 = "", ipv6 = "" }) => [ipv4, ipv6])
+          .filter((address) => address !== "")
+          .map(plainAddress),
+        resolvers: spec.TaskTemplate?.ContainerSpec?.DNSConfig?.Nameservers ?? [],
+        checkedNames: checkedNames(spec),
+      });
+    },
+    beside: (taskId, beside) => server.tell(taskId, { beside }),
+    started: (taskId) => server.tell(taskId, { programmed: true }),
+    released: (taskId) => server.gone(taskId),
+  };
+}

@@ -1,0 +1,114 @@
+/** Decides who has a name on a network, and which of its holders an answer contains. */
+import type { NetworkId, TaskId } from "../../shared/ids.ts";
+import type { NetworkMember, NetworkService } from "../network/model.ts";
+import { isStarting, TASKS } from "../network/own-service.ts";
+import { type NameIndex, plainName, sorted } from "./name-index.ts";
+
+/**
+ * Kinds of names, the strongest first. The operator and the managers choose the first four. A node
+ * chooses the others, so those never take a name of an earlier kind.
+ */
+const KINDS = [
+  "tasks",
+  "service",
+  "task",
+  "host name",
+  "container id",
+  "node's host name",
+  "attached",
+] as const;
+
+type Kind = (typeof KINDS)[number];
+
+export interface Claim {
+  /** "local": on one of the engine's own networks. */
+  readonly kind: Kind | "local";
+  readonly virtualIps?: readonly string[];
+  readonly members?: readonly NetworkMember[];
+  readonly local?: readonly string[];
+}
+
+export interface Self {
+  /** Empty: a container that the managers have not reported. */
+  readonly taskId: TaskId | "";
+  /** See ../own-service.ts. */
+  readonly checkedNames?: readonly string[];
+}
+
+/** Keeps the order. Names on the engine's own networks are this node's own, so they stay. */
+export function strongest<One extends Claim>(claims: readonly One[]): readonly One[] {
+  const best = KINDS.find((kind) => claims.some((claim) => claim.kind === kind));
+  return claims.filter(({ kind }) => kind === best || kind === "local");
+}
+
+/** Undefined: the network has no such name. */
+export function claimOn(
+  index: NameIndex,
+  networkId: NetworkId,
+  name: string,
+  self: Self,
+): Claim | undefined {
+  return serviceClaim(index, networkId, name, self) ?? memberClaim(index, networkId, name, self);
+}
+
+function serviceClaim(
+  index: NameIndex,
+  networkId: NetworkId,
+  name: string,
+  { taskId, checkedNames = [] }: Self,
+): Claim | undefined {
+  const listed = name.startsWith(TASKS)
+    ? index.servicesNamed(networkId, name.slice(TASKS.length))
+    : [];
+  const named = index.servicesNamed(networkId, name);
+  if (listed.length + named.length === 0) return undefined;
+  const virtualIps = named.flatMap((service) => virtualIpsOf(service, networkId));
+  // Without a virtual address (dnsrr), the name leads to the tasks.
+  const spread = named.filter((service) => virtualIpsOf(service, networkId).length === 0);
+  const tasks = [...listed, ...spread].flatMap(({ id }) =>
+    sorted(index.model.tasksOf(id, networkId)),
+  );
+  const kind = named.length > 0 ? "service" : "tasks";
+  const ready = tasks.filter((task) => task.ready);
+  const starting = tasks.filter(isStarting);
+  const own = starting.filter((task) => task.taskId === taskId);
+  if (own.length > 0 && checkedNames.includes(name)) return { kind, virtualIps, members: own };
+  // Programs read an empty `tasks.NAME` as "no member runs yet".
+  if (ready.length > 0 || kind === "tasks") return { kind, virtualIps, members: ready };
+  const hosts = starting.filter((task) => task.hostname === name && !task.hostnameFromNode);
+  return { kind, virtualIps, members: own.length > 0 ? own : hosts };
+}
+
+export function virtualIpsOf(
+  { virtualIps }: NetworkService,
+  networkId: NetworkId,
+): readonly string[] {
+  return virtualIps.filter((one) => one.networkId === networkId).map(({ addr }) => addr);
+}
+
+function memberClaim(
+  index: NameIndex,
+  networkId: NetworkId,
+  name: string,
+  { taskId }: Self,
+): Claim | undefined {
+  const all = index.membersNamed(networkId, name);
+  const kind = KINDS.find((one) => all.some((member) => kindOf(member, name) === one));
+  if (kind === undefined) return undefined;
+  const holders = all.filter((member) => kindOf(member, name) === kind);
+  const own = holders.filter((member) => member.taskId === taskId);
+  // No two containers have the same id, so one of their nodes lies.
+  if (kind === "container id" && holders.length > 1) return { kind, members: own };
+  const ready = holders.filter((member) => member.ready);
+  // Members of a clustered program must find each other to become healthy.
+  const starting = kind === "attached" ? [] : holders.filter(isStarting);
+  const isNew = own.some(isStarting);
+  return { kind, members: ready.length === 0 ? starting : isNew ? own : ready };
+}
+
+function kindOf(member: NetworkMember, name: string): Kind {
+  if (member.serviceId === "") return "attached";
+  if (plainName(member.taskName) === name) return "task";
+  if (member.hostname !== name) return "container id";
+  return member.hostnameFromNode ? "node's host name" : "host name";
+}

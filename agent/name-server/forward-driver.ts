@@ -1,0 +1,125 @@
+/**
+ * Forwards queries to other name servers. Asks the next server after a failure or a delay, and
+ * takes the first answer.
+ */
+import { randomInt } from "node:crypto";
+import { createSocket } from "node:dgram";
+import { connect, isIPv6 } from "node:net";
+import type { Clock, Timer } from "../../shared/clock.ts";
+import { frame, readFrames } from "../network/dns-frames.ts";
+import { answersQuestion, isFailure } from "./message.ts";
+
+export type DnsTransport = "udp" | "tcp";
+
+export interface Resolver {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Resolvers retry or give up after 5 s, so an answer must come earlier. */
+const DEADLINE_MS = 4_500;
+const NEXT_AFTER_MS = 1_000;
+const MAX_RESOLVERS = 3;
+const ROUNDS = 2;
+
+/** Undefined: no server answered. */
+export function forwardQuestion(
+  question: Buffer,
+  resolvers: readonly Resolver[],
+  transport: DnsTransport,
+  clock: Clock,
+): Promise<Buffer | undefined> {
+  return new Promise((resolve) => {
+    const list = resolvers.slice(0, MAX_RESOLVERS);
+    const queue = Array.from({ length: ROUNDS }, () => list).flat();
+    const failed = new Set<Resolver>();
+    const open = new Set<() => void>();
+    const timers: Timer[] = [];
+    let refusal: Buffer | undefined;
+    let over = false;
+    const finish = (answer: Buffer | undefined): void => {
+      if (over) return;
+      over = true;
+      for (const timer of timers) timer.cancel();
+      for (const close of open) close();
+      if (answer !== undefined) question.copy(answer, 0, 0, 2);
+      resolve(answer);
+    };
+    const next = (): void => {
+      if (over) return;
+      let resolver = queue.shift();
+      while (resolver !== undefined && failed.has(resolver)) resolver = queue.shift();
+      if (resolver === undefined) {
+        if (open.size === 0) finish(refusal);
+        return;
+      }
+      const asked = resolver;
+      const close = askOne(question, asked, transport, (answer) => {
+        open.delete(close);
+        if (answer !== undefined && !isFailure(answer)) return finish(answer);
+        failed.add(asked);
+        refusal ??= answer;
+        next();
+      });
+      open.add(close);
+    };
+    for (let at = 1; at < queue.length; at++) timers.push(clock.after(at * NEXT_AFTER_MS, next));
+    timers.push(clock.after(DEADLINE_MS, () => finish(refusal)));
+    next();
+  });
+}
+
+/** @param done called once, later */
+function askOne(
+  question: Buffer,
+  resolver: Resolver,
+  transport: DnsTransport,
+  done: (answer: Buffer | undefined) => void,
+): () => void {
+  const asked = Buffer.from(question);
+  // A random id and port make answers hard to forge.
+  asked.writeUInt16BE(randomInt(0x10000), 0);
+  let ended = false;
+  const once = (answer: Buffer | undefined): void => {
+    if (ended) return;
+    ended = true;
+    close();
+    done(answer);
+  };
+  const close = (transport === "udp" ? askUdp : askTcp)(asked, resolver, once);
+  return () => {
+    ended = true;
+    close();
+  };
+}
+
+type Ask = (asked: Buffer, resolver: Resolver, done: (answer?: Buffer) => void) => () => void;
+
+const askUdp: Ask = (asked, { host, port }, done) => {
+  const socket = createSocket(isIPv6(host.split("%")[0] ?? "") ? "udp6" : "udp4");
+  let closed = false;
+  const close = (): void => {
+    if (closed) return;
+    closed = true;
+    socket.close();
+  };
+  socket.on("error", () => done());
+  socket.on("message", (answer) => {
+    if (answersQuestion(answer, asked)) done(answer);
+  });
+  // A connected socket hears only this server, and notices if it is absent.
+  socket.connect(port, host, () => {
+    if (!closed) socket.send(asked, (error) => error !== null && done());
+  });
+  return close;
+};
+
+const askTcp: Ask = (asked, { host, port }, done) => {
+  const socket = connect({ host, port });
+  const read = readFrames((answer) => done(answersQuestion(answer, asked) ? answer : undefined));
+  socket.on("data", read);
+  socket.on("error", () => done());
+  socket.on("end", () => done());
+  socket.write(frame(asked));
+  return () => socket.destroy();
+};

@@ -1,0 +1,101 @@
+/**
+ * The network host's name server: a process in the engine's network namespace. It keeps answering
+ * while its agent is down, since tasks continue.
+ */
+import { randomInt } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { messageOf } from "../../shared/errors.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import { systemClock } from "../../shared/node/clock.ts";
+import { sleep } from "../../shared/node/sleep.ts";
+import { sourceStack } from "../../shared/node/source-stack.ts";
+import { NetCommands } from "../network/kernel/commands/commands-driver.ts";
+import type { LinkView } from "../network/kernel/commands/links.ts";
+import { isOverlayDevice, isVxlan } from "../network/kernel/names.ts";
+import { nameServersOf } from "../network/resolv-conf.ts";
+import { forwardQuestion } from "./forward-driver.ts";
+import { dnsListeners } from "./listeners-driver.ts";
+import { NameResolver } from "./name-resolver-driver.ts";
+import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
+import { openSockets } from "./sockets/sockets-driver.ts";
+
+/** How often a server without an agent looks whether any container still needs it. */
+const ORPHAN_LOOK_MS = 120_000;
+const OPEN_BOUND_MS = 20_000;
+const LAST_WORDS_MS = 100;
+const RESOLV_CONF = "/etc/resolv.conf";
+const RESOLV_CONF_LIFE_MS = 1_000;
+
+let known: { readonly at: number; readonly servers: readonly string[] } | undefined;
+
+function hostResolvers(): readonly string[] {
+  const now = systemClock.now();
+  if (known === undefined || now - known.at > RESOLV_CONF_LIFE_MS) {
+    let text = "";
+    try {
+      text = readFileSync(RESOLV_CONF, "utf8");
+    } catch {
+      // No resolvers: only cluster names work.
+    }
+    known = { at: now, servers: nameServersOf(text) };
+  }
+  return known.servers;
+}
+
+function tell(message: FromNameServer): void {
+  if (process.connected) process.send?.(message, undefined, undefined, () => {});
+}
+
+// The first argument only marks the process: see process-driver.ts.
+const service = new NameResolver({
+  nodeId: (process.argv[3] ?? "") as NodeId,
+  clock: systemClock,
+  turn: () => randomInt(0x10000),
+  hostResolvers,
+  forward: (question, resolvers, transport) =>
+    forwardQuestion(question, resolvers, transport, systemClock),
+});
+
+const listeners = dnsListeners({
+  answer: (question, place) => service.answer(question, place),
+  onError: (error) => tell({ kind: "warning", message: messageOf(error) }),
+});
+
+function hear(message: ToNameServer): void {
+  if (message.kind === "update") service.apply(message.update);
+  else if (message.kind === "task") service.know(message.taskId, message.facts);
+  else service.gone(message.taskId);
+}
+
+async function endAfterLastContainer(): Promise<void> {
+  const { signal } = new AbortController();
+  for (;;) {
+    await sleep(systemClock, ORPHAN_LOOK_MS);
+    const links = await new NetCommands([]).list<LinkView>("ip", ["link", "show"], signal);
+    const isUsed = links.some(
+      ({ ifname, master = "" }) => isOverlayDevice(master) && !isVxlan(ifname),
+    );
+    if (!isUsed) process.exit(0);
+  }
+}
+
+for (const event of ["uncaughtException", "unhandledRejection"] as const) {
+  process.on(event, (error: unknown) => {
+    const message = sourceStack(error) ?? String(error);
+    tell({ kind: "warning", message: `the name server exits on an internal error: ${message}` });
+    systemClock.after(LAST_WORDS_MS, () => process.exit(1));
+  });
+}
+process.on("message", hear);
+process.on("disconnect", () => void endAfterLastContainer());
+// Ctrl-C reaches all processes of a terminal.
+process.on("SIGINT", () => {});
+process.on("SIGTERM", () => process.exit(0));
+
+try {
+  const device = await openSockets(listeners, AbortSignal.timeout(OPEN_BOUND_MS));
+  tell({ kind: "listening", device });
+} catch (error) {
+  tell({ kind: "failed", reason: messageOf(error) });
+  systemClock.after(LAST_WORDS_MS, () => process.exit(1));
+}

@@ -1,0 +1,182 @@
+/** Answers DNS queries from the index, or forwards them. */
+import type { Clock } from "../../shared/clock.ts";
+import type { NodeId, TaskId } from "../../shared/ids.ts";
+import { sleep } from "../../shared/node/sleep.ts";
+import type { NetworkUpdate } from "../network/model.ts";
+import type { DnsTransport, Resolver } from "./forward-driver.ts";
+import { nameExists, type Query, readQuery, writeReply } from "./message.ts";
+import { NameIndex, plainAddress } from "./name-index.ts";
+import type { TaskFacts } from "./name-server-protocol.ts";
+import { type Asker, askerOf, resolve, taskAsker } from "./resolve.ts";
+
+export interface NameResolverOptions {
+  readonly nodeId: NodeId;
+  readonly clock: Clock;
+  /**
+   * Chooses the first of equal answers. Random, since a counter would follow clients' query
+   * patterns (A, then AAAA).
+   */
+  readonly turn: () => number;
+  readonly hostResolvers: () => readonly string[];
+  readonly forward: (
+    question: Buffer,
+    resolvers: readonly Resolver[],
+    transport: DnsTransport,
+  ) => Promise<Buffer | undefined>;
+}
+
+export interface Place {
+  readonly source: string;
+  readonly transport: DnsTransport;
+}
+
+/**
+ * Virtual addresses appear about 50 ms after a container's start, or much later. Resolvers give up
+ * after 5 s.
+ */
+const PROGRAMMING_BOUND_MS = 4_000;
+/** For other agents' tasks on this network host, whose state is unknown here. */
+const UNTOLD_BOUND_MS = 500;
+/** Each holds a socket; more queries fail at once. */
+const MAX_FORWARDED = 1_000;
+const DNS_PORT = 53;
+
+export class NameResolver {
+  readonly #index = new NameIndex();
+  readonly #options: NameResolverOptions;
+  readonly #tasks = new Map<TaskId, TaskFacts>();
+  /** Tasks whose queries have waited long enough. */
+  readonly #ready = new Set<TaskId>();
+  readonly #waits = new Map<
+    TaskId,
+    { readonly end: AbortController; readonly over: Promise<void> }
+  >();
+  #forwarded = 0;
+
+  constructor(options: NameResolverOptions) {
+    this.#options = options;
+  }
+
+  apply(update: NetworkUpdate): void {
+    this.#index.apply(update);
+    for (const taskId of this.#ready) {
+      const [member] = this.#index.model.membersOf(taskId);
+      if (member === undefined && !this.#tasks.has(taskId)) this.#ready.delete(taskId);
+    }
+  }
+
+  /** Replaces what was known of the task. */
+  know(taskId: TaskId, facts: TaskFacts): void {
+    this.#tasks.set(taskId, facts);
+    if (facts.programmed === true) this.#letGo(taskId);
+  }
+
+  gone(taskId: TaskId): void {
+    this.#letGo(taskId);
+    this.#ready.delete(taskId);
+    this.#tasks.delete(taskId);
+  }
+
+  #letGo(taskId: TaskId): void {
+    this.#ready.add(taskId);
+    this.#waits.get(taskId)?.end.abort();
+    this.#waits.delete(taskId);
+  }
+
+  /** Returns the latest one, because an ended task's address may be in use again. */
+  #taskAt(address: string): TaskId | undefined {
+    return [...this.#tasks].findLast(([, { addresses }]) => addresses?.includes(address))?.[0];
+  }
+
+  #gateways(): readonly string[] {
+    const gateways = [...this.#index.model.networks()].flatMap(({ subnets, ingress }) =>
+      ingress ? [] : subnets.map(({ gateway }) => gateway),
+    );
+    return [...new Set(gateways)].filter((one) => one !== "");
+  }
+
+  /** Undefined: send no answer. */
+  async answer(bytes: Buffer, place: Place): Promise<Buffer | undefined> {
+    const query = readQuery(bytes);
+    if (query.kind === "ignored") return undefined;
+    if (query.kind === "refused") return query.reply;
+    await this.#untilProgrammed(this.#askerAt(place), place);
+    // Again, since tasks may have changed during the wait.
+    const asker = this.#askerAt(place);
+    const limit = place.transport === "udp" ? query.udpSize : undefined;
+    const verdict = resolve(this.#index, asker, query, this.#options.turn());
+    switch (verdict.kind) {
+      case "answer":
+        return writeReply(query, "NOERROR", verdict.records, limit);
+      case "no-data":
+        return writeReply(query, "NOERROR", []);
+      case "no-name":
+        return writeReply(query, "NXDOMAIN", []);
+      case "forward": {
+        const answer = await this.#forward(query, bytes, asker, place.transport);
+        if (verdict.otherwise === undefined || nameExists(answer)) return answer;
+        return writeReply(query, "NOERROR", verdict.otherwise, limit);
+      }
+    }
+  }
+
+  #askerAt({ source }: Place): Asker {
+    const { nodeId } = this.#options;
+    const asker = askerOf(this.#index, source, nodeId);
+    if (asker.taskId === "") return asker;
+    const { beside, checkedNames = [] } = this.#tasks.get(asker.taskId) ?? {};
+    const whole =
+      beside === undefined ? asker : taskAsker(this.#index, asker.taskId, nodeId, beside);
+    return { ...whole, checkedNames };
+  }
+
+  /** A container may query before the managers have reported its task. */
+  async #untilProgrammed(asker: Asker, { source }: Place): Promise<void> {
+    const taskId = asker.taskId || this.#taskAt(plainAddress(source));
+    if (taskId === undefined || this.#ready.has(taskId)) return;
+    const ours = asker.taskId === "" || asker.nodeId === this.#options.nodeId;
+    const wait = this.#waits.get(taskId) ?? this.#wait(taskId, ours);
+    await wait.over;
+  }
+
+  /** Waits only once per task. */
+  #wait(taskId: TaskId, ours: boolean): { readonly over: Promise<void> } {
+    const end = new AbortController();
+    const boundMs = ours ? PROGRAMMING_BOUND_MS : UNTOLD_BOUND_MS;
+    const over = sleep(this.#options.clock, boundMs, end.signal).then(() => {
+      if (!end.signal.aborted) this.#letGo(taskId);
+    });
+    const wait = { end, over };
+    this.#waits.set(taskId, wait);
+    return wait;
+  }
+
+  async #forward(
+    query: Query,
+    bytes: Buffer,
+    asker: Asker,
+    transport: DnsTransport,
+  ): Promise<Buffer> {
+    const resolvers = this.#resolversOf(asker);
+    if (resolvers.length === 0 || this.#forwarded >= MAX_FORWARDED) {
+      return writeReply(query, "SERVFAIL", []);
+    }
+    this.#forwarded++;
+    try {
+      const answer = await this.#options.forward(bytes, resolvers, transport);
+      return answer ?? writeReply(query, "SERVFAIL", []);
+    } finally {
+      this.#forwarded--;
+    }
+  }
+
+  #resolversOf({ taskId }: Asker): readonly Resolver[] {
+    const chosen = taskId === "" ? [] : (this.#tasks.get(taskId)?.resolvers ?? []);
+    const servers = chosen.length > 0 ? chosen : this.#options.hostResolvers();
+    const own = new Set(this.#gateways());
+    // No server answers the host at a bridge's address.
+    return servers
+      .filter((host) => !own.has(plainAddress(host)))
+      .map((host) => ({ host, port: DNS_PORT }));
+  }
+}

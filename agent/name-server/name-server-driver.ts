@@ -1,0 +1,147 @@
+/** Keeps a name server running in the network host's namespace, and keeps it up to date. */
+import { openSync, statSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import type { Clock } from "../../shared/clock.ts";
+import { messageOf } from "../../shared/errors.ts";
+import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { Logger } from "../../shared/logger.ts";
+import type { KernelAccess } from "../network/choose-network-driver.ts";
+import type { NetworkModel, NetworkUpdate } from "../network/model.ts";
+import { namespaceInode } from "../network/network-namespace-driver.ts";
+import { type ChildEvents, Supervisor } from "../supervisor/supervisor-loop.ts";
+import type { NameServerStatus } from "./findings.ts";
+import type { FromNameServer, TaskFacts } from "./name-server-protocol.ts";
+import { endNameServers, NameServerProcess, STOP_GRACE_MS } from "./process-driver.ts";
+
+export interface NameServerOptions {
+  readonly kernel: Pick<KernelAccess, "namespace" | "leadQueries">;
+  readonly nodeId: NodeId;
+  readonly model: Pick<NetworkModel, "snapshot">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const RESTART_MS = 500;
+/** A server that can't open its sockets will hardly succeed at once. */
+const RETRY_MS = 5_000;
+/** The last server may still wait for an outside resolver's answer. */
+const LAST_ANSWERS_MS = 5_000;
+
+export class NameServer {
+  readonly #options: NameServerOptions;
+  /** The file of the engine's namespace. It is held open, since the engine may restart. */
+  readonly #namespace: string | undefined;
+  readonly #supervisor: Supervisor<NameServerProcess, string>;
+  readonly #tasks = new Map<TaskId, TaskFacts>();
+  #wanted = false;
+  #failing = "";
+
+  constructor(options: NameServerOptions) {
+    this.#options = options;
+    const { kernel, clock, logger } = options;
+    const { pid } = kernel.namespace;
+    this.#namespace =
+      pid === undefined
+        ? undefined
+        : `/proc/${process.pid}/fd/${openSync(`/proc/${pid}/ns/net`, "r")}`;
+    this.#supervisor = new Supervisor({
+      clock,
+      restartDelayMs: () => (this.#failing === "" ? RESTART_MS : RETRY_MS),
+      onExit: (why, delayMs) => {
+        if (delayMs === undefined || this.#failing !== "") return;
+        logger.warn({ why }, "the name server exited, restarting it");
+      },
+    });
+  }
+
+  /** Undefined while another agent runs the name server. */
+  get status(): NameServerStatus | undefined {
+    if (!this.#wanted) return undefined;
+    return { running: this.#supervisor.phase === "up", failing: this.#failing };
+  }
+
+  /** Starts a server, which replaces that of another agent. */
+  start(): void {
+    if (this.#wanted) return;
+    this.#wanted = true;
+    this.#failing = "";
+    const onFailure = (error: unknown): string => {
+      this.#logFailure(error);
+      this.#failing = messageOf(error);
+      return this.#failing;
+    };
+    try {
+      this.#supervisor.keep((events) => this.#launch(events), onFailure);
+    } catch (error) {
+      onFailure(error);
+    }
+  }
+
+  apply(update: NetworkUpdate): void {
+    this.#supervisor.child?.send({ kind: "update", update });
+  }
+
+  /** Adds to what the server knows of the task. */
+  tell(taskId: TaskId, more: TaskFacts): void {
+    const facts = { ...this.#tasks.get(taskId), ...more };
+    this.#tasks.set(taskId, facts);
+    this.#supervisor.child?.send({ kind: "task", taskId, facts });
+  }
+
+  gone(taskId: TaskId): void {
+    this.#tasks.delete(taskId);
+    this.#supervisor.child?.send({ kind: "gone", taskId });
+  }
+
+  stop(): Promise<void> {
+    this.#wanted = false;
+    return this.#supervisor.stop(STOP_GRACE_MS);
+  }
+
+  /** Leaves the server running, for the containers that outlive this agent. */
+  release(): void {
+    this.#wanted = false;
+    this.#supervisor.release()?.disconnect();
+  }
+
+  #launch(events: ChildEvents<string>): NameServerProcess {
+    const { nodeId, model, logger } = this.#options;
+    const onMessage = (message: FromNameServer): void => this.#hear(message);
+    const options = { nodeId, namespace: this.#namespace, logger, onMessage };
+    const server = new NameServerProcess(options, events);
+    server.send({ kind: "update", update: { ...model.snapshot(), peers: [] } });
+    for (const [taskId, facts] of this.#tasks) server.send({ kind: "task", taskId, facts });
+    this.#takeOver(server).catch((error: unknown) => this.#logFailure(error));
+    return server;
+  }
+
+  /** The last server answers until queries go to the new one. */
+  async #takeOver(server: NameServerProcess): Promise<void> {
+    const { device } = server;
+    await this.#options.kernel.leadQueries({ device, onLost: () => server.askToStop() });
+    if ((await device) === "") return;
+    await pause(LAST_ANSWERS_MS, undefined, { ref: false });
+    if (!this.#wanted || this.#supervisor.child !== server) return;
+    const namespace = this.#namespace;
+    const inode = namespace === undefined ? namespaceInode("self") : statSync(namespace).ino;
+    await endNameServers(inode, server.pid);
+  }
+
+  #hear(message: FromNameServer): void {
+    const { logger } = this.#options;
+    if (message.kind === "warning") {
+      logger.warn({}, message.message);
+      return;
+    }
+    const failing = message.kind === "failed" ? message.reason : "";
+    if (failing !== "" && failing !== this.#failing) {
+      logger.error({ err: failing }, "the name server cannot open its sockets");
+    }
+    this.#failing = failing;
+  }
+
+  #logFailure(error: unknown): void {
+    if (!this.#wanted) return;
+    this.#options.logger.error({ err: messageOf(error) }, "the name server cannot be started");
+  }
+}

@@ -1,0 +1,39 @@
+/** The points in a task's life at which the node's capabilities take part. */
+import type { TaskId } from "../../shared/ids.ts";
+import type { Observed, RunnableTask } from "../runtime/runtime.ts";
+
+export interface TaskHooks {
+  /** Returns the task as the runtime must create it. A repeated step calls this again. */
+  prepare(task: RunnableTask, signal: AbortSignal): Promise<RunnableTask>;
+  /** Must call `start`, which starts the task's container, and return its result. */
+  start(id: TaskId, start: () => Promise<Observed>): Promise<Observed>;
+  /** Called when the task's container is gone. */
+  remove(id: TaskId): void;
+  /** Called once the node knows all its tasks, to drop what an earlier skepd left of others. */
+  keepOnly(isKnown: (id: TaskId) => boolean): void;
+}
+
+/** Calls the hooks in order. The first one's `start` is the outermost. */
+export function combineTaskHooks(all: () => readonly Partial<TaskHooks>[]): TaskHooks {
+  return {
+    async prepare(task, signal) {
+      let prepared = task;
+      for (const hooks of all()) prepared = (await hooks.prepare?.(prepared, signal)) ?? prepared;
+      return prepared;
+    },
+    start(id, start) {
+      let wrapped = start;
+      for (const hooks of all().toReversed()) {
+        const inner = wrapped;
+        wrapped = () => hooks.start?.(id, inner) ?? inner();
+      }
+      return wrapped();
+    },
+    remove(id) {
+      for (const hooks of all()) hooks.remove?.(id);
+    },
+    keepOnly(isKnown) {
+      for (const hooks of all()) hooks.keepOnly?.(isKnown);
+    },
+  };
+}
