@@ -4,7 +4,6 @@ export interface Panel {
   readonly title: string;
   /** One for each number of nodes. */
   readonly values: readonly number[];
-  readonly goal: number;
 }
 
 const [WIDTH, HEIGHT] = [420, 230];
@@ -28,12 +27,12 @@ export function growthPlot(nodes: readonly number[], panels: readonly Panel[]): 
   ].join("\n");
 }
 
-function draw(nodes: readonly number[], { title, values, goal }: Panel): readonly string[] {
+function draw(nodes: readonly number[], { title, values }: Panel): readonly string[] {
   const [fewest, most] = [Math.min(...nodes), Math.max(...nodes)];
   const xOf = (count: number): number =>
     Math.round(LEFT + ((RIGHT - LEFT) * Math.log(count / fewest)) / Math.log(most / fewest));
   const yOf = (value: number): number =>
-    Math.round(BOTTOM - ((BOTTOM - TOP) * value) / Math.max(goal, ...values));
+    Math.round(BOTTOM - ((BOTTOM - TOP) * value) / Math.max(...values));
   const points = nodes.map((count, at) => {
     const value = values[at] ?? 0;
     return { count, value, x: xOf(count), y: yOf(value) };
@@ -42,8 +41,6 @@ function draw(nodes: readonly number[], { title, values, goal }: Panel): readonl
   return [
     `<text x="${(LEFT + RIGHT) / 2}" y="22" font-weight="bold">${title}</text>`,
     `<path d="M${LEFT} ${BOTTOM}H${RIGHT}" stroke="#999"/>`,
-    `<path d="M${LEFT} ${yOf(goal)}H${RIGHT}" stroke="#287d3c" stroke-dasharray="4"/>`,
-    `<text x="${RIGHT + 48}" y="${yOf(goal) + 4}" fill="#287d3c">goal ${short(goal)}</text>`,
     `<text x="${RIGHT + 48}" y="${BOTTOM + 18}">nodes</text>`,
     `<polyline points="${line}" fill="none" stroke="#b86e00" stroke-width="2"/>`,
     ...points.flatMap(({ count, value, x, y }) => [

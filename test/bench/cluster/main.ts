@@ -89,10 +89,10 @@ async function plot(file: string): Promise<void> {
     runs.map((one) => figure(...one));
   const joinMs = of(({ joinCpuMs }, agents) => joinCpuMs / agents);
   const svg = growthPlot(PLOTTED_AGENTS, [
-    { title: "tasks to RUNNING a second", values: of(tasksPerSecond), goal: 4_000 },
-    { title: "the leader's CPU for a task, ms", values: of(leaderMsPerTask), goal: 0.2 },
-    { title: "the leader's CPU for a join, ms", values: joinMs, goal: 3 },
-    { title: "the leader's memory, MiB", values: of(({ leaderMiB }) => leaderMiB), goal: 500 },
+    { title: "tasks to RUNNING a second", values: of(tasksPerSecond) },
+    { title: "the leader's CPU for a task, ms", values: of(leaderMsPerTask) },
+    { title: "the leader's CPU for a join, ms", values: joinMs },
+    { title: "the leader's memory, MiB", values: of(({ leaderMiB }) => leaderMiB) },
   ]);
   writeFileSync(file, svg);
 }
