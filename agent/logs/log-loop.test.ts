@@ -4,7 +4,7 @@ import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
-import type { ManagerConnection, PublishStream } from "../session/agent-session-loop.ts";
+import type { ManagerConnection, PublishStream } from "../session/manager-connection.ts";
 import { LogPublisher } from "./log-loop.ts";
 
 test.each([

@@ -15,7 +15,7 @@ import type {
   LogSubscriptions,
   ManagerConnection,
   PublishStream,
-} from "../session/agent-session-loop.ts";
+} from "../session/manager-connection.ts";
 
 export interface LogPublisherOptions {
   readonly nodeId: NodeId;

@@ -3,8 +3,8 @@ import type { skep } from "../../proto/messages.ts";
 import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/objects.ts";
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ConfigId, SecretId, TaskId } from "../../shared/ids.ts";
-import type { ClusterUpdate } from "../node/lifecycle.ts";
+import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/ids.ts";
+import type { ClusterUpdate, ManagerAddr } from "../node/lifecycle.ts";
 import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 
 export function decodeAssignments(wire: skep.v1.Assignments.$Properties): AssignmentChange {
@@ -22,6 +22,15 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
     removedSecrets: (wire.removedSecrets ?? []) as SecretId[],
     removedConfigs: (wire.removedConfigs ?? []) as ConfigId[],
   };
+}
+
+/** Leaves out managers without an address. */
+export function decodeManagers(
+  peers: readonly skep.v1.ManagerPeer.$Properties[],
+): readonly ManagerAddr[] {
+  return peers.flatMap(({ nodeId, addr }) =>
+    addr ? { nodeId: (nodeId ?? "") as NodeId, addr } : [],
+  );
 }
 
 export function decodeLogDriver(view: skep.v1.ClusterView.$Properties): Driver | undefined {

@@ -6,7 +6,7 @@ import { dispatcherService, logsService } from "../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../shared/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
-import type { Connect } from "./agent-session-loop.ts";
+import type { Connect } from "./manager-connection.ts";
 import { probePath } from "./path-probe-driver.ts";
 
 /** Heartbeats find a dead manager sooner, and pings cost a leader as much as they do. */

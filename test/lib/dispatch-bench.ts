@@ -1,7 +1,8 @@
 import { LogPublisher } from "../../agent/logs/log-loop.ts";
 import { FakeRuntime } from "../../agent/runtime/fake/fake-runtime.ts";
 import type { AgentSession as Session } from "../../agent/session/agent-session-loop.ts";
-import { AgentSession, type Connect } from "../../agent/session/agent-session-loop.ts";
+import { AgentSession } from "../../agent/session/agent-session-loop.ts";
+import type { Connect } from "../../agent/session/manager-connection.ts";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { mustRenew } from "../../manager/ca/root-rotation.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";

@@ -1,7 +1,8 @@
 /** Real agents on fake engines, whose containers outlive them. */
 import { FakeRuntime } from "../../agent/runtime/fake/fake-runtime.ts";
 import type { Runtime } from "../../agent/runtime/runtime.ts";
-import { AgentSession, type ManagerConnection } from "../../agent/session/agent-session-loop.ts";
+import { AgentSession } from "../../agent/session/agent-session-loop.ts";
+import type { ManagerConnection } from "../../agent/session/manager-connection.ts";
 import { replay, type SavedTasks, type StoredTask, type TaskDb } from "../../agent/task/task-db.ts";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { skep } from "../../proto/messages.ts";

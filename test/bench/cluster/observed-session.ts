@@ -1,5 +1,5 @@
 /** An agent's connection that reports when the leader has acknowledged a task's RUNNING. */
-import type { Connect, ManagerConnection } from "../../../agent/session/agent-session-loop.ts";
+import type { Connect, ManagerConnection } from "../../../agent/session/manager-connection.ts";
 import type { skep } from "../../../proto/messages.ts";
 import { taskStateNumber } from "../../../shared/domain/task-state.ts";
 
