@@ -1,6 +1,4 @@
 /** Checks what a program can check of the documentation. */
-
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,6 +6,7 @@ import { expect, test } from "vitest";
 import { FEATURES } from "../manager/features.ts";
 import { routesOf } from "../manager/gateway/router.ts";
 import { LIVE_PATHS } from "../manager/live/live-server.ts";
+import { projectFiles } from "./lib/project-files.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
@@ -15,10 +14,6 @@ const read = (file: string): string => readFileSync(join(root, file), "utf8");
 const proseOf = (file: string): string => read(file).replaceAll(/^```[\s\S]*?^```/gm, "");
 
 test("links lead to files and headings that exist", () => {
-  const pages = execFileSync("git", ["ls-files", "-co", "--exclude-standard", "*.md"], {
-    cwd: root,
-    encoding: "utf8",
-  });
   const anchorsOf = (file: string): readonly string[] =>
     [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
       heading
@@ -31,8 +26,8 @@ test("links lead to files and headings that exist", () => {
     const file = path === "" ? page : normalize(join(dirname(page), path));
     return !existsSync(join(root, file)) || (!!anchor && !anchorsOf(file).includes(anchor));
   };
-  const existing = pages.split("\n").filter((page) => page !== "" && existsSync(join(root, page)));
-  const dead = existing.flatMap((page) =>
+  const pages = projectFiles(root).filter((file) => file.endsWith(".md"));
+  const dead = pages.flatMap((page) =>
     [...proseOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)]
       .filter(([, link = ""]) => isDead(page, link))
       .map(([, link]) => `${page}: ${link}`),

@@ -1,17 +1,12 @@
 /** Checks the project's coding rules. */
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import { projectFiles } from "./lib/project-files.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const files = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], {
-  cwd: root,
-  encoding: "utf8",
-})
-  .split("\n")
-  .filter((file) => file !== "" && existsSync(join(root, file)));
+const files = projectFiles(root);
 
 const sources = files.filter((file) => /\.tsx?$/.test(file) && !file.includes("/gen/"));
 const product = sources.filter(
