@@ -6,13 +6,11 @@ import { describeFailure, runScript } from "./run-script.ts";
 import { ABSENT, scriptFiles, testdataDirectory } from "./testdata.ts";
 
 const directory = testdataDirectory(process.env);
-const required = Boolean(process.env["CI"]);
 
 describe("raft-ts passes etcd's test scripts", () => {
   if (directory === undefined) {
-    it.skipIf(!required)(`needs the scripts: ${ABSENT}`, () => {
-      expect.fail(ABSENT);
-    });
+    // The scripts are no part of the project, so CI may lack them too.
+    it(ABSENT, ({ skip }) => skip());
     return;
   }
   const files = scriptFiles(directory).map((file) => ({ name: relative(directory, file), file }));
