@@ -1,32 +1,34 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
-import { FileReporter } from "./test/lib/file-reporter.ts";
-import { NetworkShards } from "./test/lib/shards.ts";
+import { LATER_TAGS } from "./test/lib/later.ts";
+import { FileReporter } from "./test/runner/file-reporter.ts";
+import { NetworkShards } from "./test/runner/shards.ts";
 
 const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import.meta.url));
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
 const alias = { "raft-ts": raftSource };
+const tags = Object.entries(LATER_TAGS).map(([name, description]) => ({ name, description }));
+
+const BUILT = ["**/node_modules/**", "**/dist/**"];
+const SIM = ["test/sim/**/*.test.ts"];
+const PROCESSES = ["local-cluster", "node-life", "skep-cli"].map(
+  (name) => `test/e2e/${name}.test.ts`,
+);
+const INTEGRATION = [
+  "test/{e2e,page,security}/**/*.test.ts",
+  "test/conformance/!(raft)/**/*.test.ts",
+];
 
 /** Tests of one process: they need nothing but Node. */
 const unit = {
   resolve: { alias },
   test: {
     name: "unit",
-    include: [
-      "shared/**/*.test.ts",
-      "manager/**/*.test.ts",
-      "agent/**/*.test.ts",
-      "cli/**/*.test.ts",
-      "web/**/*.test.ts",
-      "proto/**/*.test.ts",
-      "test/*.test.ts",
-      "test/lib/**/*.test.ts",
-      "test/entrusted/*.test.ts",
-      "test/compat/**/*.test.ts",
-      "test/conformance/raft/**/*.test.ts",
-    ],
-    exclude: ["**/node_modules/**", "**/dist/**"],
+    // It takes every file that no other project takes, so that no test is forgotten.
+    include: ["**/*.test.ts"],
+    exclude: [...BUILT, ...SIM, ...INTEGRATION],
+    tags,
     setupFiles: [oneSeed],
     // Properties have many examples, and `npm test` runs them at a low priority.
     testTimeout: 240_000,
@@ -44,33 +46,46 @@ const sim = {
   resolve: { alias },
   test: {
     name: "sim",
-    include: ["test/sim/**/*.test.ts"],
-    exclude: ["**/node_modules/**", "**/dist/**"],
+    include: SIM,
+    exclude: BUILT,
+    tags,
     testTimeout: 600_000,
     maxWorkers: availableParallelism(),
     sequence: { groupOrder: 1 },
   },
 };
 
-/** Real engines, processes and clients: one file at a time, for they share a network. */
+const onRealClocks = {
+  tags,
+  // The files share this machine's network.
+  fileParallelism: false,
+  // Longer than test/lib/wait.ts waits once or twice, because its error says what was missing.
+  testTimeout: 240_000,
+  hookTimeout: 300_000,
+  expect: { poll: { timeout: 20_000 } },
+};
+
+/** Clusters of real skepds whose tasks are processes: they need no root and no engine. */
+const processes = {
+  resolve: { alias },
+  test: {
+    name: "processes",
+    include: PROCESSES,
+    ...onRealClocks,
+    // After the others, which would take the processor from what is timed here.
+    sequence: { groupOrder: 2 },
+  },
+};
+
+/** Real engines, networks and clients. */
 const integration = {
   resolve: { alias },
   test: {
     name: "integration",
-    include: [
-      "test/conformance/**/*.test.ts",
-      "test/e2e/**/*.test.ts",
-      "test/page/**/*.test.ts",
-      "test/security/**/*.test.ts",
-    ],
-    exclude: ["**/node_modules/**", "**/dist/**", "test/conformance/raft/**"],
-    fileParallelism: false,
-    // Longer than test/lib/wait.ts waits once or twice, because its error says what was missing.
-    testTimeout: 240_000,
-    hookTimeout: 300_000,
-    expect: { poll: { timeout: 20_000 } },
-    // After the others, which would take the processor from what is timed here.
-    sequence: { groupOrder: 2 },
+    include: INTEGRATION,
+    exclude: [...BUILT, ...PROCESSES],
+    ...onRealClocks,
+    sequence: { groupOrder: 3 },
   },
 };
 
@@ -78,6 +93,6 @@ export default defineConfig({
   test: {
     reporters: [new FileReporter()],
     sequence: { sequencer: NetworkShards },
-    projects: [unit, sim, integration],
+    projects: [unit, sim, processes, integration],
   },
 });

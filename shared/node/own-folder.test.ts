@@ -10,9 +10,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { needing } from "../../test/lib/later.ts";
 import { findOwnFolder, makeOwnFolder } from "./own-folder.ts";
 
-const isRoot = process.getuid?.() === 0;
 let base: string;
 beforeEach(() => {
   base = mkdtempSync(join(tmpdir(), "skep-own-"));
@@ -57,7 +57,7 @@ test("refuses a folder that other users can replace", () => {
   expect(makeOwnFolder(path, 0o700)).toBe(path);
 });
 
-test.runIf(isRoot)("refuses another user's folder", () => {
+test("refuses another user's folder", needing("root"), () => {
   const path = join(base, "skep");
   mkdirSync(path);
   chownSync(path, 12_345, 12_345);

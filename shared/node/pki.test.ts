@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { needing } from "../../test/lib/later.ts";
 import type { NodeRole } from "../domain/objects.ts";
 import type { ClusterId, NodeId } from "../ids.ts";
 import {
@@ -41,7 +42,7 @@ function openssl(...args: string[]): string {
   return execFileSync("openssl", args, { cwd: dir, encoding: "utf8", stdio: "pipe" });
 }
 
-describe("certificates, checked with openssl", () => {
+describe("certificates, checked with openssl", needing("openssl"), () => {
   test("the root is swarm-ca with a P-256 key, valid for twenty years", () => {
     const text = openssl("x509", "-in", "root.crt", "-noout", "-text");
     expect(text).toMatch(/Subject: CN ?= ?swarm-ca/);
@@ -99,7 +100,7 @@ test("checks a certificate against the root and the private key", async () => {
   );
 });
 
-test("refuses invalid signing requests and weak keys", async () => {
+test("refuses invalid signing requests and weak keys", needing("openssl"), async () => {
   const who = { nodeId: NODE, role: "worker", clusterId: CLUSTER } as const;
   const refused = (csrPem: string): Promise<string> =>
     issueCertificate({ root, csrPem, ...who, now, lifeMs: HOUR });

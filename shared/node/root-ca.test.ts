@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { needing } from "../../test/lib/later.ts";
 import { SERVER_NAMES } from "../caller.ts";
 import type { ClusterId, NodeId } from "../ids.ts";
 import {
@@ -109,7 +110,7 @@ async function handshake(server: Side, client: Side): Promise<string> {
   }
 }
 
-describe("a certificate of the next root", () => {
+describe("a certificate of the next root", needing("openssl"), () => {
   const kinds: readonly [string, () => Promise<KeyPair>][] = [
     ["one made here", () => createRoot(now)],
     ["an operator's, P-256", async () => parseRoot(opensslRoot("next-p256", P256, CA), now)],
@@ -193,7 +194,7 @@ describe("a certificate of the next root", () => {
   });
 });
 
-describe("an operator's root", () => {
+describe("an operator's root", needing("openssl"), () => {
   const CERT = "CAConfig.SigningCACert: ";
   const KEY = "CAConfig.SigningCAKey: ";
   const good = (): KeyPair => opensslRoot("good", P256, CA);

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createECDH, createHash, generateKeyPairSync, X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { needing } from "../../test/lib/later.ts";
 import {
   bitString,
   element,
@@ -52,7 +53,7 @@ test("OpenSSL reads names, addresses and dates on both sides of 2050 as written"
   expect(readFields(pem)).toEqual({ ...content, issuer: subject });
 });
 
-test("OpenSSL verifies a signing request", async () => {
+test("OpenSSL verifies a signing request", needing("openssl"), async () => {
   const input = await writeSigningRequest(subject, key);
   const text = execFileSync("openssl", ["req", "-verify", "-noout", "-subject"], {
     ...{ input, encoding: "utf8", stdio: "pipe" },

@@ -16,6 +16,8 @@ export interface PlantedBug {
   readonly run: Omit<SimulationOptions, "seed">;
   /** Any of these may fail first. */
   readonly breaks: readonly string[];
+  /** True if many seeds pass before one shows the bug. `npm test` leaves such a search to verify. */
+  readonly isRare?: true;
   /** Returns a function that removes the bug. */
   readonly plant?: () => () => void;
 }
@@ -48,6 +50,7 @@ const LOST_ENTRIES = [
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: "a vote is not persisted",
+    isRare: true,
     run: { managers: 5, faults: CRASHES, faultEveryMs: 200 },
     breaks: ["one vote a term", "one leader a term"],
     plant: () =>
@@ -62,6 +65,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "a vote without its term persisted",
+    isRare: true,
     run: { managers: 5, faults: CRASHES, faultEveryMs: 200 },
     breaks: ["one vote a term", "one leader a term"],
     plant: () =>
@@ -197,6 +201,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "a snapshot named after the entry behind it",
+    isRare: true,
     run: { managers: 3, faults: ["crash", "kill", "replace", "isolate"], faultEveryMs: 500 },
     // A manager with a different entry never catches up.
     breaks: [...LOST_ENTRIES, "a healed cluster comes to rest"],

@@ -3,7 +3,7 @@
  * agents and leaders, drains and updates end no container that a gap of 15 s found running, and
  * never run two of a service that must have one, or a database away from its volume.
  */
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import type { Control } from "../../manager/control/control-server.ts";
 import { updateRequest } from "../../manager/control/requests.ts";
 import type { Store } from "../../manager/store/types.ts";
@@ -11,6 +11,7 @@ import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { AgentHost } from "./agents.ts";
+import { testSeeds } from "./seeds.ts";
 import { type Simulation, simulate } from "./simulation.ts";
 
 const FAULTS_MS = 400_000;
@@ -205,9 +206,10 @@ class Scenario {
   }
 }
 
-const SEEDS = (process.env["ENTRUSTED_SEEDS"] ?? "1,2,3,4").split(",").map(Number);
+const CHOSEN = process.env["ENTRUSTED_SEEDS"]?.split(",").map(Number);
+const SEEDS = CHOSEN ? { early: CHOSEN, later: [] } : { early: [3], later: [1, 2, 4] };
 
-test.each(SEEDS)("keeps what was entrusted, seed %i", async (seed) => {
+testSeeds("keeps what was entrusted, seed %i", SEEDS, async (seed) => {
   let scenario: Scenario | undefined;
   const { violation, trace } = await simulate({
     seed,

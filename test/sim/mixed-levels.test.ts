@@ -3,11 +3,14 @@ import { expect, test, vi } from "vitest";
 import { OverlayTx } from "../../manager/store/overlay.ts";
 import { BASE_LEVEL } from "../../shared/feature-level.ts";
 import { Upgrader } from "./mixed-levels.ts";
+import { testSeeds } from "./seeds.ts";
 import { type Outcome, simulate } from "./simulation.ts";
 
 const FAULTS = ["kill-leader", "crash", "partition", "transfer", "lossy", "full-disk", "replace"];
 const FAULTS_MS = 20_000;
-const SEEDS = Array.from({ length: 8 }, (_, at) => at + 1);
+const GROUPS = { early: [1], later: [5] };
+
+const fourFrom = (first: number): readonly number[] => [first, first + 1, first + 2, first + 3];
 
 async function upgrade(seed: number): Promise<Outcome & Pick<Upgrader, "counts">> {
   let upgrader: Upgrader | undefined;
@@ -26,23 +29,27 @@ async function upgrade(seed: number): Promise<Outcome & Pick<Upgrader, "counts">
   return { ...outcome, counts: upgrader?.counts ?? expect.unreachable() };
 }
 
-test("upgrades and downgrades amid faults split no state and lose no write", async () => {
-  const total = { stored: 0, refused: 0, lateDowngrades: 0 };
-  for (const seed of SEEDS) {
-    const { violation, trace, counts } = await upgrade(seed);
-    expect(violation && [...trace, violation.message, `seed ${seed}`].join("\n")).toBeUndefined();
-    total.stored += counts.stored;
-    total.refused += counts.refused;
-    total.lateDowngrades += counts.lateDowngrades;
-  }
-  expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
-});
+testSeeds(
+  "upgrades and downgrades amid faults split no state and lose no write, four seeds from %i",
+  GROUPS,
+  async (first) => {
+    const total = { stored: 0, refused: 0, lateDowngrades: 0 };
+    for (const seed of fourFrom(first)) {
+      const { violation, trace, counts } = await upgrade(seed);
+      expect(violation && [...trace, violation.message, `seed ${seed}`].join("\n")).toBeUndefined();
+      total.stored += counts.stored;
+      total.refused += counts.refused;
+      total.lateDowngrades += counts.lateDowngrades;
+    }
+    expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
+  },
+);
 
 test("the checker finds the split if the leader does not mark the entry that raises the level", async () => {
   const unmarked = vi.spyOn(OverlayTx.prototype, "level", "get").mockReturnValue(BASE_LEVEL);
   try {
     let found: string | undefined;
-    for (const seed of SEEDS) found ??= (await upgrade(seed)).violation?.message;
+    for (const seed of [1, 5].flatMap(fourFrom)) found ??= (await upgrade(seed)).violation?.message;
     expect(found).toContain("equal states");
   } finally {
     unmarked.mockRestore();

@@ -1,6 +1,8 @@
 /** Addresses, names and backends never leak. */
 import { expect, test } from "vitest";
+import { LONG } from "../lib/later.ts";
 import { NetworkChurn } from "./network-churn.ts";
+import { testSeeds } from "./seeds.ts";
 
 async function expectClean(seed: number, tasks: number): Promise<void> {
   const { violation, trace, made } = await new NetworkChurn({ seed, tasks }).run();
@@ -8,10 +10,15 @@ async function expectClean(seed: number, tasks: number): Promise<void> {
   expect(made).toBeGreaterThanOrEqual(tasks);
 }
 
-test("10,000 tasks share a /24 across leader changes, restarts and network cuts", async () => {
+test("10,000 tasks share a /24 across leader changes, restarts and network cuts", {
+  ...LONG,
+  timeout: 1_200_000,
+}, async () => {
   await expectClean(1, 10_000);
-}, 1_200_000);
+});
 
-test.each([2, 3, 4, 5])("500 tasks share a /24 despite faults, seed %i", async (seed) => {
+const SEEDS = { early: [2], later: [3, 4, 5] };
+
+testSeeds("500 tasks share a /24 despite faults, seed %i", SEEDS, async (seed) => {
   await expectClean(seed, 500);
 });

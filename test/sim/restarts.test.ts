@@ -1,10 +1,12 @@
 /** A restart of skepd replaces no task. */
-import { expect, test } from "vitest";
+import { expect } from "vitest";
+import { testSeeds } from "./seeds.ts";
 import { simulate } from "./simulation.ts";
 
 const FAULTS = ["agent-restart", "agent-restart", "kill-leader", "transfer"];
+const SEEDS = { early: [1], later: [2] };
 
-test.each([1, 2])("a node whose agent restarts is never down, seed %i", async (seed) => {
+testSeeds("a node whose agent restarts is never down, seed %i", SEEDS, async (seed) => {
   const ends = new Map<string, number>();
   const { violation, trace } = await simulate({
     seed,

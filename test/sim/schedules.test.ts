@@ -1,12 +1,14 @@
 /** A scheduled job runs once a tick, however often the lead changes. */
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { newService } from "../../manager/orchestrator/next-spec.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { TickWitness } from "./checkers/schedule.ts";
 import type { Violation } from "./checkers/violation.ts";
+import { testSeeds } from "./seeds.ts";
 import { type Simulation, simulate } from "./simulation.ts";
 import { EPOCH_MS } from "./world.ts";
 
+const SEEDS = { early: [1], later: [2] };
 const PERIOD_MS = 2_000;
 const JOB = {
   Name: "job",
@@ -23,7 +25,7 @@ function createJob({ managers }: Simulation): void {
   });
 }
 
-test.each([1, 2])("each tick starts one run while leaders are killed, seed %i", async (seed) => {
+testSeeds("each tick starts one run while leaders are killed, seed %i", SEEDS, async (seed) => {
   const witness = new TickWitness(PERIOD_MS);
   let wrong: Violation | undefined;
   const { violation, trace } = await simulate({

@@ -1,5 +1,6 @@
 /** A fixed set of seeds, which must be reproducible. `npm run sim:forever` continues. */
 import { describe, expect, test } from "vitest";
+import { testSeeds } from "./seeds.ts";
 import { simulate } from "./simulation.ts";
 
 /**
@@ -28,12 +29,15 @@ async function expectSafe(seed: number): Promise<void> {
 test.each(SEEDS_OF_BUGS)("seed %i: %s", (seed) => expectSafe(seed));
 
 describe("keeps all guarantees", () => {
-  const groups = Array.from({ length: 5 }, (_, i) => i * 10 + 1);
-  test.each(groups)("for ten seeds from %i", async (first) => {
-    for (let seed = first; seed < first + 10; seed++) {
-      await expectSafe(seed);
-    }
-  });
+  testSeeds(
+    "for five seeds from %i",
+    { early: [1], later: [6, 11, 16, 21, 26, 31, 36, 41, 46] },
+    async (first) => {
+      for (let seed = first; seed < first + 5; seed++) {
+        await expectSafe(seed);
+      }
+    },
+  );
 });
 
 test("the same seed gives the same trace, another seed another", async () => {

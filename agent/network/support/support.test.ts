@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { silentLogger } from "../../../shared/logger.ts";
+import { needing } from "../../../test/lib/later.ts";
 import { NetCommands } from "../kernel/commands/commands-driver.ts";
 import { describeNftRefusal } from "./nft-refusal.ts";
 import { planTrial } from "./plan-trial.ts";
@@ -57,12 +58,15 @@ test.each([
   expect(describeNftRefusal(stderr, version, "5.15.0")).toMatch(expected);
 });
 
-describe.runIf(process.getuid?.() === 0)("with an nft that refuses a word", () => {
-  const folder = mkdtempSync(join(tmpdir(), "skep-nft-"));
+describe("with an nft that refuses a word", needing("root"), () => {
+  let folder: string;
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), "skep-nft-"));
+    for (const tool of ["ip", "bridge", "nsenter", "unshare", "flock"]) install(tool, "");
+  });
   afterAll(() => rmSync(folder, { recursive: true }));
   const install = (name: string, script: string): void =>
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  for (const tool of ["ip", "bridge", "nsenter", "unshare", "flock"]) install(tool, "");
   const refuse = (word: string): void =>
     install(
       "nft",

@@ -3,13 +3,14 @@ import { lstatSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { needing } from "../../../test/lib/later.ts";
 import type { Launch } from "./launch.ts";
 import { claimVolumes, finishClaims, volumeUsers } from "./root-volumes-driver.ts";
 import { removeTree } from "./task-folder-driver.ts";
 
 const UID = 41_000;
 
-describe.skipIf(process.getuid?.() !== 0)("a volume of root", () => {
+describe("a volume of root", needing("root"), () => {
   let folder: string;
   let volume: string;
 

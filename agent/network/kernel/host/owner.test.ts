@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { silentLogger } from "../../../../shared/logger.ts";
 import { systemClock } from "../../../../shared/node/clock.ts";
-import { findCommand } from "../../../../test/lib/machine.ts";
+import { needing } from "../../../../test/lib/later.ts";
 import { eventually } from "../../../../test/lib/wait.ts";
 import { Ownership } from "./owner-driver.ts";
 
 const BOUND_MS = 20_000;
 
-describe.skipIf(findCommand("flock") === undefined)("ownership of a network host", () => {
+describe("ownership of a network host", needing("flock"), () => {
   let folder: string;
   let agents: Ownership[];
   beforeEach(() => {

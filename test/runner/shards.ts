@@ -7,14 +7,15 @@ import { readFileSync } from "node:fs";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const OWN_NETWORKS = /from "\.\.\/.*lib\/hosts\b/;
-/** Joins the second half, so that both take about as long. */
-const BALANCING = "/test/e2e/scenarios.test.ts";
+/** These files join the second half, so that both halves take about as long. */
+const BALANCING = ["/test/e2e/scenarios.test.ts", "/test/e2e/short-lives.test.ts"];
 
 export class NetworkShards extends BaseSequencer {
   override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
     const first = this.ctx.config.shard?.index === 1;
     const isInFirst = ({ moduleId }: TestSpecification): boolean =>
-      !moduleId.endsWith(BALANCING) && hasOwnNetworks(readFileSync(moduleId, "utf8"));
+      !BALANCING.some((path) => moduleId.endsWith(path)) &&
+      hasOwnNetworks(readFileSync(moduleId, "utf8"));
     return files.filter((file) => isInFirst(file) === first);
   }
 }

@@ -1,0 +1,16 @@
+/** Declares a test for each seed, and divides the seeds between `npm test` and verify. */
+import { test } from "vitest";
+import { LONG } from "../lib/later.ts";
+
+export interface Seeds {
+  /** `npm test` plays these. */
+  readonly early: readonly number[];
+  /** `npm run verify` plays these afterwards. */
+  readonly later: readonly number[];
+}
+
+/** @param name has `%i` where the seed goes */
+export function testSeeds(name: string, seeds: Seeds, play: (seed: number) => Promise<void>): void {
+  test.each(seeds.early)(name, play);
+  test.each(seeds.later)(name, LONG, play);
+}
