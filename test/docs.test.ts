@@ -3,9 +3,6 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { FEATURES } from "../manager/features.ts";
-import { routesOf } from "../manager/gateway/router.ts";
-import { LIVE_PATHS } from "../manager/live/live-server.ts";
 import { projectFiles } from "./lib/project-files.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -33,14 +30,4 @@ test("links lead to files and headings that exist", () => {
       .map(([, link]) => `${page}: ${link}`),
   );
   expect(dead).toEqual([]);
-});
-
-test("docs/compatibility.md names every route of Skep's own", () => {
-  const page = read("docs/compatibility.md");
-  const paths = [...routesOf(FEATURES).map(({ path }) => path), ...LIVE_PATHS];
-  const missing = paths
-    .map((path) => path.replaceAll(/:(\w+)/g, "{$1}"))
-    .filter((path) => path.startsWith("/skep/"))
-    .filter((path) => !page.includes(`${path}\``));
-  expect(missing).toEqual([]);
 });

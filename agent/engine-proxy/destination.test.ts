@@ -1,60 +1,84 @@
 import { describe, expect, it } from "vitest";
 import { isSwarmNetwork } from "../../shared/docker-api.ts";
+import type { Answerer } from "../../shared/routes/route-facts.ts";
 import { destinationOf, takesJson } from "./destination.ts";
 
-const ROWS: readonly (readonly [method: string, target: string, kind: string])[] = [
-  ["GET", "/_ping", "node ping"],
-  ["HEAD", "/_ping", "node ping"],
-  ["GET", "/version", "node version"],
-  ["GET", "/info", "node info"],
-  ["GET", "/readyz", "node readyz"],
-  ["GET", "/info/", "node info"],
-  ["POST", "/swarm/init", "node init"],
-  ["POST", "/swarm/join", "node join"],
-  ["POST", "/swarm/leave", "node leave"],
-  ["POST", "/swarm/unlock", "node unlock"],
-  ["GET", "/swarm", "swarm"],
-  ["POST", "/swarm/update", "swarm"],
-  ["GET", "/swarm/unlockkey", "swarm"],
-  ["GET", "/nodes", "swarm"],
-  ["DELETE", "/services/web", "swarm"],
+const ROWS: readonly (readonly [method: string, target: string, answerer: Answerer])[] = [
+  ["GET", "/_ping", "node"],
+  ["HEAD", "/_ping", "node"],
+  ["GET", "/version", "node"],
+  ["GET", "/info", "node"],
+  ["GET", "/readyz", "node"],
+  ["GET", "/info/", "node"],
+  ["POST", "/swarm/init", "node"],
+  ["POST", "/swarm/join", "node"],
+  ["POST", "/swarm/leave", "node"],
+  ["POST", "/swarm/unlock", "node"],
+  ["GET", "/swarm", "manager"],
+  ["POST", "/swarm/update", "manager"],
+  ["GET", "/swarm/unlockkey", "manager"],
+  ["GET", "/nodes", "manager"],
+  ["DELETE", "/services/web", "manager"],
   ["POST", "/services/create", "service-write"],
   // The manager has this route for skepd alone.
   ["GET", "/agent/services/web/registry-auth", "engine"],
   ["POST", "/services/web/update?version=7", "service-write"],
-  ["GET", "/tasks/t/logs", "swarm"],
-  ["GET", "/secrets", "swarm"],
-  ["POST", "/configs/create", "swarm"],
-  ["GET", "/skep/v1/raft/status", "swarm"],
+  ["GET", "/tasks/t/logs", "manager"],
+  ["GET", "/secrets", "manager"],
+  ["POST", "/configs/create", "manager"],
+  ["GET", "/skep/v1/raft/status", "manager"],
   ["GET", "/skep/v1/live", "live"],
   ["GET", "/skep/v1/live/at?time=1", "live"],
   ["GET", "/skep/v1/page/index.html", "live"],
-  ["GET", "/skep/v1/lively", "swarm"],
+  ["GET", "/skep/v1/lively", "manager"],
   ["GET", "/events", "merged-events"],
   ["GET", "/networks", "merged-networks"],
-  ["GET", "/networks/n", "engine-else-swarm"],
-  ["GET", "/networks/n?scope=swarm", "swarm"],
+  ["GET", "/networks/n", "network-owner"],
+  ["GET", "/networks/n?scope=swarm", "manager"],
   ["GET", "/networks/n?scope=local", "engine"],
-  ["DELETE", "/networks/n", "engine-else-swarm"],
+  ["DELETE", "/networks/n", "network-owner"],
   ["POST", "/networks/create", "network-create"],
   ["POST", "/volumes/create", "volume-create"],
   ["POST", "/networks/prune", "merged-prune"],
   ["POST", "/networks/n/connect", "engine"],
-  ["PUT", "/volumes/v", "swarm"],
+  ["PUT", "/volumes/v", "manager"],
   ["GET", "/volumes", "engine"],
   ["GET", "/containers/json", "engine"],
   ["POST", "/containers/swarm/attach", "engine"],
-  ["GET", "/distribution/nginx/json", "images"],
+  ["GET", "/distribution/nginx/json", "node"],
   ["POST", "/build", "engine"],
   ["POST", "/session", "engine"],
   ["GET", "/nodesandmore", "engine"],
+  ["GET", "/metrics", "engine"],
+  ["HEAD", "/version", "engine"],
+  ["POST", "/events", "engine"],
+  ["GET", "/distribution/registry:5000/team/app:1/json", "node"],
+  ["GET", "/skep/v1/images", "node"],
+  ["POST", "/services/create//", "service-write"],
+  ["DELETE", "/networks/n?scope=local", "network-owner"],
+  // A manager of another version may have routes that the table lacks.
+  ["GET", "/skep/v2/unknown", "manager"],
+  ["PATCH", "/services/web/unknown", "manager"],
+  ["HEAD", "/services", "manager"],
+  ["GET", "/swarm/join", "manager"],
+  ["POST", "/skep/v1/live/unknown", "live"],
+  // An object may have the name of a route.
+  ["GET", "/services/create", "manager"],
+  ["DELETE", "/networks/prune", "network-owner"],
+  ["POST", "/networks/prune/connect", "engine"],
+  ["POST", "/networks/create/disconnect", "engine"],
+  // In a plan, skepd only settles the images of services.
+  ["POST", "/skep/v1/plans/p/docker/services/create", "service-write"],
+  ["POST", "/skep/v1/plans/p/docker/v1.51/services/web/update", "service-write"],
+  ["POST", "/skep/v1/plans/p/docker/skep/v1/services/web/update", "manager"],
+  ["POST", "/skep/v1/plans/p/docker/networks/prune", "manager"],
+  ["POST", "/skep/v1/plans/p/docker/swarm/leave", "manager"],
 ];
 
 describe("request routing", () => {
   it.each(ROWS)("%s %s: %s", (method, target, expected) => {
     const [path = "", query] = target.split("?");
-    const found = destinationOf(method, path, new URLSearchParams(query));
-    expect(found.kind === "node" ? `node ${found.call}` : found.kind).toBe(expected);
+    expect(destinationOf(method, path, new URLSearchParams(query))).toBe(expected);
   });
 
   it.each(["/%73warm/join", "//swarm/join", "/./swarm/join", "/../swarm/join", "/"])(

@@ -41,20 +41,19 @@ import {
   type ProxyParts,
   toManager,
 } from "./adapters/exchange.ts";
-import { answerImageCall, writeService } from "./adapters/image-calls.ts";
+import { writeService } from "./adapters/image-calls.ts";
 import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/joint-calls.ts";
 import { toLiveState } from "./adapters/live-state.ts";
 import { managerToStart } from "./adapters/manager-wait.ts";
 import { ownerOfNetwork, refuseTakenName } from "./adapters/network-owner.ts";
 import { pruneNetworks } from "./adapters/network-prune.ts";
-import { answerNodeCall } from "./adapters/node-calls.ts";
+import { answerNodeRoute } from "./adapters/node-routes.ts";
 import { createPageGuard } from "./adapters/page-guard.ts";
 import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { type Narrow, narrowTo } from "./adapters/task-container.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
-  concernsSwarm,
   destinationOf,
   isClusterVolume,
   isRoutedByBody,
@@ -179,11 +178,13 @@ async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, target, query } = exchange;
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
   if (await forwardMalformed(parts, exchange)) return;
-  if (concernsSwarm(destination)) await managerToStart(parts.life, exchange.signal);
-  switch (destination.kind) {
+  if (destination !== "node" && destination !== "engine") {
+    await managerToStart(parts.life, exchange.signal);
+  }
+  switch (destination) {
     case "node":
-      return answerNodeCall(parts, exchange, destination.call);
-    case "swarm":
+      return answerNodeRoute(parts, exchange);
+    case "manager":
       return toManager(parts, exchange);
     case "service-write":
       return writeService(parts, exchange);
@@ -191,15 +192,13 @@ async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
       return toLiveState(parts, exchange);
     case "engine":
       return toEngine(parts, exchange);
-    case "images":
-      return answerImageCall(parts, exchange, destination.call);
     case "merged-networks":
       return mergeNetworks(parts, exchange);
     case "merged-prune":
       return pruneNetworks(parts, exchange);
     case "merged-events":
       return mergeEvents(parts, exchange);
-    case "engine-else-swarm":
+    case "network-owner":
       return engineElseManager(parts, exchange);
     case "network-create": {
       const { bytes, document } = await readDocument(incoming);
@@ -320,7 +319,7 @@ async function handleUpgrade(
   const target = admit(parts, incoming);
   const query = new URLSearchParams(target.query);
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
-  if (destination.kind !== "engine" || !isUpgradable(target.path)) {
+  if (destination !== "engine" || !isUpgradable(target.path)) {
     return withoutUpgrade(parts, incoming, socket, head);
   }
   const { closed: signal } = parts;

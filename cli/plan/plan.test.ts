@@ -48,6 +48,17 @@ test.each([
   ["POST", "/containers/create", "refused"],
   ["DELETE", "/volumes/data", "refused"],
   ["POST", "/skep/v1/plans", "refused"],
+  ["HEAD", "/services/web", "plan"],
+  ["GET", "/services/", "plan"],
+  ["GET", "/skep/v1/raft/status", "cluster"],
+  ["POST", "/skep/v1/secrets/key/update", "plan"],
+  ["DELETE", "/networks/create", "plan"],
+  ["DELETE", "/tasks/web.1", "refused"],
+  ["POST", "/services/create/", "refused"],
+  // A manager of another version may have routes that the table lacks.
+  ["GET", "/skep/v1/services/web/unknown", "plan"],
+  ["GET", "/skep/v1/unknown", "cluster"],
+  ["POST", "/skep/v1/secrets/key/unknown", "refused"],
 ])("%s %s: %s", (method, path, expected) => {
   expect(destinationOf(method, path)).toBe(expected);
 });

@@ -8,6 +8,7 @@ import { refuse } from "../../shared/document.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import type { Slots } from "../../shared/node/slots.ts";
+import type { RouteFacts } from "../../shared/routes/route-facts.ts";
 import { refusalOf } from "../api/refusal.ts";
 import type { LiveLoop } from "./live-loop.ts";
 import type { ChartOf } from "./usage-loop.ts";
@@ -39,14 +40,46 @@ interface LiveRequest {
 
 type Handler = (request: LiveRequest) => void | Promise<void>;
 
-const ROUTES: ReadonlyMap<string, Handler> = new Map([
-  ["/skep/v1/live", streamLive],
-  ["/skep/v1/live/at", sendPast],
-  ["/skep/v1/live/timeline", sendTimeline],
-  ["/skep/v1/live/usage", sendUsage],
-]);
+interface LiveRoute extends RouteFacts {
+  readonly method: "GET";
+  readonly handler: Handler;
+}
 
-export const LIVE_PATHS: readonly string[] = [...ROUTES.keys(), `${PAGE}:file`];
+const STATE_ROUTES: readonly LiveRoute[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/live",
+    handler: streamLive,
+    page: "read-only",
+    about: "Streams the cluster's live state and its changes, one JSON object a line.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/at",
+    handler: sendPast,
+    page: "read-only",
+    about: "Returns the live state as it was at a past time.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/timeline",
+    handler: sendTimeline,
+    page: "read-only",
+    about: "Lists the deploys, failures and elections in a range of time.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/usage",
+    handler: sendUsage,
+    page: "read-only",
+    about: "Returns a chart of the usage of the cluster, of nodes, of services or of tasks.",
+  },
+];
+
+export const LIVE_ROUTES: readonly RouteFacts[] = [
+  ...STATE_ROUTES,
+  { method: "GET", path: `${PAGE}:file`, about: "Returns one of the web page's files." },
+];
 
 export function createLiveServer(ports: LivePorts): Server {
   return createServer((request, response) => {
@@ -72,7 +105,7 @@ async function answer(
     request.resume();
     return ports.pageFiles.send(path.slice(PAGE.length), request, response);
   }
-  const handler = ROUTES.get(path);
+  const handler = STATE_ROUTES.find((route) => route.path === path)?.handler;
   const isRead = request.method === "GET" || request.method === "HEAD";
   if (handler === undefined || !isRead) throw new ClusterError("NOT_FOUND", "page not found");
   request.resume();

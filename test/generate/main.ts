@@ -5,5 +5,5 @@ import { OUTPUTS } from "./outputs.ts";
 for (const { file, render } of OUTPUTS) {
   const target = new URL(`../../${file}`, import.meta.url);
   mkdirSync(new URL(".", target), { recursive: true });
-  writeFileSync(target, render());
+  writeFileSync(target, await render());
 }

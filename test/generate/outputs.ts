@@ -1,7 +1,7 @@
 /** Lists the files that `npm run generate` writes from the code. */
 import { renderLabelNames, renderLabelsReference } from "./labels.ts";
+import { renderRouteTable } from "./route-table.ts";
 import { renderRoutesReference } from "./routes-reference.ts";
-import { renderSkepReference } from "./skep-reference.ts";
 import { renderSkepdReference } from "./skepd-reference.ts";
 import { renderSpecReference } from "./spec-reference.ts";
 
@@ -9,14 +9,19 @@ export interface Output {
   /** The path from the repository's root. */
   readonly file: string;
   /** Returns the file's whole text. */
-  readonly render: () => string;
+  readonly render: () => string | Promise<string>;
 }
 
 export const OUTPUTS: readonly Output[] = [
+  { file: "shared/gen/routes.ts", render: renderRouteTable },
   { file: "docs/reference/routes.md", render: renderRoutesReference },
-  { file: "docs/reference/skep.md", render: renderSkepReference },
   { file: "docs/reference/skepd.md", render: renderSkepdReference },
   { file: "docs/reference/spec.md", render: renderSpecReference },
   { file: "shared/gen/labels.ts", render: renderLabelNames },
   { file: "docs/reference/labels.md", render: renderLabelsReference },
+  // The CLI imports files of shared/gen, so it is loaded after they are written.
+  {
+    file: "docs/reference/skep.md",
+    render: async () => (await import("./skep-reference.ts")).renderSkepReference(),
+  },
 ];

@@ -12,6 +12,7 @@ import { ClusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { RouteFacts } from "../../../shared/routes/route-facts.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
 import { forward } from "../../http/forward-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
@@ -67,6 +68,13 @@ export interface Exchange {
   readonly target: VersionedPath;
   readonly query: URLSearchParams;
   readonly signal: AbortSignal;
+}
+
+/** A route that skepd answers by itself. */
+export interface NodeRoute extends RouteFacts {
+  readonly handler: (parts: ProxyParts, exchange: Exchange) => Promise<void>;
+  /** True if the request is held while the node's manager starts. */
+  readonly waitsForManager?: true;
 }
 
 export interface ProxyParts extends EngineProxyOptions {

@@ -6,13 +6,13 @@ import { endToEnd } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
-import type { ImageCall } from "../destination.ts";
 import { refusalOfSwarmRoute } from "../swarm-info.ts";
 import {
   announce,
   clientHeader,
   type Exchange,
   engineOf,
+  type NodeRoute,
   type ProxyParts,
   toManager,
 } from "./exchange.ts";
@@ -23,28 +23,49 @@ const AUTH_HEADER = "x-registry-auth";
 /** Podman's words for the route that it lacks. */
 const NO_ROUTE = /^Not Found$|^Path .* is not supported$/;
 
-export async function answerImageCall(
-  parts: ProxyParts,
-  exchange: Exchange,
-  call: ImageCall,
-): Promise<void> {
-  const { response } = exchange;
-  if (call.kind === "resolve") return resolve(parts, exchange, call.name);
-  const images = parts.images?.();
-  const refusal = refusalOfSwarmRoute(parts.life.status());
+export const IMAGE_ROUTES: readonly NodeRoute[] = [
+  { method: "GET", path: "/distribution/*/json", handler: resolve, waitsForManager: true },
+  {
+    method: "GET",
+    path: "/skep/v1/images",
+    handler: listImages,
+    waitsForManager: true,
+    about: "Lists the images of all nodes (`skep image ls`). Only a manager's skepd answers.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/images/prune",
+    handler: pruneImages,
+    waitsForManager: true,
+    about: "Prunes the images of all nodes (`skep image prune`). Only a manager's skepd answers.",
+  },
+];
+
+function requireManager({ life }: ProxyParts): void {
+  const refusal = refusalOfSwarmRoute(life.status());
   if (refusal !== undefined) throw refusal;
-  if (call.kind === "list") return sendJson(response, (await images?.list()) ?? []);
+}
+
+async function listImages(parts: ProxyParts, { response }: Exchange): Promise<void> {
+  requireManager(parts);
+  sendJson(response, (await parts.images?.()?.list()) ?? []);
+}
+
+async function pruneImages(parts: ProxyParts, { response, signal }: Exchange): Promise<void> {
+  requireManager(parts);
   // The first node's line sends the status, so that an earlier failure can send its own.
   response.setHeader("Content-Type", "application/json");
-  for await (const node of images?.prune() ?? []) {
-    exchange.signal.throwIfAborted();
+  for await (const node of parts.images?.()?.prune() ?? []) {
+    signal.throwIfAborted();
     response.write(`${JSON.stringify(node)}\n`);
   }
   response.end();
 }
 
 /** The docker CLI asks this before it writes a service, and pins the digest of the answer. */
-async function resolve(parts: ProxyParts, exchange: Exchange, name: string): Promise<void> {
+async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const { path } = exchange.target;
+  const name = decodeURIComponent(path.slice("/distribution/".length, path.lastIndexOf("/json")));
   const images = parts.life.status().controlAvailable ? parts.images?.() : undefined;
   const registry = registryOf(parts, exchange);
   const { status, value } = await (images?.names.answer(name, registry) ??

@@ -1,4 +1,4 @@
-/** Answers calls about the node itself. */
+/** Answers `/_ping`, `/version` and `/info`, which tell about both the engine and the swarm. */
 import {
   type ApiVersion,
   compareApiVersions,
@@ -8,106 +8,15 @@ import {
   MIN_API_VERSION,
   parseApiVersion,
 } from "../../../shared/docker-api.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
+import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
+import { sendJson } from "../../http/messages-driver.ts";
 import type { EnginePing } from "../../http/upstream-driver.ts";
-import type { NodeCall } from "../destination.ts";
 import { loweredTarget } from "../lowering.ts";
-import {
-  parseInit,
-  parseJoin,
-  parseReconnect,
-  parseRestore,
-  parseUnlock,
-} from "../node-requests.ts";
-import { hostInfo, refusalOfSwarmRoute, renderSwarmInfo } from "../swarm-info.ts";
-import { announce, type Exchange, engineOf, type ProxyParts, toManager } from "./exchange.ts";
+import { hostInfo, renderSwarmInfo } from "../swarm-info.ts";
+import { announce, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 
 const MANAGER_TIMEOUT_MS = 5_000;
-
-export async function answerNodeCall(
-  parts: ProxyParts,
-  exchange: Exchange,
-  call: NodeCall,
-): Promise<void> {
-  const { incoming, response, query } = exchange;
-  switch (call) {
-    case "ping":
-      return ping(parts, exchange);
-    case "version":
-      return version(parts, exchange);
-    case "info":
-      return info(parts, exchange);
-    case "init": {
-      const { document } = await readDocument(incoming);
-      sendJson(response, await parts.life.init(parseInit(document ?? {})));
-      return;
-    }
-    case "join": {
-      const { document } = await readDocument(incoming);
-      await parts.life.join(parseJoin(document ?? {}));
-      sendEmpty(response);
-      return;
-    }
-    case "leave": {
-      const force = ["1", "true", "yes"].includes((query.get("force") ?? "").toLowerCase());
-      await parts.life.leave(force);
-      sendEmpty(response);
-      return;
-    }
-    case "unlock": {
-      const { document } = await readDocument(incoming);
-      await parts.life.unlock(parseUnlock(document ?? {}));
-      sendEmpty(response);
-      return;
-    }
-    case "restore": {
-      const nodeId = await parts.life.restore(parseRestore(query), incoming);
-      sendJson(response, nodeId);
-      return;
-    }
-    case "reconnect": {
-      const { document } = await readDocument(incoming);
-      await parts.life.reconnect(parseReconnect(document ?? {}));
-      sendEmpty(response);
-      return;
-    }
-    case "healthz":
-      sendText(response, "ok");
-      return;
-    case "network-doctor":
-      return networkDoctor(parts, exchange);
-    case "page": {
-      const page = parts.page?.();
-      const why = "this node has no web page: start skepd with --ui-addr";
-      if (page === undefined) throw new ClusterError("NOT_FOUND", why);
-      sendJson(response, page);
-      return;
-    }
-    case "readyz":
-      return readyz(parts, exchange);
-  }
-}
-
-/** This agent answers, because the path to the managers may be broken. */
-async function networkDoctor(parts: ProxyParts, { response }: Exchange): Promise<void> {
-  const networks = parts.networks?.();
-  if (networks === undefined) {
-    throw new ClusterError("UNAVAILABLE", "This node is not part of a swarm");
-  }
-  sendJson(response, await networks.doctor());
-}
-
-/** Succeeds on a manager with a quorum, and on a worker in its swarm. */
-async function readyz(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const status = parts.life.status();
-  if (status.controlAvailable) return toManager(parts, exchange);
-  const refusal = refusalOfSwarmRoute(status);
-  const ready = status.state === "active" && !status.isManager;
-  if (!ready && refusal !== undefined) throw refusal;
-  sendText(exchange.response, "ok");
-}
 
 async function engineIfUp(parts: ProxyParts): Promise<EnginePing | undefined> {
   if (parts.engineUpstream === undefined) return undefined;
@@ -119,7 +28,7 @@ async function engineIfUp(parts: ProxyParts): Promise<EnginePing | undefined> {
   }
 }
 
-async function ping(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+export async function ping(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
   announce(response, parts, await engineIfUp(parts));
   response.writeHead(200, {
     "Content-Type": "text/plain; charset=utf-8",
@@ -165,7 +74,7 @@ function oldestVersionOf(engineVersion: Document | undefined): ApiVersion {
   return compareApiVersions(oldest, MIN_API_VERSION) > 0 ? oldest : MIN_API_VERSION;
 }
 
-async function version(parts: ProxyParts, exchange: Exchange): Promise<void> {
+export async function version(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const ping = await engineIfUp(parts);
   announce(exchange.response, parts, ping);
   const answer = await engineAnswer(parts, exchange, ping);
@@ -201,7 +110,7 @@ function goArchitecture(machine: string): string {
   return known[machine] ?? machine;
 }
 
-async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
+export async function info(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const ping = await engineIfUp(parts);
   announce(exchange.response, parts, ping);
   const status = parts.life.status();

@@ -1,6 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { PAGE_ROUTES, requireAllowed } from "./routes.ts";
+import { ROUTE_TABLE } from "../../gen/routes.ts";
+import { requireAllowed } from "./routes.ts";
+
+const PAGE_ROUTES = ROUTE_TABLE.filter(({ page }) => page !== undefined);
 
 const piece = fc.oneof(
   fc.constantFrom(...PAGE_ROUTES.flatMap(({ path }) => path.split("/"))),

@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import type { UiRole } from "../../domain/objects.ts";
-import { PAGE_ROUTES, requireAllowed } from "./routes.ts";
+import { ROUTE_TABLE } from "../../gen/routes.ts";
+import { requireAllowed } from "./routes.ts";
+
+const PAGE_ROUTES = ROUTE_TABLE.filter(({ page }) => page !== undefined);
 
 function answerTo(method: string, target: string, role: UiRole): string {
   try {
@@ -48,8 +51,7 @@ test.each(ROWS)("%s %s needs %s", (method, target, least) => {
 });
 
 test("every route has a row", () => {
-  const patternOf = (path: string): RegExp =>
-    new RegExp(`^${path.replaceAll(/\{\w+\}/g, "[^/]+")}$`);
+  const patternOf = (path: string): RegExp => new RegExp(`^${path.replaceAll(/:\w+/g, "[^/]+")}$`);
   const missing = PAGE_ROUTES.filter(
     ({ method, path }) =>
       !ROWS.some(([m, target]) => m === method && patternOf(path).test(target.split("?")[0] ?? "")),
@@ -76,6 +78,14 @@ test.each([
   ["POST", "/services/create"],
   ["POST", "/skep/v1/plans"],
   ["DELETE", "/nodes/worker-1"],
+  ["DELETE", "/tasks/web.1"],
+  ["GET", "/skep/v1/plans/p/docker/services"],
+  // skepd passes these on, because they lie below a root of the manager or of its live thread.
+  ["GET", "/services/web/unknown"],
+  ["GET", "/skep/v1/unknown"],
+  ["GET", "/skep/v1/live/unknown"],
+  ["POST", "/skep/v1/live"],
+  ["*", "/services"],
   // The same routes, written so that another reader may understand them differently.
   ["get", "/services"],
   ["HEAD", "/services"],

@@ -1,0 +1,128 @@
+/** Declares and answers the routes that skepd serves by itself. */
+import { ClusterError } from "../../../shared/errors.ts";
+import { createRouteFinder, withoutTrailingSlashes } from "../../../shared/routes/route-finder.ts";
+import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
+import {
+  parseInit,
+  parseJoin,
+  parseReconnect,
+  parseRestore,
+  parseUnlock,
+} from "../node-requests.ts";
+import { refusalOfSwarmRoute } from "../swarm-info.ts";
+import { type Exchange, type NodeRoute, type ProxyParts, toManager } from "./exchange.ts";
+import { IMAGE_ROUTES } from "./image-calls.ts";
+import { managerToStart } from "./manager-wait.ts";
+import { info, ping, version } from "./node-calls.ts";
+
+export const NODE_ROUTES: readonly NodeRoute[] = [
+  { method: "GET", path: "/_ping", handler: ping },
+  { method: "HEAD", path: "/_ping", handler: ping },
+  { method: "GET", path: "/version", handler: version },
+  { method: "GET", path: "/info", handler: info, waitsForManager: true },
+  { method: "GET", path: "/healthz", handler: healthz },
+  { method: "GET", path: "/readyz", handler: readyz },
+  { method: "POST", path: "/swarm/init", handler: init },
+  { method: "POST", path: "/swarm/join", handler: join },
+  { method: "POST", path: "/swarm/leave", handler: leave },
+  { method: "POST", path: "/swarm/unlock", handler: unlock },
+  {
+    method: "POST",
+    path: "/skep/v1/restore",
+    handler: restore,
+    about: "Starts a cluster from the backup in the request's body (`skep backup restore`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/reconnect",
+    handler: reconnect,
+    about: "Changes this node's addresses, or tells it a manager's (`skep reconnect`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/network/doctor",
+    handler: networkDoctor,
+    about: "Checks this node's networking (`skep network doctor`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/ui",
+    handler: describePage,
+    about: "Says where this node serves the web page (`skep ui token create`).",
+  },
+  ...IMAGE_ROUTES,
+];
+
+const findNodeRoute = createRouteFinder(NODE_ROUTES);
+
+export async function answerNodeRoute(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const { incoming, target, signal } = exchange;
+  const route = findNodeRoute(incoming.method ?? "GET", withoutTrailingSlashes(target.path));
+  if (route === undefined) throw new ClusterError("NOT_FOUND", "page not found");
+  if (route.waitsForManager === true) await managerToStart(parts.life, signal);
+  return route.handler(parts, exchange);
+}
+
+async function healthz(_parts: ProxyParts, { response }: Exchange): Promise<void> {
+  sendText(response, "ok");
+}
+
+/** Succeeds on a manager with a quorum, and on a worker in its swarm. */
+async function readyz(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const status = parts.life.status();
+  if (status.controlAvailable) return toManager(parts, exchange);
+  const refusal = refusalOfSwarmRoute(status);
+  const ready = status.state === "active" && !status.isManager;
+  if (!ready && refusal !== undefined) throw refusal;
+  sendText(exchange.response, "ok");
+}
+
+async function init({ life }: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+  const { document } = await readDocument(incoming);
+  sendJson(response, await life.init(parseInit(document ?? {})));
+}
+
+async function join({ life }: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+  const { document } = await readDocument(incoming);
+  await life.join(parseJoin(document ?? {}));
+  sendEmpty(response);
+}
+
+async function leave({ life }: ProxyParts, { query, response }: Exchange): Promise<void> {
+  const force = ["1", "true", "yes"].includes((query.get("force") ?? "").toLowerCase());
+  await life.leave(force);
+  sendEmpty(response);
+}
+
+async function unlock({ life }: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+  const { document } = await readDocument(incoming);
+  await life.unlock(parseUnlock(document ?? {}));
+  sendEmpty(response);
+}
+
+async function restore({ life }: ProxyParts, exchange: Exchange): Promise<void> {
+  const nodeId = await life.restore(parseRestore(exchange.query), exchange.incoming);
+  sendJson(exchange.response, nodeId);
+}
+
+async function reconnect({ life }: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+  const { document } = await readDocument(incoming);
+  await life.reconnect(parseReconnect(document ?? {}));
+  sendEmpty(response);
+}
+
+/** This agent answers, because the path to the managers may be broken. */
+async function networkDoctor(parts: ProxyParts, { response }: Exchange): Promise<void> {
+  const networks = parts.networks?.();
+  if (networks === undefined) {
+    throw new ClusterError("UNAVAILABLE", "This node is not part of a swarm");
+  }
+  sendJson(response, await networks.doctor());
+}
+
+async function describePage(parts: ProxyParts, { response }: Exchange): Promise<void> {
+  const page = parts.page?.();
+  const why = "this node has no web page: start skepd with --ui-addr";
+  if (page === undefined) throw new ClusterError("NOT_FOUND", why);
+  sendJson(response, page);
+}
