@@ -2,10 +2,10 @@
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { MetricFamily } from "../../shared/metrics.ts";
+import type { StopReason } from "../membership/lifecycle.ts";
 import { type Finding, problem } from "../network/doctor/finding.ts";
 import type { DoctorFacts } from "../network/doctor/findings.ts";
 import type { NetworkChange } from "../network/model.ts";
-import type { StopReason } from "../node/lifecycle.ts";
 import { combineTaskHooks, type TaskHooks } from "../task/task-hooks.ts";
 import type {
   Capability,

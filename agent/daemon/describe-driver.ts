@@ -8,8 +8,8 @@ import { hostNetworks } from "../../shared/node/host-networks.ts";
 import { issuerOfChain } from "../../shared/node/pki.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
+import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { NodeNetwork } from "../network/network.ts";
-import type { JoinedNode } from "../node/lifecycle.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 
 export interface DescribeOptions {

@@ -2,6 +2,7 @@
 import { engineOptions } from "../beside-swarm/docker-swarm-driver.ts";
 import type { CapabilityRunner } from "../capability/runner.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
+import type { NodeInCluster } from "../membership/lifecycle.ts";
 import { doctorFacts } from "../network/doctor/facts-driver.ts";
 import type { Finding } from "../network/doctor/finding.ts";
 import { findingsOf } from "../network/doctor/findings.ts";
@@ -10,7 +11,6 @@ import type { NodeNetwork } from "../network/network.ts";
 import type { NetworkLoop } from "../network/network-loop.ts";
 import type { NetworkSupport } from "../network/support/support-driver.ts";
 import { besideSwarm } from "../node/entry-driver.ts";
-import type { NodeInCluster } from "../node/lifecycle.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 
 export interface ExaminedNode {

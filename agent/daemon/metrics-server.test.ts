@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { silentLogger } from "../../shared/logger.ts";
 import { parseAddr } from "../http/listen-driver.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { serveMetrics } from "./metrics-server.ts";
 
 const stops: (() => void)[] = [];

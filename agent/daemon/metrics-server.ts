@@ -21,7 +21,7 @@ import { createPageGuard, type PageGuard } from "../engine-proxy/adapters/page-g
 import { refusalOfSwarmRoute } from "../engine-proxy/swarm-info.ts";
 import { limitConnections } from "../http/connection-limit-driver.ts";
 import { parseAddr } from "../http/listen-driver.ts";
-import type { NodeLife } from "../node/lifecycle.ts";
+import type { NodeLife } from "../membership/lifecycle.ts";
 
 export interface MetricsServiceOptions {
   /** host:port; the host may be empty or in brackets. */

@@ -20,7 +20,7 @@ import type {
   ReconnectRequest,
   RestoreRequest,
   SwarmJoinRequest,
-} from "../node/lifecycle.ts";
+} from "../membership/lifecycle.ts";
 
 const AVAILABILITY = choice("active", "pause", "drain");
 

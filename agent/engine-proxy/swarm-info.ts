@@ -1,7 +1,7 @@
 /** Renders the swarm part of GET /info, and the refusals of nodes that are no managers. */
 import { ClusterError } from "../../shared/errors.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 
 export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | undefined {
   if (status.controlAvailable) return undefined;

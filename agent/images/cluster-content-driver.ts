@@ -8,7 +8,7 @@ import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { Upstream } from "../http/upstream-driver.ts";
-import type { ManagerAddr } from "../node/lifecycle.ts";
+import type { ManagerAddr } from "../membership/lifecycle.ts";
 
 export interface ClusterContentOptions {
   readonly nodeId: NodeId;

@@ -8,7 +8,7 @@ import { Reconciler } from "../../shared/node/reconciler.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
-import type { NodeLife } from "../node/lifecycle.ts";
+import type { NodeLife } from "../membership/lifecycle.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
 import { type ApiNode, hostOf, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";

@@ -6,7 +6,7 @@ import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { openNodeStream } from "../http/node-stream-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
-import type { NodeLife } from "../node/lifecycle.ts";
+import type { NodeLife } from "../membership/lifecycle.ts";
 import { contentOf } from "./cluster-content-driver.ts";
 
 export interface NodesOptions {

@@ -1,6 +1,7 @@
 /** Works out the addresses with which a node enters a cluster, or goes on in one. */
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { BesideSwarm, DockerSwarm } from "../../shared/network/beside-swarm.ts";
+import type { ReconnectRequest } from "../membership/lifecycle.ts";
 import { checkManager } from "./adapters/ca-client.ts";
 import {
   type AddressContext,
@@ -13,7 +14,6 @@ import {
   resolveAddresses,
   spelledHost,
 } from "./addresses.ts";
-import type { ReconnectRequest } from "./lifecycle.ts";
 import type { ClusterMember } from "./member-driver.ts";
 
 export interface EntryOptions {

@@ -7,6 +7,7 @@ import { type BesideSwarm, checkBesideSwarm } from "../../shared/network/beside-
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";
+import type { ManagerAddr, SwarmJoinRequest } from "../membership/lifecycle.ts";
 import {
   fetchDataPath,
   fetchRoot,
@@ -17,7 +18,6 @@ import {
 } from "./adapters/ca-client.ts";
 import { writeState } from "./adapters/state-file.ts";
 import { formatHostPort, type OwnAddresses, parseRemote, storedAddresses } from "./addresses.ts";
-import type { ManagerAddr, SwarmJoinRequest } from "./lifecycle.ts";
 import type { StoredNode } from "./phase.ts";
 
 export interface Joined {

@@ -15,6 +15,14 @@ import { splitPem } from "../../shared/node/split-pem.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
+import type {
+  ClusterUpdate,
+  ManagerAddr,
+  NodeInCluster,
+  RunningAgent,
+  StartAgent,
+  StopReason,
+} from "../membership/lifecycle.ts";
 import { announceLeave, fetchUnlockKey, issueCertificate } from "./adapters/ca-client.ts";
 import { hasRaftState, removeRaftState, writeState } from "./adapters/state-file.ts";
 import { AddressWatch, type AddressWatchOptions } from "./address-loop.ts";
@@ -27,14 +35,6 @@ import {
   managerAddresses,
 } from "./follow-addresses.ts";
 import type { Joined } from "./join-driver.ts";
-import type {
-  ClusterUpdate,
-  ManagerAddr,
-  NodeInCluster,
-  RunningAgent,
-  StartAgent,
-  StopReason,
-} from "./lifecycle.ts";
 import type { LocalManager, ManagerEvent } from "./local-manager-driver.ts";
 import { chooseRenewal, type NodeFacts, type NodeStep, planNode } from "./node-plan.ts";
 import type { StoredAddresses, StoredNode } from "./phase.ts";

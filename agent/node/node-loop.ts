@@ -15,6 +15,15 @@ import { requireSocketPath } from "../../shared/node/unix-socket.ts";
 import { waitInBackground } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
+import type {
+  InitRequest,
+  LocalNodeStatus,
+  NodeLife,
+  ReconnectRequest,
+  RestoreRequest,
+  StartAgent,
+  SwarmJoinRequest,
+} from "../membership/lifecycle.ts";
 import { endOrphan } from "./adapters/orphan.ts";
 import {
   backupIn,
@@ -38,15 +47,6 @@ import {
   reconnect,
 } from "./entry-driver.ts";
 import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
-import type {
-  InitRequest,
-  LocalNodeStatus,
-  NodeLife,
-  ReconnectRequest,
-  RestoreRequest,
-  StartAgent,
-  SwarmJoinRequest,
-} from "./lifecycle.ts";
 import { LocalManager } from "./local-manager-driver.ts";
 import { ClusterMember, type ManagerAddresses, type MemberEnd } from "./member-driver.ts";
 import {

@@ -5,9 +5,9 @@ import type { NodeRole } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { bareHost } from "../../shared/host-port.ts";
 import { SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
+import type { LocalNodeStatus, ManagerAddr } from "../membership/lifecycle.ts";
 import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 import type { AddressName } from "./addresses.ts";
-import type { LocalNodeStatus, ManagerAddr } from "./lifecycle.ts";
 
 /** Releases before 0.3.0 ignore the optional fields, and drop them when they write. */
 export interface StoredAddresses {

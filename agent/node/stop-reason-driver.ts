@@ -2,8 +2,8 @@
 import { execFile } from "node:child_process";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
+import type { StopReason } from "../membership/lifecycle.ts";
 import type { Runtime } from "../runtime/runtime.ts";
-import type { StopReason } from "./lifecycle.ts";
 import { endsTasks } from "./stop-reason.ts";
 
 const TIMEOUT_MS = 2_000;

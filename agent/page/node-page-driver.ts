@@ -7,7 +7,7 @@ import type { Logger } from "../../shared/logger.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
-import type { NodeLife } from "../node/lifecycle.ts";
+import type { NodeLife } from "../membership/lifecycle.ts";
 import { type CertificateSource, fingerprintOf, loadCertificate } from "./certificate-driver.ts";
 import { pageAddress } from "./page-address.ts";
 import type { PageThreadOptions } from "./page-messages.ts";

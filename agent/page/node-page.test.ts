@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../../shared/logger.ts";
 import { eventually } from "../../test/lib/wait.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { serveNodePage } from "./node-page-driver.ts";
 
 test("the page tries again when the system has no thread left, and does not stop skepd", async () => {

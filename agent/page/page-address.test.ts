@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { NodeId } from "../../shared/ids.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { pageAddress, refusalOfPage } from "./page-address.ts";
 
 const MANAGER: LocalNodeStatus = {

@@ -1,6 +1,6 @@
 /** Between skepd and the thread of its web page. */
 import type { KeyPair } from "../../shared/node/tls.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 
 export interface PageThreadOptions {
   /** As in `--ui-addr`. */

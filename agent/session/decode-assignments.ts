@@ -4,7 +4,7 @@ import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/ids.ts";
-import type { ClusterUpdate, ManagerAddr } from "../node/lifecycle.ts";
+import type { ClusterUpdate, ManagerAddr } from "../membership/lifecycle.ts";
 import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 
 export function decodeAssignments(wire: skep.v1.Assignments.$Properties): AssignmentChange {

@@ -5,7 +5,7 @@ import { silentLogger } from "../../shared/logger.ts";
 import { gauge, renderFamilies } from "../../shared/metrics.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { service, task } from "../../test/lib/objects.ts";
-import type { LocalNodeStatus } from "../node/lifecycle.ts";
+import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import type { UsageSample } from "../runtime/runtime.ts";
 import { coresUsed, parseCpuTicks, parseMemInfo } from "../runtime/usage/proc.ts";
 import type { MeasuredTask } from "../task/worker-loop.ts";

@@ -12,7 +12,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
-import { containerCallOf } from "../engine-proxy/container-calls.ts";
+import { containerCallOf } from "../engine/container-calls.ts";
 import {
   HTTP_LIMITS,
   readDocument,

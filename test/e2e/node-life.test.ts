@@ -12,7 +12,7 @@ import type {
   JoinedNode,
   StopReason,
   SwarmJoinRequest,
-} from "../../agent/node/lifecycle.ts";
+} from "../../agent/membership/lifecycle.ts";
 import { NodeLifecycle } from "../../agent/node/node-loop.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";

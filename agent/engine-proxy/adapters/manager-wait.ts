@@ -3,7 +3,7 @@
  * as soon as its socket exists.
  */
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import type { LocalNodeStatus, NodeLife } from "../../node/lifecycle.ts";
+import type { LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
 
 /** As in dockerd. */
 const MANAGER_START_MS = 20_000;

@@ -5,18 +5,18 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { ApiVersion } from "../../../shared/docker-api.ts";
-import { endToEnd, forward } from "../../http/forward-driver.ts";
-import { readDocument, sendJson } from "../../http/messages-driver.ts";
-import { openNodeStream } from "../../http/node-stream-driver.ts";
-import { forwardUpgrade } from "../../http/upgrade-driver.ts";
-import { Upstream } from "../../http/upstream-driver.ts";
 import {
   type ContainerCall,
   containerCallOf,
   execIdOf,
   pathAtEngine,
   taskMeantBy,
-} from "../container-calls.ts";
+} from "../../engine/container-calls.ts";
+import { endToEnd, forward } from "../../http/forward-driver.ts";
+import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import { openNodeStream } from "../../http/node-stream-driver.ts";
+import { forwardUpgrade } from "../../http/upgrade-driver.ts";
+import { Upstream } from "../../http/upstream-driver.ts";
 import { loweredTarget } from "../lowering.ts";
 import { raisingOf } from "../raising.ts";
 import { clientOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";

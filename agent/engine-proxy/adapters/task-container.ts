@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { splitTarget } from "../../../shared/docker-api.ts";
 import { ClusterError } from "../../../shared/errors.ts";
-import { containerCallOf, pathAtEngine } from "../container-calls.ts";
+import { containerCallOf, pathAtEngine } from "../../engine/container-calls.ts";
 import { engineOf, type ProxyParts } from "./exchange.ts";
 
 export type Narrow = (incoming: IncomingMessage) => Promise<void>;

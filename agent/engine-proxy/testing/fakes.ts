@@ -8,7 +8,7 @@ import type { Duplex } from "node:stream";
 import type { NodeId } from "../../../shared/ids.ts";
 import { silentLogger } from "../../../shared/logger.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
-import type { InitRequest, LocalNodeStatus, NodeLife } from "../../node/lifecycle.ts";
+import type { InitRequest, LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
 import type { ContainerAttachments, NetworkAccess } from "../adapters/exchange.ts";
 import { createEngineProxy, type EngineProxy } from "../engine-proxy-server.ts";
 

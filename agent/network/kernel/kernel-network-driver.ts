@@ -9,7 +9,7 @@ import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { EngineError } from "../../engine/client-driver.ts";
-import type { JoinedNode } from "../../node/lifecycle.ts";
+import type { JoinedNode } from "../../membership/lifecycle.ts";
 import {
   type ContainerNetworking,
   type RunnableTask,

@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { messageOf } from "../../../shared/errors.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import type { ManagerAddr } from "../lifecycle.ts";
+import type { ManagerAddr } from "../../membership/lifecycle.ts";
 import { type StoredNode, WAY_OUT } from "../phase.ts";
 
 const VERSION = 1;

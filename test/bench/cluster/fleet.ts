@@ -2,8 +2,8 @@
 import { createSecureContext } from "node:tls";
 import { ChannelCredentials } from "@grpc/grpc-js";
 import { LogPublisher } from "../../../agent/logs/log-loop.ts";
+import type { ManagerAddr } from "../../../agent/membership/lifecycle.ts";
 import { fetchRoot } from "../../../agent/node/adapters/ca-client.ts";
-import type { ManagerAddr } from "../../../agent/node/lifecycle.ts";
 import { FakeRuntime } from "../../../agent/runtime/fake/fake-runtime.ts";
 import type { LogChunk } from "../../../agent/runtime/runtime.ts";
 import { AgentSession } from "../../../agent/session/agent-session-loop.ts";

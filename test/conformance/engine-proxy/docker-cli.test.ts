@@ -9,7 +9,7 @@ import {
   type EngineProxy,
 } from "../../../agent/engine-proxy/engine-proxy-server.ts";
 import { INACTIVE } from "../../../agent/engine-proxy/testing/fakes.ts";
-import type { NodeLife } from "../../../agent/node/lifecycle.ts";
+import type { NodeLife } from "../../../agent/membership/lifecycle.ts";
 import { silentLogger } from "../../../shared/logger.ts";
 import { BUSYBOX_IMAGE, buildTestImages, type Engine, startEngine } from "../../lib/engine.ts";
 

@@ -2,7 +2,7 @@
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import type { ClusterId, NodeId } from "../../shared/ids.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
-import type { AddressRequest } from "./addresses.ts";
+import type { AddressRequest } from "../node/addresses.ts";
 
 export interface ManagerAddr {
   readonly nodeId: NodeId;
