@@ -29,9 +29,12 @@ function isShell(file: string): boolean {
   );
 }
 
+/** Returns the imports of values and of types, also those that stand inside an expression. */
 function importsOf(file: string): readonly string[] {
-  const pattern = /(?:^|\n)\s*(?:import|export)\s(?:[^;]*?\sfrom\s)?["']([^"']+)["']/g;
-  return [...read(file).matchAll(pattern)].map((match) => match[1] ?? "");
+  const statement = /(?:^|\n)\s*(?:import|export)\s(?:[^;]*?\sfrom\s)?["']([^"']+)["']/g;
+  const inline = /\bimport\(\s*["']([^"']+)["']/g;
+  const text = read(file);
+  return [...text.matchAll(statement), ...text.matchAll(inline)].map((match) => match[1] ?? "");
 }
 
 /** Types have no effect at run time. */
@@ -93,6 +96,53 @@ test("the folders of manager/ and agent/ import each other's values in one direc
     return reached.has(edge.from);
   });
   expect(inCycle.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
+});
+
+/**
+ * The agent's folders, from the bottom up. A folder imports only from the rows before its own.
+ * "capabilities" stands for every other folder that has a capability.ts.
+ */
+const AGENT_ORDER: readonly (readonly string[])[] = [
+  ["config", "engine", "health", "http", "membership", "sockets", "supervisor"],
+  ["runtime"],
+  ["network"],
+  ["task"],
+  ["session"],
+  ["logs", "node"],
+  ["beside-swarm", "capability"],
+  ["capabilities"],
+  ["page", "task-api"],
+  ["engine-proxy"],
+  ["daemon"],
+  ["main.ts"],
+];
+
+describe("the agent's folders", () => {
+  const sourcesOfAgent = product.filter((file) => file.startsWith("agent/"));
+  const folderOf = (path: string): string => path.split("/")[1] ?? "";
+  const rowOf = (folder: string): number => {
+    const row = AGENT_ORDER.findIndex((names) => names.includes(folder));
+    const isCapability = files.includes(`agent/${folder}/capability.ts`);
+    return row < 0 && isCapability ? rowOf("capabilities") : row;
+  };
+
+  test("each have a place in the order, as do the files beside them", () => {
+    const folders = new Set(sourcesOfAgent.map(folderOf));
+    expect([...folders].filter((folder) => rowOf(folder) < 0)).toEqual([]);
+    expect(AGENT_ORDER.flat().filter((name) => !folders.has(name))).toEqual(["capabilities"]);
+  });
+
+  test("import values and types only from the folders below them", () => {
+    const upwards = sourcesOfAgent.flatMap((file) =>
+      importsOf(file)
+        .filter((specifier) => specifier.startsWith("."))
+        .map((specifier) => join(dirname(file), specifier))
+        .filter((target) => target.startsWith("agent/") && folderOf(target) !== folderOf(file))
+        .filter((target) => rowOf(folderOf(target)) >= rowOf(folderOf(file)))
+        .map((target) => `${file} imports ${target}`),
+    );
+    expect(upwards).toEqual([]);
+  });
 });
 
 const CLIENTS = [

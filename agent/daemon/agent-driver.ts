@@ -26,11 +26,11 @@ import { Presence } from "../node/presence-loop.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { AgentSession } from "../session/agent-session-loop.ts";
 import { ManagerChannels } from "../session/grpc-driver.ts";
+import type { ServedTask } from "../session/task-streams.ts";
 import { TaskStreamClient } from "../session/task-streams.ts";
 import type { MetricsSource } from "../stats/agent-metrics.ts";
 import { FileTaskDb } from "../task/task-db-driver.ts";
 import { TaskWorker } from "../task/worker-loop.ts";
-import type { ServedTask } from "../task-api/process-api-server.ts";
 import { nodeDescriber } from "./describe-driver.ts";
 import { runDoctor } from "./doctor-driver.ts";
 

@@ -18,10 +18,10 @@ import { mergeExpositions } from "../../shared/metrics.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { createPageGuard, type PageGuard } from "../engine-proxy/adapters/page-guard.ts";
-import { refusalOfSwarmRoute } from "../engine-proxy/swarm-info.ts";
 import { limitConnections } from "../http/connection-limit-driver.ts";
 import { parseAddr } from "../http/listen-driver.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
+import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 
 export interface MetricsServiceOptions {
   /** host:port; the host may be empty or in brackets. */

@@ -6,7 +6,8 @@ import type { Images } from "../images/images-driver.ts";
 import { serveNodeImages } from "../images/node-images-server.ts";
 import { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
-import { ProcessApi, type ServedTask } from "../task-api/process-api-server.ts";
+import type { ServedTask } from "../session/task-streams.ts";
+import { ProcessApi } from "../task-api/process-api-server.ts";
 
 export interface TaskCallsOptions {
   readonly runtime: Runtime;

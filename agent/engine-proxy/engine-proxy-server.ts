@@ -29,6 +29,7 @@ import {
 import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
 import { describeFailure, forwardUpgrade } from "../http/upgrade-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
+import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 import { answerAttachedCall } from "./adapters/attached-calls.ts";
 import {
   announce,
@@ -62,7 +63,6 @@ import {
 } from "./destination.ts";
 import { needBody, optionsUnknownTo, refuseUnknown } from "./newer-options.ts";
 import { raisingOf } from "./raising.ts";
-import { refusalOfSwarmRoute } from "./swarm-info.ts";
 
 export interface EngineProxy {
   createServer(): Server;

@@ -1,31 +1,5 @@
-/** Renders the swarm part of GET /info, and the refusals of nodes that are no managers. */
-import { ClusterError } from "../../shared/errors.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+/** Renders GET /info: its swarm part, and the rest for a node without an engine. */
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
-
-export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | undefined {
-  if (status.controlAvailable) return undefined;
-  return new ClusterError("UNAVAILABLE", refusalText(status));
-}
-
-function refusalText(status: LocalNodeStatus): string {
-  switch (status.state) {
-    case "inactive":
-      return SWARM_TEXTS.notActive;
-    case "locked":
-      return SWARM_TEXTS.locked;
-    case "pending":
-      return SWARM_TEXTS.joining;
-    case "error":
-      return SWARM_TEXTS.broken;
-    case "active":
-      if (status.isManager && status.error !== "") {
-        return `This node's manager is not running: ${status.error}`;
-      }
-      // A manager that is still starting.
-      return status.isManager ? SWARM_TEXTS.joining : SWARM_TEXTS.notManager;
-  }
-}
 
 /** @param cluster the local manager's Nodes, Managers, Cluster and Warnings */
 export function renderSwarmInfo(status: LocalNodeStatus, cluster: object | undefined): object {

@@ -1,11 +1,11 @@
-/** Calls on one container, which may be a task's on another node. */
+/** Parses the Docker API's calls on one container, which may be a task's on another node. */
 
 export type ContainerCall =
   | { readonly kind: "container"; readonly name: string; readonly action: string }
-  /** @param id as the engine knows it */
+  /** `id` is the id by which the engine knows the exec session. */
   | { readonly kind: "exec"; readonly id: string; readonly task: string; readonly action: string };
 
-/** Not among them: `start`, `update`, `rename` and `rm`, since the agent decides about those. */
+/** `start`, `update`, `rename` and `rm` are left out, since the agent decides about those. */
 const ACTIONS: ReadonlySet<string> = new Set([
   ...["archive", "attach", "changes", "exec", "export", "json", "kill", "logs", "pause"],
   ...["resize", "restart", "stats", "stop", "top", "unpause", "wait"],

@@ -2,11 +2,10 @@
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import type { ClusterId, NodeId } from "../../shared/ids.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
-import type { AddressRequest } from "../node/addresses.ts";
 
 export interface ManagerAddr {
   readonly nodeId: NodeId;
-  /** host:port. */
+  /** The address has the form host:port. */
   readonly addr: string;
 }
 
@@ -14,7 +13,7 @@ export interface LocalNodeStatus {
   readonly state: "inactive" | "pending" | "active" | "error" | "locked";
   readonly nodeId: string;
   readonly clusterId: string;
-  /** Without a port. */
+  /** The address has no port. */
   readonly nodeAddr: string;
   /** The local manager answers on `apiSocket`. */
   readonly controlAvailable: boolean;
@@ -23,7 +22,7 @@ export interface LocalNodeStatus {
   readonly error: string;
   readonly remoteManagers: readonly ManagerAddr[];
   readonly certificateExpiresMs: number | undefined;
-  /** Set while an address of this node is gone. Says what to do. */
+  /** While an address of this node is gone, this text says what to do. */
   readonly addressProblem?: string;
 }
 
@@ -31,6 +30,12 @@ export interface LocalNodeStatus {
 export function swarmHeader(status: LocalNodeStatus): string {
   if (status.state !== "active") return status.state;
   return status.controlAvailable ? "active/manager" : "active/worker";
+}
+
+export interface AddressRequest {
+  readonly listenAddr: string;
+  readonly advertiseAddr: string;
+  readonly dataPathAddr: string;
 }
 
 export interface InitRequest extends AddressRequest {
@@ -83,14 +88,14 @@ export interface ClusterUpdate {
 export interface JoinedNode {
   readonly nodeId: NodeId;
   readonly clusterId: ClusterId;
-  /** Renewed certificates appear in it. */
+  /** The identity always holds the newest certificate. */
   readonly identity: TlsIdentity;
-  /** Without a port; empty: as the managers see it. */
+  /** The address has no port. If it is empty, the managers use the address that they see. */
   readonly nodeAddr: string;
   /** True while no device has `nodeAddr`, though one had it. */
   readonly isAddressGone?: boolean;
   managers(): readonly ManagerAddr[];
-  /** Called for every Welcome, ClusterView and Redirect. */
+  /** The session calls this for every Welcome, ClusterView and Redirect. */
   learn(update: Partial<ClusterUpdate>): void;
   /** The managers removed this node, or its certificate expired. */
   refused(reason: string): void;
@@ -104,9 +109,9 @@ export type StopReason = "leave" | "restart" | "shutdown" | "fallen-out";
 
 /** What the agent knows about this node, beyond what its session needs. */
 export interface NodeInCluster extends JoinedNode {
-  /** host:port. */
+  /** The address has the form host:port. */
   readonly listenAddr: string;
-  /** As in LocalNodeStatus, or "". */
+  /** While an address of this node is gone, this text says what to do. Else it is empty. */
   readonly addressProblem: string;
 }
 

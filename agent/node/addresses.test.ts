@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import type { AddressRequest } from "../membership/lifecycle.ts";
 import {
   type AddressContext,
-  type AddressRequest,
   formatHostPort,
   type InterfaceAddress,
   resolveAddresses,

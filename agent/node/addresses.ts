@@ -3,6 +3,7 @@
 import { ClusterError } from "../../shared/errors.ts";
 import { bareHost, portOf } from "../../shared/host-port.ts";
 import { parseIp } from "../../shared/ip.ts";
+import type { AddressRequest } from "../membership/lifecycle.ts";
 import type { StoredAddresses } from "./phase.ts";
 
 export const DEFAULT_PORT = 2377;
@@ -37,12 +38,6 @@ export interface OwnAddresses {
   readonly advertise: OwnEndpoint;
   /** Absent: the advertised address. */
   readonly dataPath?: OwnHost;
-}
-
-export interface AddressRequest {
-  readonly listenAddr: string;
-  readonly advertiseAddr: string;
-  readonly dataPathAddr: string;
 }
 
 export interface AddressContext {

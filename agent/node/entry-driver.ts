@@ -1,11 +1,10 @@
 /** Works out the addresses with which a node enters a cluster, or goes on in one. */
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { BesideSwarm, DockerSwarm } from "../../shared/network/beside-swarm.ts";
-import type { ReconnectRequest } from "../membership/lifecycle.ts";
+import type { AddressRequest, ReconnectRequest } from "../membership/lifecycle.ts";
 import { checkManager } from "./adapters/ca-client.ts";
 import {
   type AddressContext,
-  type AddressRequest,
   changeAddresses,
   formatHostPort,
   type InterfaceAddress,

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../../shared/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
+import type { AddressRequest } from "../membership/lifecycle.ts";
 import { AddressWatch } from "./address-loop.ts";
 import {
-  type AddressRequest,
   changeAddresses,
   type InterfaceAddress,
   resolveAddresses,

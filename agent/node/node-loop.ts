@@ -16,6 +16,7 @@ import { waitInBackground } from "../../shared/node/with-timeout.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
 import type {
+  AddressRequest,
   InitRequest,
   LocalNodeStatus,
   NodeLife,
@@ -33,7 +34,6 @@ import {
   writeState,
 } from "./adapters/state-file.ts";
 import {
-  type AddressRequest,
   type OwnAddresses,
   resolveAddresses,
   storedAddresses,

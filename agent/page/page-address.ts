@@ -1,7 +1,7 @@
 /** Says where the cluster's web page is. */
 import { ClusterError } from "../../shared/errors.ts";
-import { refusalOfSwarmRoute } from "../engine-proxy/swarm-info.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
+import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 
 /** Every address, as in `:8443`. */
 const ALL: ReadonlySet<string> = new Set(["", "0.0.0.0", "[::]"]);

@@ -12,7 +12,13 @@ import type { TaskId } from "../../shared/ids.ts";
 import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
-import type { ServedTask } from "../task-api/process-api-server.ts";
+
+/** The task that a stream of a manager asks for. */
+export interface ServedTask {
+  readonly id: TaskId;
+  /** The name has the form SERVICE.SLOT.TASK. */
+  readonly name: string;
+}
 
 export interface TaskStreamClientOptions {
   readonly identity: TlsIdentity;

@@ -2,12 +2,12 @@
  * Serves Docker's container calls for one process task, over a manager's connection. On nodes with
  * an engine, the engine answers them.
  */
+
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
 import { isBefore, splitTarget, type VersionedPath } from "../../shared/docker-api.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
@@ -25,18 +25,13 @@ import { describeFailure } from "../http/upgrade-driver.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import type { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import type { LogRequest, Observed } from "../runtime/runtime.ts";
+import type { ServedTask } from "../session/task-streams.ts";
 import { readFiles, statPath, writeFiles } from "./container-files.ts";
 import { describeProcess } from "./describe-process.ts";
 import { DetachKeys } from "./detach-keys.ts";
 import { type ExecSession, ExecSessions, resizeTerminal } from "./exec-driver.ts";
 import { processList } from "./process-list-driver.ts";
 import { statsOf } from "./stats-driver.ts";
-
-export interface ServedTask {
-  readonly id: TaskId;
-  /** SERVICE.SLOT.TASK */
-  readonly name: string;
-}
 
 interface Call {
   readonly task: ServedTask;

@@ -6,7 +6,7 @@ import { endToEnd } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
-import { refusalOfSwarmRoute } from "../swarm-info.ts";
+import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import {
   announce,
   clientHeader,

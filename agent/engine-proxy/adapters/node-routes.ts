@@ -2,6 +2,7 @@
 import { ClusterError } from "../../../shared/errors.ts";
 import { createRouteFinder, withoutTrailingSlashes } from "../../../shared/routes/route-finder.ts";
 import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
+import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import {
   parseInit,
   parseJoin,
@@ -9,7 +10,6 @@ import {
   parseRestore,
   parseUnlock,
 } from "../node-requests.ts";
-import { refusalOfSwarmRoute } from "../swarm-info.ts";
 import { type Exchange, type NodeRoute, type ProxyParts, toManager } from "./exchange.ts";
 import { IMAGE_ROUTES } from "./image-calls.ts";
 import { managerToStart } from "./manager-wait.ts";
