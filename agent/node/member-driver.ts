@@ -1,19 +1,14 @@
 /** Executes the steps that node-plan.ts chooses for a node in a cluster. */
 import type { Clock, Instant } from "../../shared/clock.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { messageOf } from "../../shared/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import { formatUnlockKey, parseUnlockKey } from "../../shared/join-token.ts";
+import { formatUnlockKey } from "../../shared/join-token.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { ManagerStart } from "../../shared/manager-ipc.ts";
-import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
-import { BACKDATE_MS, isIssuedBy, readCertificate } from "../../shared/node/pki.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import { SerialQueue } from "../../shared/node/slots.ts";
-import { splitPem } from "../../shared/node/split-pem.ts";
-import { TlsIdentity } from "../../shared/node/tls.ts";
-import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type {
   ClusterUpdate,
@@ -23,9 +18,11 @@ import type {
   StartAgent,
   StopReason,
 } from "../membership/lifecycle.ts";
-import { announceLeave, fetchUnlockKey, issueCertificate } from "./adapters/ca-client.ts";
+import { announceLeave } from "./adapters/ca-client.ts";
 import { hasRaftState, removeRaftState, writeState } from "./adapters/state-file.ts";
+import { StateWrites } from "./adapters/state-writes.ts";
 import { AddressWatch, type AddressWatchOptions } from "./address-loop.ts";
+import { MemberCertificate } from "./certificate-driver.ts";
 import {
   addressProblem,
   dataName,
@@ -36,7 +33,7 @@ import {
 } from "./follow-addresses.ts";
 import type { Joined } from "./join-driver.ts";
 import type { LocalManager, ManagerEvent } from "./local-manager-driver.ts";
-import { chooseRenewal, type NodeFacts, type NodeStep, planNode } from "./node-plan.ts";
+import { type NodeFacts, type NodeStep, planNode } from "./node-plan.ts";
 import type { StoredAddresses, StoredNode } from "./phase.ts";
 
 export interface MemberOptions extends Joined, AddressWatchOptions {
@@ -63,10 +60,7 @@ export type MemberEnd =
   | { readonly kind: "refused"; readonly reason: string }
   | { readonly kind: "locked" };
 
-const RENEWAL_RETRY_MS = 2_000;
-const RENEWAL_TIMEOUT_MS = 30_000;
 const STEP_RETRY_MS = 1_000;
-const AFTER_REMOVAL_MS = 500;
 const ANNOUNCE_TIMEOUT_MS = 3_000;
 
 export class ClusterMember {
@@ -78,31 +72,26 @@ export class ClusterMember {
   /** What the manager process was last started with. */
   #managerAt: ManagerAddresses;
   #agent: RunningAgent | undefined;
-  #certified: NodeRole;
-  #desired: NodeRole;
-  #roleInDoubt = false;
-  #renewalAsked = false;
-  #renewalRuns = false;
-  /** Counts root certificates from the managers. */
-  #rootNews = 0;
-  #renewNotBefore: Instant = 0;
-  #renewAt: Instant = 0;
-  #expiresAt: Instant = 0;
-  #unlockKey: Uint8Array;
+  readonly #certificate: MemberCertificate;
   #forceNewCluster: boolean;
   readonly #steps: Reconciler;
-  readonly #writes = new SerialQueue();
+  readonly #writes: StateWrites;
 
   constructor(options: MemberOptions) {
     this.#options = options;
     this.#addresses = new AddressWatch(options, options.state);
     this.#state = { ...options.state, ...this.#addresses.current.addresses };
     this.#managerAt = options.state;
-    this.#unlockKey = options.unlockKey;
     this.#forceNewCluster = options.forceNewCluster;
-    this.identity = new TlsIdentity(options.certificates.rootPem, options.certificates.pair);
-    this.#certified = this.#adopt(options.certificates);
-    this.#desired = this.#certified;
+    this.#writes = new StateWrites(options.log);
+    this.#certificate = new MemberCertificate({
+      ...options,
+      writes: this.#writes,
+      managers: () => this.managers().map(({ addr }) => addr),
+      signal: this.#over.signal,
+      onRefused: (reason) => options.onGone({ kind: "refused", reason }),
+    });
+    this.identity = this.#certificate.identity;
     this.#steps = new Reconciler({
       clock: options.clock,
       signal: this.#over.signal,
@@ -118,19 +107,19 @@ export class ClusterMember {
   }
 
   get certified(): NodeRole {
-    return this.#certified;
+    return this.#certificate.certified;
   }
 
   get unlockKey(): Uint8Array {
-    return this.#unlockKey;
+    return this.#certificate.unlockKey;
   }
 
   get expiresAt(): Instant {
-    return this.#expiresAt;
+    return this.#certificate.expiresAt;
   }
 
   get addressProblem(): string {
-    return addressProblem(this.#addresses.current, this.#certified === "manager");
+    return addressProblem(this.#addresses.current, this.certified === "manager");
   }
 
   async start(): Promise<void> {
@@ -160,10 +149,10 @@ export class ClusterMember {
     await agent?.stop(why);
     if (why === "leave") await this.#announceLeave();
     await this.#options.manager.stop();
-    await this.#writes.run(async () => {});
+    await this.#writes.flush();
   }
 
-  /** After the containers' removal, so that no task runs twice. */
+  /** Runs after the containers' removal, so that no task runs twice. */
   async #announceLeave(): Promise<void> {
     const addresses = this.managers().map(({ addr }) => addr);
     const signal = AbortSignal.timeout(ANNOUNCE_TIMEOUT_MS);
@@ -180,7 +169,7 @@ export class ClusterMember {
   managers(): readonly ManagerAddr[] {
     const { nodeId, remotes } = this.#state;
     const others = remotes.filter((remote) => remote.nodeId !== nodeId);
-    if (this.#certified !== "manager") return others;
+    if (this.certified !== "manager") return others;
     const self: ManagerAddr = { nodeId: nodeId as NodeId, addr: this.#managerAddresses().ownAddr };
     return this.#options.manager.state.phase === "up" ? [self, ...others] : [...others, self];
   }
@@ -200,7 +189,7 @@ export class ClusterMember {
     const { addresses, gone } = this.#addresses.current;
     const { listenAddr, advertiseAddr, dataPathAddr } = addresses;
     const moved = hasMoved(before.addresses, addresses);
-    const said = addressProblem(before, this.#certified === "manager");
+    const said = addressProblem(before, this.certified === "manager");
     if (moved) log.info({ listenAddr, advertiseAddr, dataPathAddr }, "this node's address changed");
     if (said !== this.addressProblem) {
       if (this.addressProblem !== "") log.warn({}, this.addressProblem);
@@ -209,7 +198,7 @@ export class ClusterMember {
     const next = { ...before.addresses, ...addresses };
     this.#state = { ...this.#state, ...addresses };
     if (JSON.stringify(next) !== JSON.stringify(before.addresses)) {
-      this.#store("node's addresses", () => writeState(stateDir, this.#state));
+      this.#writes.inBackground("node's addresses", () => writeState(stateDir, this.#state));
     }
     if (moved || gone.join() !== before.gone.join()) this.#agent?.readdress();
     this.#steps.wake();
@@ -251,62 +240,20 @@ export class ClusterMember {
   }
 
   #learn(update: Partial<ClusterUpdate>): void {
-    if (update.desiredRole !== undefined && update.desiredRole !== this.#desired) {
-      this.#options.log.info({ role: update.desiredRole }, "the cluster assigned this node a role");
-      this.#desired = update.desiredRole;
-      this.#renewNotBefore = 0;
-    }
-    if (update.renewCertificate !== undefined) this.#renewalAsked = update.renewCertificate;
-    // Both roots, during a rotation.
-    if (update.rootCaPem !== undefined && update.rootCaPem !== "")
-      this.#learnRoot(update.rootCaPem);
+    this.#certificate.learn(update);
     const { managers } = update;
     if (managers !== undefined && managers.length > 0) this.#learnManagers(managers);
     this.#steps.wake();
-  }
-
-  #learnRoot(rootPem: string): void {
-    this.#rootNews++;
-    if (rootPem === this.identity.rootPem || this.identity.pair === undefined) return;
-    this.identity.setCa(rootPem);
-    this.#storeCertificates("root certificate", () =>
-      this.#options.manager.send({ kind: "certificate-renewed" }),
-    );
-  }
-
-  /**
-   * Whether the certificate lacks the newest root. The managers may repeat a request after the
-   * renewal.
-   */
-  #mustRenew(): boolean {
-    const { pair, rootPem = "" } = this.identity;
-    const newest = splitPem(rootPem).at(-1);
-    if (!this.#renewalAsked || pair === undefined || newest === undefined) return false;
-    return !isIssuedBy(pair.certPem, newest);
   }
 
   #learnManagers(managers: readonly ManagerAddr[]): void {
     const remotes = [...managers].sort((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
     if (JSON.stringify(remotes) === JSON.stringify(this.#state.remotes)) return;
     this.#state = { ...this.#state, remotes };
-    this.#store("list of managers", () => writeState(this.#options.stateDir, this.#state));
+    this.#writes.inBackground("list of managers", () =>
+      writeState(this.#options.stateDir, this.#state),
+    );
     this.#options.onChange();
-  }
-
-  /** Reads the certificates only when it writes, since they may change first. */
-  #storeCertificates(what: string, afterwards: () => void = () => {}): void {
-    this.#store(what, async () => {
-      const { rootPem, pair } = this.identity;
-      if (rootPem === undefined || pair === undefined) return;
-      await this.#writeCertificates({ rootPem, pair });
-      afterwards();
-    });
-  }
-
-  #store(what: string, write: () => Promise<void>): void {
-    this.#writes.run(write).catch((error: unknown) => {
-      this.#options.log.error({ error: messageOf(error) }, `could not store the ${what}`);
-    });
   }
 
   #onManager(event: ManagerEvent): void {
@@ -315,10 +262,7 @@ export class ClusterMember {
       this.#options.onGone({ kind: "locked" });
       return;
     }
-    if (event.kind === "unlock-key") {
-      this.#unlockKey = event.unlockKey === "" ? new Uint8Array() : parseUnlockKey(event.unlockKey);
-      this.#storeCertificates("certificate");
-    }
+    if (event.kind === "unlock-key") this.#certificate.sealWith(event.unlockKey);
     const { status } = this.#options.manager.state;
     // A manager without a leader may know fewer managers.
     if (status?.hasLeader === true && status.managers.length > 0) {
@@ -347,19 +291,12 @@ export class ClusterMember {
     const { listenAddr, advertiseAddr } = this.#managerAddresses();
     const at = this.#managerAt;
     return {
-      certified: this.#certified,
-      desired: this.#desired,
+      ...this.#certificate.facts(),
       manager: phase,
       restartAt,
       managerMoved: at.listenAddr !== listenAddr || at.advertiseAddr !== advertiseAddr,
       raftState: hasRaftState(this.#options.stateDir),
       removedFromRaft: removed,
-      roleInDoubt: this.#roleInDoubt,
-      renewalAsked: this.#mustRenew(),
-      renewalRuns: this.#renewalRuns,
-      renewAt: this.#renewAt,
-      renewNotBefore: this.#renewNotBefore,
-      expiresAt: this.#expiresAt,
     };
   }
 
@@ -371,12 +308,7 @@ export class ClusterMember {
         return;
       case "forget-raft":
         await removeRaftState(stateDir);
-        if (manager.state.removed) {
-          this.#roleInDoubt = true;
-          // The leader changes the role just after the removal; until then the CA returns the old
-          // one.
-          this.#renewNotBefore = this.#options.clock.now() + AFTER_REMOVAL_MS;
-        }
+        if (manager.state.removed) this.#certificate.doubtRole();
         manager.forgetRemoval();
         return;
       case "start-manager":
@@ -384,14 +316,14 @@ export class ClusterMember {
         void manager.start(this.#managerStart(step.how));
         return;
       case "renew":
-        this.#renewInBackground(step.why);
+        void this.#certificate.renew(step.why).then(() => this.#steps.wake());
         return;
     }
   }
 
   #managerStart(how: "join" | "restart"): ManagerStart {
     const { managerStart } = this.#options;
-    const key = formatUnlockKey(this.#unlockKey);
+    const key = formatUnlockKey(this.unlockKey);
     if (how === "join") {
       const { nodeId, remotes } = this.#state;
       const remoteAddrs = remotes.filter((r) => r.nodeId !== nodeId).map(({ addr }) => addr);
@@ -401,72 +333,5 @@ export class ClusterMember {
     const forceNewCluster = this.#forceNewCluster;
     this.#forceNewCluster = false;
     return managerStart(this.#managerAt, { kind: "restart", forceNewCluster }, key);
-  }
-
-  #renewInBackground(why: string): void {
-    const { clock, log } = this.#options;
-    this.#renewalRuns = true;
-    this.#renew(why)
-      .catch((error: unknown) => {
-        if (this.#over.signal.aborted) return;
-        if (error instanceof ClusterError && error.code === "PERMISSION_DENIED") {
-          this.#options.onGone({ kind: "refused", reason: error.message });
-        }
-        log.warn({ why, error: messageOf(error) }, "the certificate could not be renewed yet");
-      })
-      .finally(() => {
-        this.#renewalRuns = false;
-        // Also after a success, which may return the old role.
-        this.#renewNotBefore = clock.now() + RENEWAL_RETRY_MS;
-        this.#steps.wake();
-      });
-  }
-
-  async #renew(why: string): Promise<void> {
-    const signal = withTimeout(this.#over.signal, RENEWAL_TIMEOUT_MS);
-    const addresses = this.managers().map(({ addr }) => addr);
-    const newsBefore = this.#rootNews;
-    const credentials = this.identity.channelCredentials();
-    const knownRoot = this.identity.rootPem ?? "";
-    const issued = await issueCertificate(addresses, credentials, knownRoot, undefined, signal);
-    if (issued.role === "manager") {
-      // With autolock the key must never be on disk unsealed, so this comes first. A running
-      // manager has already sent the newest key.
-      if (this.#options.manager.state.phase !== "up") {
-        this.#unlockKey = await fetchUnlockKey(addresses, issued, signal);
-      }
-    } else {
-      this.#unlockKey = new Uint8Array();
-    }
-    const before = this.#certified;
-    await this.#writes.run(async () => {
-      // A root that arrived during the renewal is newer than the answer's.
-      const newer = this.#rootNews === newsBefore ? undefined : this.identity.rootPem;
-      const rootPem = newer ?? issued.rootPem;
-      await this.#writeCertificates({ rootPem, pair: issued.pair });
-      if (this.#rootNews === newsBefore) this.identity.setCa(rootPem);
-      this.identity.setIdentity(issued.pair);
-    });
-    this.#certified = this.#adopt(issued);
-    this.#roleInDoubt = false;
-    this.#options.manager.send({ kind: "certificate-renewed" });
-    const { log } = this.#options;
-    log.info({ why, before, role: this.#certified, until: this.#expiresAt }, "certificate renewed");
-    this.#options.onChange();
-  }
-
-  async #writeCertificates(certificates: NodeCertificates): Promise<void> {
-    const { stateDir, manager } = this.#options;
-    const key = this.#unlockKey;
-    await writeCertificates(stateDir, certificates, key);
-    manager.send({ kind: "sealed", unlockKey: formatUnlockKey(key) });
-  }
-
-  #adopt(certificates: NodeCertificates): NodeRole {
-    const { notBeforeMs, notAfterMs, subject } = readCertificate(certificates.pair.certPem);
-    const issuedAt = Math.min(notBeforeMs + BACKDATE_MS, notAfterMs);
-    this.#renewAt = chooseRenewal(issuedAt, notAfterMs, this.#options.rng);
-    this.#expiresAt = notAfterMs;
-    return subject.kind === "node" ? subject.role : "worker";
   }
 }

@@ -8,7 +8,6 @@ import type { Logger } from "../../shared/logger.ts";
 import type { ManagerStart } from "../../shared/manager-ipc.ts";
 import { checkBesideSwarm, dataPathOf } from "../../shared/network/beside-swarm.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
-import { readCertificate } from "../../shared/node/pki.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { requireSocketPath } from "../../shared/node/unix-socket.ts";
@@ -46,17 +45,13 @@ import {
   joinAddresses,
   reconnect,
 } from "./entry-driver.ts";
+import { type AddressPools, foundCluster, initOf } from "./found-driver.ts";
 import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
 import { LocalManager } from "./local-manager-driver.ts";
 import { ClusterMember, type ManagerAddresses, type MemberEnd } from "./member-driver.ts";
-import {
-  type Phase as AnyPhase,
-  nothingToUnlock,
-  type StoredNode,
-  statusOf,
-  unusableCertificate,
-} from "./phase.ts";
+import { type Phase as AnyPhase, nothingToUnlock, type StoredNode, statusOf } from "./phase.ts";
 import { joinTimeout, wrongUnlockKey } from "./refusals.ts";
+import { checkResumption } from "./resume-driver.ts";
 
 export interface NodeLifecycleOptions extends EntryOptions {
   readonly stateDir: string;
@@ -69,8 +64,8 @@ export interface NodeLifecycleOptions extends EntryOptions {
     "raftPort" | "redis" | "historyBytes" | "logLevel" | "logFormat"
   >;
   readonly startAgent: StartAgent;
-  /** For an init that names none. */
-  readonly defaultPools?: Pick<InitRequest, "defaultAddrPool" | "subnetSize">;
+  /** An init that names no pools gets these. */
+  readonly defaultPools?: AddressPools;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly log: Logger;
@@ -171,15 +166,7 @@ export class NodeLifecycle implements NodeLife {
         return await this.#forceNewCluster(this.#phase.member, request);
       }
       this.#refuseInside();
-      const { Name: name = "" } = request.spec;
-      if (name !== "" && name !== "default") {
-        throw new ClusterError("INVALID_ARGUMENT", 'swarm spec must be named "default"');
-      }
-      const { spec, availability, autoLockManagers: autoLock } = request;
-      const pools = request.defaultAddrPool.length > 0 ? request : this.#options.defaultPools;
-      const { defaultAddrPool = [], subnetSize = 0 } = pools ?? {};
-      const options = { defaultAddrPool, subnetSize, dataPathPort: request.dataPathPort };
-      const how = { kind: "init", spec, availability, autoLock, ...options } as const;
+      const how = initOf(request, this.#options.defaultPools);
       return await this.#found(request, this.#timeoutMs, async () => {
         const beside = await besideSwarm(this.#options, request);
         if (beside !== undefined) checkBesideSwarm("init", beside, dataPathOf(how));
@@ -295,29 +282,15 @@ export class NodeLifecycle implements NodeLife {
     return attempt.signal;
   }
 
-  async #begin(addresses: OwnAddresses, how: How, timeoutMs: number): Promise<NodeId> {
-    const { stateDir, clock, log } = this.#options;
-    let unlockKey = new Uint8Array();
-    this.#manager.listen((event) => {
-      if (event.kind === "unlock-key" && event.unlockKey !== "") {
-        unlockKey = new Uint8Array(parseUnlockKey(event.unlockKey));
-      }
-    });
-    const stored = storedAddresses(addresses);
-    const starting = this.#manager.start(this.#managerStart(stored, how));
-    const late = (): ClusterError =>
-      new ClusterError("DEADLINE_EXCEEDED", "the manager was not ready in time");
-    const ready = await waitInBackground(starting, { clock, log, ms: timeoutMs, late });
-    const found = await readCertificates(stateDir, unlockKey);
-    if (found.kind !== "present") {
-      throw new ClusterError("INTERNAL", `the new node's certificate is ${found.kind}`);
-    }
-    const nodeId = ready.nodeId as NodeId;
-    const remotes = [{ nodeId, addr: stored.advertiseAddr }];
-    const state = { nodeId, clusterId: ready.clusterId, ...stored, remotes };
-    await writeState(stateDir, state);
-    await this.#enter({ state, certificates: found.certificates, unlockKey });
+  async #begin(own: OwnAddresses, how: How, timeoutMs: number): Promise<NodeId> {
+    const { clock, log } = this.#options;
+    const addresses = storedAddresses(own);
+    const start = this.#managerStart(addresses, how);
+    const manager = this.#manager;
+    const joined = await foundCluster({ manager, start, addresses, timeoutMs, clock, log });
+    await this.#enter(joined);
     await this.#settled();
+    const nodeId = joined.state.nodeId as NodeId;
     log.info({ node: nodeId, how: how.kind }, "created a swarm");
     return nodeId;
   }
@@ -366,29 +339,10 @@ export class NodeLifecycle implements NodeLife {
   }
 
   async #resume(state: StoredNode, unlockKey: Uint8Array): Promise<void> {
-    const { stateDir } = this.#options;
-    const stored = await readCertificates(stateDir, unlockKey);
-    const refuse = (reason: string): void => this.#become({ kind: "error", reason, state });
-    switch (stored.kind) {
-      case "locked":
-      case "wrong-key":
-        this.#become({ kind: "locked", state });
-        return;
-      case "none":
-        refuse(unusableCertificate(stateDir, "it is missing"));
-        return;
-      case "broken":
-        refuse(unusableCertificate(stateDir, stored.why));
-        return;
-      case "present": {
-        const { notAfterMs } = readCertificate(stored.certificates.pair.certPem);
-        if (notAfterMs <= this.#options.clock.now()) {
-          refuse(SWARM_TEXTS.certificatesExpired);
-        } else {
-          await this.#enter({ state, certificates: stored.certificates, unlockKey });
-        }
-      }
-    }
+    const { stateDir, clock } = this.#options;
+    const found = await checkResumption(stateDir, unlockKey, clock);
+    if (found.kind !== "usable") return this.#become({ ...found, state });
+    await this.#enter({ state, certificates: found.certificates, unlockKey });
   }
 
   async #enter(joined: Joined, forceNewCluster = false): Promise<void> {

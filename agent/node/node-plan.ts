@@ -26,26 +26,30 @@ import type { NodeRole } from "../../shared/domain/objects.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 
-export interface NodeFacts {
+export interface CertificateFacts {
+  /** The role that the certificate states. */
   readonly certified: NodeRole;
-  /** As the managers last said. */
+  /** The role that the managers last asked for. */
   readonly desired: NodeRole;
+  /** True after a removal from Raft, until a renewal. */
+  readonly roleInDoubt: boolean;
+  readonly renewalAsked: boolean;
+  readonly renewalRuns: boolean;
+  readonly renewAt: Instant;
+  /** No renewal begins before this time. */
+  readonly renewNotBefore: Instant;
+  readonly expiresAt: Instant;
+}
+
+export interface NodeFacts extends CertificateFacts {
   readonly manager: ChildPhase;
   /** When to restart a crashed manager. */
   readonly restartAt: Instant;
   /** The manager process was started with other addresses than the node has. */
   readonly managerMoved: boolean;
   readonly raftState: boolean;
-  /** Its Raft identity is invalid for good. */
+  /** The manager's Raft identity is invalid for good. */
   readonly removedFromRaft: boolean;
-  /** True after a removal, until a renewal. */
-  readonly roleInDoubt: boolean;
-  readonly renewalAsked: boolean;
-  readonly renewalRuns: boolean;
-  readonly renewAt: Instant;
-  /** Delays a retry. */
-  readonly renewNotBefore: Instant;
-  readonly expiresAt: Instant;
 }
 
 export type NodeStep =

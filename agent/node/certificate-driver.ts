@@ -1,0 +1,213 @@
+/**
+ * Keeps a member's certificate, its root and its unlock key, in memory and on disk. node-plan.ts
+ * decides when the certificate is renewed.
+ */
+import type { Clock, Instant } from "../../shared/clock.ts";
+import type { NodeRole } from "../../shared/domain/objects.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { formatUnlockKey, parseUnlockKey } from "../../shared/join-token.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
+import { BACKDATE_MS, isIssuedBy, readCertificate } from "../../shared/node/pki.ts";
+import { splitPem } from "../../shared/node/split-pem.ts";
+import { TlsIdentity } from "../../shared/node/tls.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { Rng } from "../../shared/rng.ts";
+import type { ClusterUpdate } from "../membership/lifecycle.ts";
+import { fetchUnlockKey, issueCertificate } from "./adapters/ca-client.ts";
+import type { StateWrites } from "./adapters/state-writes.ts";
+import type { LocalManager } from "./local-manager-driver.ts";
+import { type CertificateFacts, chooseRenewal } from "./node-plan.ts";
+
+export interface MemberCertificateOptions {
+  readonly stateDir: string;
+  readonly certificates: NodeCertificates;
+  readonly unlockKey: Uint8Array;
+  readonly writes: StateWrites;
+  readonly manager: Pick<LocalManager, "send" | "state">;
+  /** Returns the addresses of the managers to ask, in order. */
+  readonly managers: () => readonly string[];
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  /** Called after a renewal, which may have changed the node's role. */
+  readonly onChange: () => void;
+  /** Called when the managers refuse to renew the certificate of this node. */
+  readonly onRefused: (reason: string) => void;
+}
+
+const RENEWAL_RETRY_MS = 2_000;
+const RENEWAL_TIMEOUT_MS = 30_000;
+const AFTER_REMOVAL_MS = 500;
+
+export class MemberCertificate {
+  readonly identity: TlsIdentity;
+  readonly #options: MemberCertificateOptions;
+  #certified: NodeRole;
+  #desired: NodeRole;
+  #roleInDoubt = false;
+  #renewalAsked = false;
+  #renewalRuns = false;
+  /** Counts the root certificates that the managers have sent. */
+  #rootNews = 0;
+  #renewNotBefore: Instant = 0;
+  #renewAt: Instant = 0;
+  #expiresAt: Instant = 0;
+  #unlockKey: Uint8Array;
+
+  constructor(options: MemberCertificateOptions) {
+    this.#options = options;
+    this.#unlockKey = options.unlockKey;
+    this.identity = new TlsIdentity(options.certificates.rootPem, options.certificates.pair);
+    this.#certified = this.#adopt(options.certificates);
+    this.#desired = this.#certified;
+  }
+
+  get certified(): NodeRole {
+    return this.#certified;
+  }
+
+  get unlockKey(): Uint8Array {
+    return this.#unlockKey;
+  }
+
+  get expiresAt(): Instant {
+    return this.#expiresAt;
+  }
+
+  facts(): CertificateFacts {
+    return {
+      certified: this.#certified,
+      desired: this.#desired,
+      roleInDoubt: this.#roleInDoubt,
+      renewalAsked: this.#mustRenew(),
+      renewalRuns: this.#renewalRuns,
+      renewAt: this.#renewAt,
+      renewNotBefore: this.#renewNotBefore,
+      expiresAt: this.#expiresAt,
+    };
+  }
+
+  learn({ desiredRole, renewCertificate, rootCaPem }: Partial<ClusterUpdate>): void {
+    if (desiredRole !== undefined && desiredRole !== this.#desired) {
+      this.#options.log.info({ role: desiredRole }, "the cluster assigned this node a role");
+      this.#desired = desiredRole;
+      this.#renewNotBefore = 0;
+    }
+    if (renewCertificate !== undefined) this.#renewalAsked = renewCertificate;
+    // During a rotation, the text has both roots.
+    if (rootCaPem !== undefined && rootCaPem !== "") this.#learnRoot(rootCaPem);
+  }
+
+  /** Stores the private key again, sealed with `key`. An empty key means that autolock is off. */
+  sealWith(key: string): void {
+    this.#unlockKey = key === "" ? new Uint8Array() : parseUnlockKey(key);
+    this.#store("certificate");
+  }
+
+  /** After the manager's removal from Raft, only a renewal tells the node's role. */
+  doubtRole(): void {
+    this.#roleInDoubt = true;
+    // The leader changes the role just after the removal. Until then the CA returns the old one.
+    this.#renewNotBefore = this.#options.clock.now() + AFTER_REMOVAL_MS;
+  }
+
+  /** Tries one renewal. Never rejects: after a failure, the facts ask for the next attempt. */
+  async renew(why: string): Promise<void> {
+    const { clock, log, signal, onRefused } = this.#options;
+    this.#renewalRuns = true;
+    try {
+      await this.#renew(why);
+    } catch (error) {
+      if (signal.aborted) return;
+      if (error instanceof ClusterError && error.code === "PERMISSION_DENIED") {
+        onRefused(error.message);
+      }
+      log.warn({ why, error: messageOf(error) }, "the certificate could not be renewed yet");
+    } finally {
+      this.#renewalRuns = false;
+      // A success needs the pause too, since the new certificate may have the old role.
+      this.#renewNotBefore = clock.now() + RENEWAL_RETRY_MS;
+    }
+  }
+
+  async #renew(why: string): Promise<void> {
+    const { manager, writes, log, onChange } = this.#options;
+    const signal = withTimeout(this.#options.signal, RENEWAL_TIMEOUT_MS);
+    const addresses = this.#options.managers();
+    const newsBefore = this.#rootNews;
+    const credentials = this.identity.channelCredentials();
+    const knownRoot = this.identity.rootPem ?? "";
+    const issued = await issueCertificate(addresses, credentials, knownRoot, undefined, signal);
+    if (issued.role === "manager") {
+      // With autolock the key must never be on disk unsealed, so this comes first. A running
+      // manager has already sent the newest key.
+      if (manager.state.phase !== "up") {
+        this.#unlockKey = await fetchUnlockKey(addresses, issued, signal);
+      }
+    } else {
+      this.#unlockKey = new Uint8Array();
+    }
+    const before = this.#certified;
+    await writes.run(async () => {
+      // A root that arrived during the renewal is newer than the answer's.
+      const newer = this.#rootNews === newsBefore ? undefined : this.identity.rootPem;
+      const rootPem = newer ?? issued.rootPem;
+      await this.#write({ rootPem, pair: issued.pair });
+      if (this.#rootNews === newsBefore) this.identity.setCa(rootPem);
+      this.identity.setIdentity(issued.pair);
+    });
+    this.#certified = this.#adopt(issued);
+    this.#roleInDoubt = false;
+    manager.send({ kind: "certificate-renewed" });
+    log.info({ why, before, role: this.#certified, until: this.#expiresAt }, "certificate renewed");
+    onChange();
+  }
+
+  #learnRoot(rootPem: string): void {
+    this.#rootNews++;
+    if (rootPem === this.identity.rootPem || this.identity.pair === undefined) return;
+    this.identity.setCa(rootPem);
+    this.#store("root certificate", () =>
+      this.#options.manager.send({ kind: "certificate-renewed" }),
+    );
+  }
+
+  /**
+   * True if the managers ask for a renewal and the newest root has not issued the certificate. They
+   * may repeat their request after the renewal.
+   */
+  #mustRenew(): boolean {
+    const { pair, rootPem = "" } = this.identity;
+    const newest = splitPem(rootPem).at(-1);
+    if (!this.#renewalAsked || pair === undefined || newest === undefined) return false;
+    return !isIssuedBy(pair.certPem, newest);
+  }
+
+  /** Reads the certificates only when it writes, since they may change first. */
+  #store(what: string, afterwards: () => void = () => {}): void {
+    this.#options.writes.inBackground(what, async () => {
+      const { rootPem, pair } = this.identity;
+      if (rootPem === undefined || pair === undefined) return;
+      await this.#write({ rootPem, pair });
+      afterwards();
+    });
+  }
+
+  async #write(certificates: NodeCertificates): Promise<void> {
+    const { stateDir, manager } = this.#options;
+    const key = this.#unlockKey;
+    await writeCertificates(stateDir, certificates, key);
+    manager.send({ kind: "sealed", unlockKey: formatUnlockKey(key) });
+  }
+
+  /** Plans the certificate's renewal, and returns the role that it states. */
+  #adopt(certificates: NodeCertificates): NodeRole {
+    const { notBeforeMs, notAfterMs, subject } = readCertificate(certificates.pair.certPem);
+    const issuedAt = Math.min(notBeforeMs + BACKDATE_MS, notAfterMs);
+    this.#renewAt = chooseRenewal(issuedAt, notAfterMs, this.#options.rng);
+    this.#expiresAt = notAfterMs;
+    return subject.kind === "node" ? subject.role : "worker";
+  }
+}

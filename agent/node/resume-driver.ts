@@ -1,0 +1,35 @@
+/** Finds out whether a node can return to its cluster with the certificate on its disk. */
+import type { Clock } from "../../shared/clock.ts";
+import { type NodeCertificates, readCertificates } from "../../shared/node/certificate-files.ts";
+import { readCertificate } from "../../shared/node/pki.ts";
+import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { unusableCertificate } from "./phase.ts";
+
+export type Resumption =
+  | { readonly kind: "usable"; readonly certificates: NodeCertificates }
+  | { readonly kind: "locked" }
+  | { readonly kind: "error"; readonly reason: string };
+
+/** @param unlockKey is empty until the operator has given one */
+export async function checkResumption(
+  stateDir: string,
+  unlockKey: Uint8Array,
+  clock: Clock,
+): Promise<Resumption> {
+  const stored = await readCertificates(stateDir, unlockKey);
+  switch (stored.kind) {
+    case "locked":
+    case "wrong-key":
+      return { kind: "locked" };
+    case "none":
+      return { kind: "error", reason: unusableCertificate(stateDir, "it is missing") };
+    case "broken":
+      return { kind: "error", reason: unusableCertificate(stateDir, stored.why) };
+    case "present": {
+      const { certificates } = stored;
+      return readCertificate(certificates.pair.certPem).notAfterMs <= clock.now()
+        ? { kind: "error", reason: SWARM_TEXTS.certificatesExpired }
+        : { kind: "usable", certificates };
+    }
+  }
+}
