@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { readFileSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../shared/logger.ts";
 import { seededRng } from "../shared/rng.ts";
@@ -50,6 +51,11 @@ describe("a feature that is added to the list", () => {
       });
     return { ...gateway, client, create, signal: life.signal };
   }
+
+  test("is the example that the manual shows", () => {
+    const read = (path: string) => readFileSync(new URL(path, import.meta.url), "utf8");
+    expect(read("../docs/architecture.md")).toContain(read("./testing/example-feature.ts"));
+  });
 
   test.each([
     [{ "skep.expire": "soon" }, '"soon": expected a duration of at least 1s'],
