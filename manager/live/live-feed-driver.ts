@@ -54,7 +54,9 @@ export class LiveFeed {
   /** Before Raft starts, so that the thread gets what is replayed from the log. */
   constructor(options: LiveFeedOptions) {
     this.#options = options;
-    const { store, clock, logger, ...threadOptions } = options;
+    const { store, clock, logger, socket, stateDir, sealingKey, historyBytes } = options;
+    // The thread gets a copy of its options, which therefore may hold no functions.
+    const threadOptions: LiveThreadOptions = { socket, stateDir, sealingKey, historyBytes };
     this.#thread = new LiveThread(threadOptions, {
       ...{ clock, logger },
       onUsageAsked: (message) => void this.#answer(message),
