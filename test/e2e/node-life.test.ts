@@ -378,7 +378,7 @@ test("a removed node reports its removal, and its containers are removed", async
   expect(node.life.status().state).toBe("inactive");
 });
 
-test("a removed node leaves only after its parts have stopped", async () => {
+test("a removed node leaves only after its agent has stopped", async () => {
   const manager = await founded("one");
   const { joinWorker } = await order(manager, { do: "state" });
   const node = machine("two");

@@ -110,6 +110,11 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     await eventually("names resolve", READY_MS, async () =>
       (await lookups()).includes("0", length),
     );
+    await eventually("the other build's name server has ended", READY_MS, async () => {
+      // The servers of all releases have this word in their command line.
+      const pattern = "agent/network/names/[m]ain.js";
+      return (await hosts.node(3).run("pgrep", "-cf", pattern)).stdout.trim() === "1";
+    });
     // The release ends the last name server before it starts its own.
     if (to() === SKEPD) expect(new Set((await lookups()).slice(asked))).toEqual(new Set(["0"]));
   });
