@@ -1,5 +1,4 @@
 /** An HTTP client for skepd's Docker API, over its unix socket or TCP. */
-
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";

@@ -1,5 +1,4 @@
 /** The page server: login, requests to the API, and streams that connect again. */
-
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { type Backoff, backoffMs } from "../shared/backoff.ts";
 import type { Instant } from "../shared/clock.ts";

@@ -2,7 +2,6 @@
  * Serves the node's metrics address: the metrics of agent and manager, health, and Prometheus'
  * targets. Leaves out a manager that does not answer.
  */
-
 import { once } from "node:events";
 import {
   createServer,

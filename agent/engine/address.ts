@@ -1,5 +1,4 @@
 /** Parses the engine's address, and negotiates its API version. */
-
 import { isBefore, parseApiVersion } from "../../shared/docker-api.ts";
 import type { SocketAddress } from "../../shared/node/docker-client/connections.ts";
 

@@ -3,7 +3,6 @@
  * that it can't starve calls. Dockerode manages only 70 requests a second with kept connections,
  * and has four more dependencies.
  */
-
 import { setMaxListeners } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { ClusterError, messageOf } from "../../shared/errors.ts";

@@ -1,5 +1,4 @@
 /** A client for one HTTP server behind the proxy: the engine or the local manager. */
-
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { type ApiVersion, parseApiVersion } from "../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";

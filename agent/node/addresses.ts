@@ -1,5 +1,4 @@
 /** Chooses a node's listen, advertise and data path addresses, by Swarm's rules. */
-
 import { ClusterError } from "../../shared/errors.ts";
 import { bareHost, portOf } from "../../shared/host-port.ts";
 import { parseIp } from "../../shared/ip.ts";

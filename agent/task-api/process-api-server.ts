@@ -2,7 +2,6 @@
  * Serves Docker's container calls for one process task, over a manager's connection. On nodes with
  * an engine, the engine answers them.
  */
-
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";

@@ -1,5 +1,4 @@
 /** Starts and ends the local cluster. */
-
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";

@@ -1,5 +1,4 @@
 /** Container engines for tests. */
-
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {

@@ -1,5 +1,4 @@
 /** Types and helpers that all answers of the proxy share. */
-
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import {

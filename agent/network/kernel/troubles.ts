@@ -50,3 +50,8 @@ export class Troubles {
     };
   }
 }
+
+/** Says why a network is not in force. */
+export function networkLeftOut({ name }: { readonly name: string }, why: string): LeftOut {
+  return { row: `network ${name}`, why };
+}

@@ -1,5 +1,4 @@
 /** Runs tasks on Docker 20.10 and newer, or a compatible engine. */
-
 import { setMaxListeners } from "node:events";
 import type { Clock } from "../../../shared/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";

@@ -2,7 +2,6 @@
  * Pulls each image once for all waiting tasks. As in Swarm, a tag is pulled every time, since it
  * may have moved. A failed pull is ignored if the image is present.
  */
-
 import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";

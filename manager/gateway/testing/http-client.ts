@@ -1,5 +1,4 @@
 /** An HTTP client for tests, over a real socket. */
-
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";

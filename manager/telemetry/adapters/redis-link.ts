@@ -2,7 +2,6 @@
  * The connection to Redis, with the writes that wait for it. An outage lasts from the first write
  * or probe that fails until Redis has taken a probe and all that waited.
  */
-
 import { once } from "node:events";
 import { Redis } from "ioredis";
 import { type Backoff, backoffMs } from "../../../shared/backoff.ts";

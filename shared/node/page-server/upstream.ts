@@ -1,5 +1,4 @@
 /** Calls the Docker API for the page. */
-
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Duplex } from "node:stream";
 import { CLIENT_HEADER } from "../../docker-api.ts";

@@ -2,7 +2,6 @@
  * Keeps a connection to one peer open, with a bounded queue. Each snapshot has its own connection,
  * so that messages don't wait.
  */
-
 import type { Message } from "raft-ts";
 import type { skep } from "../../../../proto/messages.ts";
 import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";

@@ -1,0 +1,180 @@
+/** Makes one pass over the data plane: the engine's networks, the host, tunnels, then containers. */
+import type { Clock } from "../../../shared/clock.ts";
+import { ClusterError } from "../../../shared/errors.ts";
+import type { TaskId } from "../../../shared/ids.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import { groupBy } from "../group-by.ts";
+import type { NetworkModel } from "../model.ts";
+import type { LeftOut } from "../parse-rows.ts";
+import type { Tunnels } from "../tunnel/tunnel-loop.ts";
+import type { NetCommands } from "./commands/commands-driver.ts";
+import { type LinkView, vxlanState } from "./commands/links.ts";
+import type { ContainerPlane, InForce } from "./container/container-plane-driver.ts";
+import type { HostFailures, HostPlane } from "./host/host-plane-driver.ts";
+import type { Ownership } from "./host/owner-driver.ts";
+import type { HostSurvey } from "./host/survey-driver.ts";
+import type { EngineOverlays } from "./overlay/engine-overlays-driver.ts";
+import { type OverlayPlan, planOverlay } from "./overlay/plan-overlay.ts";
+import type { Look } from "./reconcile-loop.ts";
+import { type Topology, topologyOf } from "./topology.ts";
+import type { Troubles } from "./troubles.ts";
+
+export interface PassOptions {
+  readonly model: NetworkModel;
+  readonly commands: NetCommands;
+  readonly survey: HostSurvey;
+  readonly overlays: EngineOverlays;
+  readonly host: HostPlane;
+  readonly tunnels: Tunnels;
+  readonly containers: ContainerPlane;
+  readonly troubles: Troubles;
+  /** Starts the election of the owner, and the monitors. The first pass with an overlay calls it. */
+  readonly begin: () => Pick<Ownership, "owned">;
+  /** A pass calls this when it has applied its plans. */
+  readonly onApplied: () => void;
+  /** Requests a pass that checks for foreign changes. */
+  readonly lookAgain: (withinMs: number) => void;
+  readonly clock: Clock;
+}
+
+const NOTHING: Topology = { networks: [], peers: [], members: [], services: [] };
+const OWNER_LOOK_MS = 100;
+const OWNER_LOOKS = 20;
+/** Nothing reports that the engine is back or that a failure is over, so the pass polls. */
+const AGAIN_MS = 1_000;
+/** A check at this period finds the changes that the monitors have missed. */
+const LOOK_EVERY_MS = 30_000;
+
+export class DataPlanePass {
+  readonly #options: PassOptions;
+  #owner: Pick<Ownership, "owned"> | undefined;
+  #inForce: InForce = { overlays: [], topology: NOTHING, placesOf: new Map() };
+  #refused: ReadonlyMap<string, LeftOut> = new Map();
+  #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
+
+  constructor(options: PassOptions) {
+    this.#options = options;
+  }
+
+  /** What the last pass applied. */
+  get inForce(): InForce {
+    return this.#inForce;
+  }
+
+  /** Says why the last pass left out a network with all its segments, if it did. */
+  refusalOf(networkId: string): LeftOut | undefined {
+    return this.#refused.get(networkId);
+  }
+
+  /** True if the last pass could not program the task's container. */
+  hasFailed(taskId: TaskId): boolean {
+    return this.#failedTasks.has(taskId);
+  }
+
+  /** Returns false if `hurry` interrupted the check for foreign changes. */
+  async run(look: Look, signal: AbortSignal, hurry: AbortSignal): Promise<boolean> {
+    const { model, survey, overlays, host, tunnels, containers, troubles } = this.#options;
+    const verify = look !== "no";
+    const given = topologyOf(model);
+    // Most changes are of members alone, and need no new facts.
+    if (verify || this.#firstNotInForce(given.networks)) survey.forgetFacts();
+    const { topology, facts, blocked, leftOut } = await survey.survey(given, signal);
+    const { underlay } = facts;
+    const canEncrypt = await tunnels.canBe(verify, signal);
+    const wanted = topology.networks
+      .filter(({ networkId, encrypted }) => !blocked.has(networkId) && (canEncrypt || !encrypted))
+      .flatMap((network) => planOverlay(network, topology, underlay) ?? []);
+    // A machine that never had an overlay is left alone.
+    if (wanted.length === 0 && this.#owner === undefined) return true;
+    this.#owner ??= this.#options.begin();
+
+    if (verify) overlays.forget();
+    const hasNew = this.#firstNotInForce(wanted) !== undefined;
+    const refused = await overlays.ensure(wanted, { facts, hasNew }, signal);
+    const isEngineAway = refused === "away";
+    this.#refused = isEngineAway ? blocked : new Map([...blocked, ...refused]);
+
+    const { owned } = this.#owner;
+    const hasRoom = !owned || (await tunnels.makeRoom(topology, verify, signal));
+    const plans = wanted.filter(
+      ({ networkId, encrypted }) => !this.#refused.has(networkId) && (hasRoom || !encrypted),
+    );
+    let failures: HostFailures = { overlays: [], services: [] };
+    let isWhole = true;
+    if (owned) {
+      if (look === "rules") host.forgetTables();
+      if (verify) isWhole = await this.#verifyHost(plans, topology, signal, hurry);
+      failures = await host.apply(plans, topology, signal);
+    } else {
+      await this.#awaitOwner(plans, signal);
+    }
+    await tunnels.apply({ topology, underlay, owned, verify }, signal);
+
+    const failed = new Set(failures.overlays.map(({ id }) => id));
+    const placesOf = groupBy(topology.members, ({ taskId }) => taskId);
+    this.#inForce = { overlays: plans.filter(({ id }) => !failed.has(id)), topology, placesOf };
+    this.#failedTasks = await containers.apply(this.#inForce, signal);
+
+    const transient = [...failures.overlays, ...failures.services, ...this.#failedTasks.values()];
+    this.#options.onApplied();
+    troubles.set([...leftOut, ...host.leftOut], [...this.#refused.values(), ...transient]);
+    if (!isEngineAway) await this.#removeUnwanted(plans, topology, verify, signal);
+    this.#options.lookAgain(!isEngineAway && transient.length === 0 ? LOOK_EVERY_MS : AGAIN_MS);
+    return isWhole;
+  }
+
+  #firstNotInForce<Overlay extends { readonly id: string }>(
+    overlays: readonly Overlay[],
+  ): Overlay | undefined {
+    const ids = new Set(this.#inForce.overlays.map(({ id }) => id));
+    return overlays.find(({ id }) => !ids.has(id));
+  }
+
+  /** Returns false if a more urgent change interrupted the check. */
+  async #verifyHost(
+    plans: readonly OverlayPlan[],
+    topology: Topology,
+    signal: AbortSignal,
+    hurry: AbortSignal,
+  ): Promise<boolean> {
+    try {
+      await this.#options.host.verify(plans, topology, AbortSignal.any([signal, hurry]));
+      return true;
+    } catch (error) {
+      if (signal.aborted || !hurry.aborted) throw error;
+      return false;
+    }
+  }
+
+  /** Waits until the agent that owns the network host has created the overlays' devices. */
+  async #awaitOwner(plans: readonly OverlayPlan[], signal: AbortSignal): Promise<void> {
+    const { commands, clock } = this.#options;
+    let lacking = this.#firstNotInForce(plans);
+    for (let look = 0; lacking && look < OWNER_LOOKS && this.#owner?.owned !== true; look++) {
+      if (look > 0) await sleep(clock, OWNER_LOOK_MS);
+      const links = await commands.list<LinkView>("ip", ["-d", "link", "show"], signal);
+      lacking = plans.find((plan) => vxlanState(plan, links) === "absent");
+    }
+    if (lacking === undefined) return;
+    const message = `network ${lacking.name}: its owner has not created it yet`;
+    throw new ClusterError("UNAVAILABLE", message);
+  }
+
+  /** Removes the overlays that the topology lacks, each after its last container. */
+  async #removeUnwanted(
+    plans: readonly OverlayPlan[],
+    topology: Topology,
+    verify: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { overlays, host, lookAgain } = this.#options;
+    const wantedIds = new Set(topology.networks.map(({ id }) => id));
+    if (this.#owner?.owned !== true || !(verify || overlays.hasOthersThan(wantedIds))) return;
+    await host.removeDevices(plans, signal);
+    // A network that the engine refused may have waited for the subnet of a removed one.
+    const onRemoved = (): void => {
+      if (this.#refused.size > 0) lookAgain(0);
+    };
+    await overlays.removeOthersThan(wantedIds, onRemoved, signal);
+  }
+}
