@@ -117,3 +117,12 @@ test("the root digest is the SHA-256 of the PEM text", () => {
   const sum = execFileSync("sha256sum", ["digest.crt"], { cwd: dir, encoding: "utf8" });
   expect(Buffer.from(rootDigest(root.certPem)).toString("hex")).toBe(sum.slice(0, 64));
 });
+
+test("TLS works in a process that has read a certificate first", () => {
+  const script = `
+    const { readCertificate } = await import(${JSON.stringify(new URL("pki.ts", import.meta.url))});
+    readCertificate(${JSON.stringify(root.certPem)});
+    console.log(typeof (await import("node:tls")).createSecureContext);`;
+  const args = ["--import", "tsx", "--input-type=module", "--eval", script];
+  expect(execFileSync(process.execPath, args, { encoding: "utf8" })).toBe("function\n");
+});

@@ -6,6 +6,8 @@ import {
   type KeyObject,
   X509Certificate,
 } from "node:crypto";
+// In Node 20, `toLegacyObject` breaks node:tls for the whole process unless that is loaded first.
+import "node:tls";
 import { type Caller, callerFromSubject, certificateNames, ROLE_UNITS } from "../caller.ts";
 import type { Instant } from "../clock.ts";
 import { refuse } from "../document.ts";
