@@ -6,12 +6,12 @@ const DEFAULT_SUBNET_SIZE = 24;
 const MAX_SUBNET_SIZE = 29;
 
 export interface PoolProblem {
-  /** Index of the pool; undefined: the size itself is wrong. */
+  /** The index of the wrong pool. It is absent if the size itself is wrong. */
   readonly at?: number;
   readonly expected: string;
 }
 
-/** @param size in bits; 0: the default */
+/** @param size the prefix length of each network, or 0 for the default */
 export function findPoolProblem(pools: readonly string[], size: number): PoolProblem | undefined {
   const bits = size === 0 ? DEFAULT_SUBNET_SIZE : size;
   if (bits > MAX_SUBNET_SIZE) return { expected: `at most ${MAX_SUBNET_SIZE}` };

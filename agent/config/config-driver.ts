@@ -11,7 +11,7 @@ type TextKey = {
   [K in keyof SkepdConfig]: SkepdConfig[K] extends string ? K : never;
 }[keyof SkepdConfig];
 
-/** Undefined: there is no such file. */
+/** Returns undefined if there is no such file. */
 export function readConfigFile(path: string): Uint8Array | undefined {
   try {
     return readFileSync(path);

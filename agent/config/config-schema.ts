@@ -18,14 +18,14 @@ export interface SkepdConfig {
   readonly uiTlsCert: string;
   readonly uiTlsKey: string;
   readonly redis: string;
-  /** Milliseconds. */
+  /** The period is in milliseconds. */
   readonly usageInterval: number;
-  /** Bytes. */
+  /** The size is in bytes. */
   readonly historySize: number;
   readonly raftPort: string;
   readonly registryPort: string;
   readonly wireguardPort: string;
-  /** Milliseconds. */
+  /** The period is in milliseconds. */
   readonly wireguardKeyPeriod: number;
   readonly labels: readonly string[];
   readonly genericResources: readonly string[];
@@ -62,18 +62,18 @@ export type TextForm =
   | "redis";
 
 export interface OptionSchema {
-  /** Without dashes. The environment variable is SKEPD_NAME_IN_CAPITALS. */
+  /** The name has no leading dashes. The environment variable is SKEPD_NAME_IN_CAPITALS. */
   readonly name: string;
   readonly short?: string;
   /** Key of the configuration file; plural for repeated flags, as in dockerd. */
   readonly key: string;
   /** A duration is written like 1m30s and kept in milliseconds, a size like 64m and kept in bytes. */
   readonly kind: "string" | "strings" | "boolean" | "duration" | "size";
-  /** "text" by default. */
+  /** The default is "text". */
   readonly form?: TextForm;
   readonly placeholder?: string;
   readonly default: OptionValue;
-  /** 1 by default. */
+  /** The default is 1. */
   readonly mostHours?: number;
   readonly choices?: readonly string[];
   readonly help: string;

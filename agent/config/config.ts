@@ -28,7 +28,7 @@ export type ConfigResult =
 export interface ConfigSources {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Undefined: there is no such file. */
+  /** Returns undefined if there is no such file. */
   readonly readFile: (path: string) => Uint8Array | string | undefined;
   readonly version: string;
 }
@@ -43,7 +43,7 @@ interface Source {
 }
 
 const PREFIX = "SKEPD_";
-/** dockerd's, for an address without a port. */
+/** An address without a port gets dockerd's. */
 const API_PORTS = { plain: 2375, tls: 2376 };
 
 export function environmentName(option: OptionSchema): string {

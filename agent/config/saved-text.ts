@@ -1,7 +1,7 @@
 /** Decodes a text file as editors and shells save it. */
 
 export interface SavedText {
-  /** Without a byte order mark. */
+  /** The text has no byte order mark. */
   readonly text: string;
   /** True if the bytes are no Unicode, so that letters beyond ASCII may be wrong. */
   readonly isGuessed: boolean;

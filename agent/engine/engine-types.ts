@@ -38,7 +38,7 @@ export interface EngineEvent {
   readonly Type?: string;
   readonly Action?: string;
   readonly status?: string;
-  /** Podman's. */
+  /** Only Podman sends this. */
   readonly HealthStatus?: string;
   readonly Actor?: {
     readonly ID?: string;
@@ -71,7 +71,7 @@ export interface EngineInfo {
 
 /** A plugin that the engine manages: `docker plugin ls`. */
 export interface EnginePlugin {
-  /** With its tag. */
+  /** The name includes its tag. */
   readonly Name: string;
   readonly Enabled?: boolean;
   /** The types are like `docker.volumedriver/1.0`. */
@@ -85,9 +85,9 @@ export interface EngineNetwork {
 }
 
 export interface EnginePullLine {
-  /** Of a layer. */
+  /** This is the id of a layer. */
   readonly id?: string;
-  /** In bytes. */
+  /** Both numbers count bytes. */
   readonly progressDetail?: { readonly current?: number; readonly total?: number };
   readonly status?: string;
   readonly error?: string;

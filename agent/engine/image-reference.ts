@@ -34,7 +34,7 @@ export function localName(image: string): string {
   return tag === null && !isImageId(image) ? `${name}:latest` : image;
 }
 
-/** For the engine's routes, which accept slashes. */
+/** Encodes a name for the engine's routes, which accept slashes. */
 export function encodeImageName(name: string): string {
   return name.split("/").map(encodeURIComponent).join("/");
 }

@@ -7,7 +7,7 @@ import type { Upstream } from "./upstream-driver.ts";
 /** See RFC 9110, 7.6.1. */
 const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "connection",
-  // Node has already answered it.
+  // Node has already answered this header.
   "expect",
   "keep-alive",
   "proxy-connection",

@@ -6,7 +6,7 @@ import { ClusterError, messageOf } from "../../shared/errors.ts";
 
 export const HTTP_LIMITS: ServerOptions = {
   headersTimeout: 30_000,
-  // For build contexts and `load`.
+  // A build context or the body of `load` may take any time.
   requestTimeout: 0,
   // A short timeout would close connections just as clients reuse them.
   keepAliveTimeout: 600_000,

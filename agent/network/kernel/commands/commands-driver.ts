@@ -17,7 +17,7 @@ export interface CommandOutcome {
 }
 
 export interface NetCommandsOptions {
-  /** Tells our changes from others'. */
+  /** Gets each command's pid, so that the caller can tell its changes from others'. */
   readonly onStart?: (pid: number) => void;
   /** Replaces `nft` in PATH. */
   readonly nft?: string;
@@ -38,7 +38,7 @@ export class NetCommands {
     await this.must("nft", ["-f", "-"], signal, script);
   }
 
-  /** Empty: no such chain. */
+  /** Returns nothing if there is no such chain. */
   async rulesOf(table: CommandText, chain: string, signal: AbortSignal): Promise<string> {
     const { stdout } = await this.run("nft", ["list", "chain", ...table.split(" "), chain], signal);
     return stdout;
@@ -121,7 +121,7 @@ export class NetCommands {
     await new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
   }
 
-  /** Exit status 127: not installed, as with `nsenter`. */
+  /** The exit status is 127 if the program is not installed, as with `nsenter`. */
   run(
     command: string,
     args: readonly string[],

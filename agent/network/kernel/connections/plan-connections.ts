@@ -52,7 +52,7 @@ export function markStale(ours: (family: Family) => CommandText): readonly Comma
   });
 }
 
-/** Of the chain with the rules of `markStale`. */
+/** The chain with the rules of `markStale` has this priority. */
 export const STALE_PRIORITY: CommandText = cmd`-150`;
 
 function forFlows(
@@ -70,7 +70,7 @@ function forFlows(
 function renewal(hook: CommandText): Readonly<Record<string, NftChain>> {
   const zone = cmd`ct original zone set ${SECOND_ZONE}`;
   return {
-    // Before all other zones, since the first one counts.
+    // This chain runs before all other zones are set, since the first one counts.
     [`zone_${hook}`]: baseChain(
       cmd`filter hook ${hook} priority -310`,
       forFlows((flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ${zone}`),
@@ -94,7 +94,7 @@ const AGAIN = eachFamily(({ type, suffix }) => {
   return cmd`again_${suffix} { type ${key}; ${limits}; }`;
 });
 
-/** May run any number of times. */
+/** The script may run any number of times. */
 function scriptOf(
   sets: readonly CommandText[],
   chains: ReadonlyMap<CommandText, NftChain>,
@@ -157,7 +157,7 @@ export const HOST_CONNECTIONS: CommandText = scriptOf(
       cmd`iifname "skb*" ${LAST}`,
       cmd`tcp dport @published ${LAST}`,
     ]),
-    // Before a firewall, which may answer with a reset too.
+    // This chain runs before a firewall, which may answer with a reset too.
     invalid_here: baseChain(cmd`filter hook input priority -10`, [
       cmd`${INVALID} iifname "skb*" drop`,
       cmd`${INVALID} tcp dport @published drop`,

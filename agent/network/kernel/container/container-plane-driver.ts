@@ -30,7 +30,7 @@ interface Container {
   readonly commands: NetCommands;
   readonly tasks: Set<TaskId>;
   plan: VirtualPlan;
-  /** Null: unknown. */
+  /** The table is null while its state is unknown. */
   table: NftTable | null;
   /** `words`: what LOOK prints for the plan `key`. Undefined: unknown. */
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
@@ -63,11 +63,11 @@ const LET_GO = [
 const ASKING = `echo 1 > ${ROUTE_LOOPBACK}; nft -f - && { ${LET_GO}; }`;
 const CLEAR = `echo 0 > ${ROUTE_LOOPBACK}; nft -f -`;
 
-/** Concurrent changes; each is a short process. */
+/** This many changes run at once. Each is a short process. */
 const WIDTH = 4;
 
 export class ContainerPlane {
-  /** By the namespace's inode. */
+  /** The key is the inode of the container's namespace. */
   readonly #containers = new Map<number, Container>();
   /** Tasks whose health check connects to their service's virtual address. */
   readonly #selfChecking = new Set<string>();
@@ -223,7 +223,7 @@ export class ContainerPlane {
   }
 
   async #clear({ commands, table, namespace }: Container, signal: AbortSignal): Promise<void> {
-    // Null: never written to, and maybe the host's namespace.
+    // A null table was never written, and the namespace may be the host's.
     const script = cmd`${removeTable(TABLE)}${removeTable(CONNECTIONS_TABLE)}`;
     if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, script);
     this.#containers.delete(namespace);
@@ -247,7 +247,7 @@ export class ContainerPlane {
     const places = [...tasks].flatMap((taskId) => placesOf.get(taskId) ?? []);
     const networkIds = new Set(places.map(({ networkId }) => networkId));
     const overlayIds = new Set(places.map(({ overlayId }) => overlayId));
-    // On no cluster network: this may be the host's namespace.
+    // A container on no cluster network may be in the host's namespace.
     if (networkIds.size === 0) return;
     const routes = planRoutes(overlays, overlayIds);
     const key = JSON.stringify([routes, places.map(({ id, addresses }) => [id, addresses])]);

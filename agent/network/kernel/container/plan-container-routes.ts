@@ -42,7 +42,7 @@ export interface ContainerDevice {
   readonly mtu: number;
 }
 
-/** Undefined: no such device. */
+/** Returns undefined if there is no such device. */
 export function routeWords(
   { to, via, subnets, mtu }: ContainerRoute,
   devices: readonly ContainerDevice[],

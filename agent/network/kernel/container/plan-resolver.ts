@@ -13,7 +13,7 @@ export const ENGINE_RESOLVER: CommandText = cmd`127.0.0.11`;
 
 export const ASK: CommandText = cmd`ask`;
 
-/** Empty without IPv4, since the engine's address is IPv4. */
+/** The result is empty without IPv4, since the engine's address is IPv4. */
 export function resolverOf(
   overlays: readonly OverlayPlan[],
   overlayIds: ReadonlySet<string>,
@@ -44,7 +44,7 @@ export function resolverChains(
     ),
   );
   return named({
-    // Before the engine's rules, at -100.
+    // This chain runs before the engine's rules, which are at -100.
     [ASK]: baseChain(cmd`nat hook output priority -110`, rules),
     ask_as_itself: baseChain(cmd`nat hook postrouting priority 90`, [
       cmd`ip daddr ${server} ct status dnat masquerade`,

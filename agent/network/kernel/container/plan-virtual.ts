@@ -80,7 +80,7 @@ export function readySets(ready: readonly TopologyMember[]): ReadonlyMap<Command
 interface VirtualIp {
   readonly addr: IpAddress;
   readonly chain: CommandText;
-  /** Empty: no backend. */
+  /** There are no rules if the service has no backend. */
   readonly rules: readonly CommandText[];
   /** Ends conntrack's memory of datagrams' destinations when backends change. */
   readonly zone: number;
@@ -171,7 +171,7 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
     cmd`filter hook output priority ${STALE_PRIORITY}`,
     markStale((family) => cmd`${WORDS[family].nft} daddr @all_${WORDS[family].suffix}`),
   ),
-  // Before the engine's, at -100.
+  // This chain runs before the engine's, which is at -100.
   balance: baseChain(
     cmd`nat hook output priority -110`,
     eachFamily(({ nft, suffix }) => cmd`${nft} daddr vmap @virtual_${suffix}`),

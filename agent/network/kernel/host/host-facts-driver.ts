@@ -11,7 +11,7 @@ export interface HostFacts {
   readonly underlay: Underlay;
   readonly routes: readonly RouteView[];
   readonly ways: HostRoutes;
-  /** Without overlays' addresses. */
+  /** The overlays' addresses are left out. */
   readonly addresses: ReadonlySet<IpAddress>;
   /** Nodes of a one-machine cluster have loopback addresses. */
   readonly onLoopback: boolean;

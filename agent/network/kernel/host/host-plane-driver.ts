@@ -65,7 +65,7 @@ export class HostPlane {
   readonly #guard: Guard;
   /** From the last call, in force or not. */
   #wanted: readonly OverlayPlan[] = [];
-  /** Entries in force. Absent: unknown. */
+  /** The entries in force, by overlay. An overlay is absent if its entries are unknown. */
   readonly #entries = new Map<string, SeenOverlayEntries>();
   /** Ports that `addPort` handled since the last full check. */
   readonly #hairpin = new Set<CommandText>();
@@ -88,7 +88,7 @@ export class HostPlane {
     signal: AbortSignal,
   ): Promise<HostFailures> {
     this.#wanted = overlays;
-    // Before the devices, so that strangers' frames never get in.
+    // The guard comes before the devices, so that strangers' frames never get in.
     await this.#guard.apply(overlays, topology, signal);
     const failed: HostFailures["overlays"][number][] = [];
     for (const overlay of overlays) {
@@ -296,7 +296,7 @@ export class HostPlane {
     await this.#filter.removeAll(signal);
     await this.names.removeAll(signal);
     await this.removeDevices([], signal);
-    // After the devices that it guards.
+    // The guard goes after the devices that it guards.
     await this.#guard.removeAll(signal);
     this.#entries.clear();
   }

@@ -37,7 +37,7 @@ export function advertisedDevices(routes: readonly RouteView[]): readonly string
   return [...new Set(heard.flatMap(({ dev }) => dev ?? []))];
 }
 
-/** Undefined: the overlay can be on this host. */
+/** Returns undefined if the overlay can be on this host. */
 export function blockedBy(
   { subnets }: Pick<Overlay, "subnets">,
   ways: HostRoutes,

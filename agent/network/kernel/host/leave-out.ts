@@ -30,7 +30,7 @@ export function leaveOut(
   const own = new Set<string>(
     topology.networks.flatMap(({ subnets }) => subnets.map(({ gateway }) => gateway)),
   );
-  // Happens while an address moves between nodes.
+  // This happens while an address moves between nodes.
   const withoutOurs = (peer: Peer): Peer => ({
     ...peer,
     gateways: peer.gateways.filter(({ addresses }) => !addresses.some((one) => own.has(one))),

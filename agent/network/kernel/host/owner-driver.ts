@@ -15,7 +15,7 @@ import { SHARED_FOLDER } from "../../shared-file-driver.ts";
 const AGAIN_MS = 2000;
 /** Longer than a waiting agent needs to get the lock. */
 const SOON_MS = 200;
-/** Exit status: the locked file was removed. */
+/** The helper exits with this status if the locked file was removed. */
 const FILE_GONE = 3;
 const STOP_GRACE_MS = 5_000;
 
@@ -24,7 +24,7 @@ type ExitCode = number | null;
 
 export interface OwnershipOptions {
   readonly networkHost: string;
-  /** Set to own only a part of the host. */
+  /** With a name, the agent owns only a part of the host. */
   readonly name?: string;
   readonly folder?: string;
   readonly clock: Clock;

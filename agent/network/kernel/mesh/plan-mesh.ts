@@ -94,12 +94,12 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
 /** Published ports that have a ready task and share a chain. */
 interface OpenPorts {
   readonly ports: PortGroup;
-  /** Empty: all addresses of the host. */
+  /** If this is empty, the ports answer on all addresses of the host. */
   readonly at: IpAddress | "";
   /** Such as `tcp_80`, or `tcp_80_etc` for several. */
   readonly name: CommandText;
   readonly rules: readonly CommandText[];
-  /** Give each backend of datagrams a conntrack zone. */
+  /** These rules give each backend of datagrams a conntrack zone. */
   readonly zones: readonly CommandText[];
 }
 
@@ -111,7 +111,7 @@ function openPorts(
   const backends = groupBy(ready, ({ serviceId }) => serviceId);
   return topology.services.flatMap((service) => {
     const at = addressOf(service);
-    // Not an address: publish nowhere rather than everywhere.
+    // A label that is no address publishes nowhere rather than everywhere.
     if (at === undefined) return [];
     const members = backends.get(service.id) ?? [];
     const isFree = ({ key }: MeshPort): boolean => !taken.has(key);
@@ -276,7 +276,7 @@ function hostChains(
   );
   const sources = [...(ingress ? leaving(ingress) : []), ...overlays.flatMap(egress)];
   return named({
-    // Before the engine's, at -100.
+    // This chain runs before the engine's, which is at -100.
     asked: baseChain(cmd`nat hook prerouting priority -110`, lookups),
     asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
     early: baseChain(cmd`filter hook prerouting priority -300`, [zone, ...lockOut, inRanges]),
@@ -289,7 +289,7 @@ function hostChains(
     outsiders: { rules: [cmd`ct status dnat accept`, cmd`drop`] },
     here: baseChain(cmd`filter hook input priority 0`, strangers),
     forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
-    // Before the engine's masquerading, at 100.
+    // This chain runs before the engine's masquerading, which is at 100.
     leaving: baseChain(cmd`nat hook postrouting priority 90`, sources),
   });
 }
@@ -311,7 +311,7 @@ function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
           cmd`oifname "${bridge}" iifname != ${own} drop`,
         ];
       }
-      // Isolates overlays, whatever the engine does for IPv6.
+      // This rule isolates overlays, whatever the engine does for IPv6.
       return cmd`iifname "${bridge}" oifname "skb*" oifname != ${own} ${forwarded} ct state new drop`;
     }),
   ];
@@ -330,13 +330,13 @@ function bridgesOf(bridges: readonly CommandText[]): CommandText {
   return quoted.length === 1 ? joined(quoted, ", ") : cmd`{ ${joined(quoted, ", ")} }`;
 }
 
-/** Empty: all of the host's. */
+/** Returns "" for all addresses of the host. */
 function addressOf({ labels }: TopologyService): IpAddress | "" | undefined {
   const text = labels[ADDRESS_LABEL.name] ?? "";
   return text === "" || parseIp(text)?.bits === 0n ? "" : parseIpAddress(text);
 }
 
-/** Undefined: round-robin. */
+/** Returns undefined for round robin. */
 function stickTo(port: PublishedPort, sticky: boolean, family: Family): CommandText | undefined {
   const client = cmd`${WORDS[family].nft} saddr`;
   if (sticky) return client;

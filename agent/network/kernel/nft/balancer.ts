@@ -75,7 +75,7 @@ export interface Balanced {
   readonly picks: readonly CommandText[];
 }
 
-/** By the map's name. */
+/** Holds the slots of each map, by the map's name. */
 export type BalancerSlots = ReadonlyMap<CommandText, readonly CommandText[]>;
 
 const KEY = cmd`numgen inc mod 65536`;

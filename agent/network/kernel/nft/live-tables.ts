@@ -5,7 +5,7 @@ import { diffTable, emptyTable, type NftTable, removeTable, renderTable } from "
 
 export class LiveNftTables {
   readonly commands: Pick<NetCommands, "nft" | "rulesOf">;
-  /** Undefined: unknown. */
+  /** This is undefined while the kernel's tables are unknown. */
   #written: readonly NftTable[] | undefined;
 
   constructor(commands: LiveNftTables["commands"]) {

@@ -20,7 +20,7 @@ export interface NftSet {
 }
 
 export interface NftChain {
-  /** Absent: other chains jump here. */
+  /** A chain without a hook is reached by jumps from other chains. */
   readonly hook?: CommandText;
   readonly rules: readonly CommandText[];
 }
@@ -62,7 +62,7 @@ export function emptyTable(name: CommandText): NftTable {
 /** Replaces any table of that name. */
 export function renderTable(table: NftTable): CommandText {
   const { name } = table;
-  // Added first, so that there is one to delete.
+  // The table is added first, so that there is one to delete.
   const changes = diffTable(emptyTable(name), table);
   return cmd`${removeTable(name)}add table ${name}\n${changes}`;
 }
@@ -85,7 +85,7 @@ export function diffTable(before: NftTable, after: NftTable): CommandText {
   }
   for (const [key, chain] of after.chains) lines.push(...diffChain(name, key, before, chain));
   for (const [key, chain] of before.chains) {
-    // Flushed before the maps that it uses.
+    // A chain is flushed before the maps that it uses.
     if (!after.chains.has(key) && chain.rules.length > 0) {
       lines.push(cmd`flush chain ${name} ${key}`);
     }

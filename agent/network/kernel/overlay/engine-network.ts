@@ -138,7 +138,7 @@ export const LIBPOD_NETWORKS: NetworkApi = {
     ipv6_enabled: plan.subnets.some(({ subnet }) => isIpv6(subnet)),
     dns_enabled: false,
     subnets: plan.subnets,
-    // Not isolated from the network's other segments.
+    // A segment is not isolated from the network's other segments.
     options: { mtu: String(plan.mtu), ...(plan.ways.length === 0 && { isolate: "true" }) },
     labels: labelsOf(plan),
   }),

@@ -95,7 +95,7 @@ export class EngineNetworks {
     return found.map(DOCKER_NETWORKS.read).filter(({ overlayId }) => isOverlayId(overlayId));
   }
 
-  /** False: containers still use it. */
+  /** Returns false if containers still use the network. */
   async remove({ id, overlayId }: MadeNetwork, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#client.call("DELETE", `/networks/${encodeURIComponent(id)}`, {}, signal);

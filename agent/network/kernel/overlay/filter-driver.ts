@@ -30,7 +30,7 @@ const WAIT_FOR_LOCK = ["-w", "5"] as const;
 export class HostFilter {
   readonly #commands: NetCommands;
   readonly #logger: Logger;
-  /** In force. Absent: unknown. */
+  /** The scripts in force, by table. A table is absent if its state is unknown. */
   readonly #scripts = new Map<FilterTable, CommandText>();
 
   constructor(commands: NetCommands, logger: Logger) {

@@ -29,7 +29,7 @@ export function filterScript(bridges: readonly FilteredBridge[]): CommandText {
       [bridge, ...ways.map((way) => way.bridge)].map((to) => cmd`-i ${bridge} -o ${to} -j ACCEPT`),
     ),
   ];
-  // Repeats the engine's own rules, which may be gone.
+  // These rules repeat the engine's own, which may be gone.
   const egress = bridges
     .filter(({ internal }) => !internal)
     .flatMap(({ bridge }) => [
@@ -102,7 +102,7 @@ export function planJumps(rules: string): readonly (readonly string[])[] {
         : ["-I", "DOCKER-USER", String(end + 1), "-j", FILTER_CHAIN],
     );
   }
-  // In case somebody removes DOCKER-USER.
+  // This jump works even if somebody removes DOCKER-USER.
   if (!jump("FORWARD", FILTER_CHAIN)) {
     const user = own("FORWARD").indexOf("-A FORWARD -j DOCKER-USER");
     jumps.push(["-I", "FORWARD", String(user + 2), "-j", FILTER_CHAIN]);

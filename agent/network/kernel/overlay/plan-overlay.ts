@@ -32,7 +32,7 @@ export interface OverlayPlan extends Omit<Overlay, "subnets" | "options" | "data
   /** Peers derive it from the gateway address. */
   readonly mac: MacAddress;
   readonly subnets: readonly OverlaySubnet[];
-  /** Empty: the kernel chooses. */
+  /** If this is empty, the kernel chooses the source address. */
   readonly local: IpAddress | "";
   readonly entries: OverlayEntries;
   /** Other segments, which this host routes to. */
@@ -61,7 +61,7 @@ const VXLAN_BYTES = { v4: 50, v6: 70 };
 const SMALLEST_MTU = 1280;
 const MTU_OPTION = "com.docker.network.driver.mtu";
 
-/** Null: this node has no address yet. */
+/** Returns null while this node has no address on the overlay. */
 export function planOverlay(
   overlay: Overlay,
   topology: Topology,

@@ -14,7 +14,7 @@ export interface BridgePort {
   readonly bridge: string;
 }
 
-/** `look`: rare enough to check everything. */
+/** `look` stands for an event that is rare enough to check everything after it. */
 export type MonitorEvent = Removed | BridgePort | "look" | "nothing";
 
 const PORT = /^\d+: (veth[^\s@:]*)[@:].* master (skb\w+) /;
