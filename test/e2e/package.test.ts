@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { programsOf } from "../../cli/local/take-down.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { layOutBusybox } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
 import { StockMachine } from "../lib/hosts/stock-machine.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
+import { expectToRunCluster } from "../lib/installed-skep.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -34,22 +34,6 @@ const NEEDED = [
   "package/dist/licences.txt",
 ];
 
-/** Interrupts the command when it is up; returns its output. */
-function upAndDown(command: string, args: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe"] });
-    let text = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding("utf8").on("data", (chunk: string) => {
-        text += chunk;
-        if (text.includes("Ctrl-C") && !text.includes("Taking")) child.kill("SIGINT");
-      });
-    }
-    child.on("error", reject);
-    child.on("close", () => resolve(text));
-  });
-}
-
 async function here(command: string, ...args: readonly string[]): Promise<string> {
   const result = await runCommand(command, args, { timeoutMs: BUILD_TIMEOUT_MS });
   return outputOf("here", [command, ...args], result);
@@ -61,7 +45,7 @@ let built: Promise<unknown>;
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "skep-package-"));
-  // The tests' Debian has no git for the commit's date.
+  // The commit's date is unknown where the tests cannot see git's history.
   const build = ["-C", ROOT, "SOURCE_DATE_EPOCH=0", "npm", "run", "package", "--", folder];
   const child = spawn("env", build, { stdio: ["ignore", "pipe", "inherit"] });
   built = once(child, "exit");
@@ -95,16 +79,7 @@ describe("the npm package", { timeout: 300_000 }, () => {
     expect((await npx("skep", "--version")).stdout).toBe(`${SKEP_VERSION}\n`);
     expect((await npx("skepd", "--help")).stdout).toContain("Usage: skepd");
 
-    const cluster = join(folder, "cluster");
-    const local = [
-      ...["local", "up", "--engine", "none", "--managers", "1", "--workers", "1"],
-      ...["--subnet", String(20 + (process.pid % 100)), "--folder", cluster],
-    ];
-    const skep = join(place, "node_modules/.bin/skep");
-    const up = await upAndDown(skep, local);
-    expect(up).toContain("The cluster is up");
-    expect(up).toContain("Everything is down");
-    expect(programsOf(cluster)).toEqual([]);
+    await expectToRunCluster(join(place, "node_modules/.bin/skep"), join(folder, "cluster"));
   });
 });
 

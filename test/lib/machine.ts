@@ -31,6 +31,7 @@ export type ToolName =
   | "wg"
   | "tcpdump"
   | "openssl"
+  | "git"
   | "chromium";
 
 const tool = (command: string, debianPackage: string, why: string, needsRoot = false): Tool => ({
@@ -59,6 +60,7 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   wg: tool("wg", "wireguard-tools", "encrypted networks", true),
   tcpdump: tool("tcpdump", "tcpdump", "what passes between hosts", true),
   openssl: tool("openssl", "openssl", "a root certificate as an operator brings one"),
+  git: tool("git", "git", "npm's install from a git URL"),
   chromium: tool("chromium", "chromium", "the web page in a browser"),
 };
 
