@@ -31,7 +31,7 @@ export interface Claim {
 export interface Self {
   /** Empty: a container that the managers have not reported. */
   readonly taskId: TaskId | "";
-  /** See ../own-service.ts. */
+  /** See ../network/own-service.ts. */
   readonly checkedNames?: readonly string[];
 }
 
