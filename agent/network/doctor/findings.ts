@@ -145,8 +145,8 @@ function kernelFindings(
         addressProblem === "" &&
         warning(
           "address",
-          `no device has this node's address ${nodeAddr}: behind NAT, packets of overlays do not ` +
-            "come through",
+          `no device has this node's address ${nodeAddr}: behind NAT, unencrypted overlays ` +
+            "need forwarded ports",
         ),
     ]),
     ...networks.flatMap((one) => networkFindings(one, underlay?.mtu ?? Number.POSITIVE_INFINITY)),
