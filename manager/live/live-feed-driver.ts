@@ -11,8 +11,7 @@ import type { Logger } from "../../shared/logger.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
 import type { Consensus, RaftStatus } from "../raft/consensus.ts";
 import type { KeyChange } from "../raft/options.ts";
-import type { Origin } from "../store/entry-writer.ts";
-import type { Change, ChangeBatch, Store } from "../store/types.ts";
+import type { Change, ChangeBatch, Origin, Store } from "../store/types.ts";
 import { ChangeGroup } from "./change-group.ts";
 import type {
   FromLive,

@@ -8,12 +8,13 @@ import type { Meta, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { whyLater } from "./entry-form.ts";
 import { batchOf, raisedLevel } from "./entry-level.ts";
-import type { Origin, StoreAction, WrittenEntry } from "./entry-writer.ts";
 import type { Row } from "./schema.ts";
 import { decodeStoreObject, encodeStoreObject, tableNamed } from "./schema.ts";
 import type { State } from "./state.ts";
 import { applyDelta, taskDelta } from "./task-delta.ts";
-import type { Change, TableName, Tables } from "./types.ts";
+import type { Change, Origin, TableName, Tables } from "./types.ts";
+
+export type StoreAction = skep.v1.StoreAction.$Properties;
 
 export function encodeUpdate<T extends TableName>(
   table: T,
@@ -43,31 +44,6 @@ export function applyBatch(state: State, data: Uint8Array, index: number): Appli
   });
   state.level = Math.max(state.level, level);
   return applied;
-}
-
-/**
- * For an entry that this store wrote upon this very state. Reuses its objects, which lack only
- * their version.
- */
-export function applyWritten(
-  state: State,
-  { bytes, ends, tasks, origin }: WrittenEntry,
-  index: number,
-): AppliedEntry {
-  return allOrNothing(state, (changes) => {
-    let start = 0;
-    ends.forEach((end, at) => {
-      const after = tasks[at];
-      if (after === undefined) {
-        applyBytes(state, bytes.subarray(start, end), index, changes);
-      } else {
-        stamp(after, index);
-        changes.push(putRow(state, { table: "task", object: after }));
-      }
-      start = end;
-    });
-    return origin;
-  });
 }
 
 function allOrNothing(state: State, apply: (changes: Change[]) => Origin): AppliedEntry {

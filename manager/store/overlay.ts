@@ -5,11 +5,12 @@
  * INVARIANT: an object written here has a unique negative version, so that clients can't match it
  * and outdated copies are refused. It gets its real version when the entry is applied.
  */
+import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { encodeUpdate } from "./actions.ts";
-import type { EntryWriter } from "./entry-writer.ts";
+import type { EntryDraft } from "./entry-draft.ts";
 import { checkManagersKnow } from "./managers-level.ts";
 import { type FeaturesByTable, newFeature } from "./new-feature.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
@@ -46,7 +47,7 @@ export class OverlayTx implements WriteTx {
   readonly #nowMs: number;
   readonly #nextPendingVersion: () => number;
   readonly #layers: Readonly<Record<TableName, Layer>>;
-  readonly #entry: EntryWriter;
+  readonly #entry: EntryDraft;
   readonly #leader: () => NodeId | undefined;
   readonly #features: FeaturesByTable;
   #undo: Undo[] = [];
@@ -54,7 +55,7 @@ export class OverlayTx implements WriteTx {
 
   constructor(
     base: State,
-    entry: EntryWriter,
+    entry: EntryDraft,
     nowMs: number,
     nextPendingVersion: () => number,
     leader: () => NodeId | undefined,
@@ -156,7 +157,7 @@ export class OverlayTx implements WriteTx {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
     this.#admit(table, undefined, object);
-    const created = withMeta<T>(object, this.#meta(this.#nowMs));
+    const created = withMeta<T>(table, object, this.#meta(this.#nowMs));
     this.#entry.add({ create: encodeStoreObject(table, created) });
     this.#write(table, object.id, created, 1);
   }
@@ -168,14 +169,8 @@ export class OverlayTx implements WriteTx {
       throw new ClusterError("UNKNOWN", "update out of sequence");
     }
     this.#admit(table, before, object);
-    const meta = this.#meta(before.meta.createdMs);
-    // Other objects may differ from their decoded form.
-    const task =
-      table === "task" && before.meta.versionIndex >= 0
-        ? this.#entry.addTask(before as Task, object as Task, meta)
-        : undefined;
-    const after = task ?? withMeta<T>(object, meta);
-    if (task === undefined) this.#entry.add(encodeUpdate(table, before, after as Tables[T]));
+    const after = withMeta<T>(table, object, this.#meta(before.meta.createdMs));
+    this.#entry.add(encodeUpdate(table, before, after));
     this.#write(table, object.id, after, 0);
   }
 
@@ -199,7 +194,10 @@ export class OverlayTx implements WriteTx {
       this.#entry.add({ remove: { table, id } });
       return;
     }
-    const after = withMeta(object, { ...object.meta, versionIndex: this.#nextPendingVersion() });
+    const after = withMeta(table, object, {
+      ...object.meta,
+      versionIndex: this.#nextPendingVersion(),
+    });
     this.#entry.add({ update: encodeStoreObject(table, after) });
     this.#write(table, id, after, 0);
   }
@@ -223,8 +221,11 @@ export class OverlayTx implements WriteTx {
   }
 }
 
-function withMeta<T extends TableName>(object: Tables[T], meta: Meta): Tables[T] {
-  return Object.freeze({ ...object, meta }) as unknown as Tables[T];
+/** Most writes are a task's. `copyTask` gives all tasks one shape in V8, which a spread does not. */
+function withMeta<T extends TableName>(table: T, object: Tables[T], meta: Meta): Tables[T] {
+  const copy = table === "task" ? copyTask(object as Task) : { ...object, meta };
+  copy.meta = meta;
+  return Object.freeze(copy) as unknown as Tables[T];
 }
 
 function indexed(table: TableName, objects: Iterable<AnyObject | null>): TableIndexes {

@@ -3,7 +3,6 @@ import { skep } from "../../proto/messages.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { LogIndex, NodeId, ServiceId, TaskId, Term } from "../../shared/ids.ts";
 import { SERVICE_LABELS } from "../features.ts";
-import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { RaftStore } from "./store.ts";
 import { storeForTest } from "./testing.ts";
@@ -160,32 +159,6 @@ test("skips and reports an unreadable entry, then applies the next one", () => {
   expect(unreadable.map((line) => line.slice(0, 4))).toEqual(["2/7:", "3/7:", "4/7:", "5/7:"]);
 });
 
-test("the leader reuses the task it wrote, unless another entry came first", async () => {
-  const apply = (entry: "own" | "foreign first"): Promise<boolean> => {
-    const store = new RaftStore({
-      labels: SERVICE_LABELS,
-      clock: { now: () => 0, after: () => ({ cancel() {} }) },
-    });
-    let index = 0;
-    const foreign = removalOf("t9");
-    const commit = (data: Uint8Array): number => {
-      store.apply([{ index: ++index as LogIndex, term: 1 as Term, data }]);
-      return index;
-    };
-    const consensus = new LoopbackConsensus(store);
-    index = consensus.status().applied;
-    consensus.propose = async (data) => {
-      if (entry === "foreign first") commit(foreign);
-      // A copy, as from another thread.
-      return commit(Uint8Array.from(data)) as LogIndex;
-    };
-    store.attach(consensus);
-    return taken(store);
-  };
-  await expect(apply("own")).resolves.toBe(true);
-  await expect(apply("foreign first")).resolves.toBe(false);
-});
-
 test("a watcher receives every change after its snapshot once, in order", async () => {
   const { store } = storeForTest();
   await store.update((tx) => tx.create("service", service("a", "one")));
@@ -230,25 +203,6 @@ test("a snapshot is unaffected by later writes and restores an equal store", asy
   expect(second.store.view((tx) => [...tx.all("task")].map((t) => t.id))).toEqual(ids);
   expect(bytes(second.store.image().chunks())).toEqual(bytes(image.chunks()));
 });
-
-function removalOf(id: string): Uint8Array {
-  return skep.v1.StoreBatch.encode({ actions: [{ remove: { table: "task", id } }] }).finish();
-}
-
-/** Whether the store reuses the closure's object after the commit. */
-async function taken(store: RaftStore): Promise<boolean> {
-  await store.update((tx) => tx.create("task", task("t1")));
-  const inClosure = await store.update((tx) => {
-    const stored = tx.get("task", "t1" as TaskId);
-    if (stored === undefined) throw new Error("lost");
-    tx.update("task", { ...stored, nodeId: "n1" as NodeId });
-    return tx.get("task", "t1" as TaskId);
-  });
-  const now = store.view((tx) => tx.get("task", "t1" as TaskId));
-  expect(now).toMatchObject({ nodeId: "n1" });
-  expect(now?.meta.versionIndex).toBe(store.view((tx) => tx.index));
-  return now === inClosure;
-}
 
 async function created(store: ReturnType<typeof storeForTest>["store"], object: Service) {
   await store.update((tx) => tx.create("service", object));

@@ -5,15 +5,23 @@ import type { Label } from "../../shared/domain/service-labels.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { LogIndex, NodeId } from "../../shared/ids.ts";
 import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raft/consensus.ts";
-import { type AppliedEntry, applyBatch, applyWritten } from "./actions.ts";
+import { type AppliedEntry, applyBatch } from "./actions.ts";
+import { EntryDraft } from "./entry-draft.ts";
 import { whyLater } from "./entry-form.ts";
 import { raisingEntry } from "./entry-level.ts";
-import { EntryWriter, type Origin, type WrittenEntry } from "./entry-writer.ts";
 import { imageChunks, readImage } from "./image.ts";
 import { type FeaturesByTable, featuresByTable } from "./new-feature.ts";
 import { OverlayTx, WriteTooLarge } from "./overlay.ts";
 import { State } from "./state.ts";
-import type { ChangeBatch, FrozenTx, ReadTx, Store, Subscription, WriteTx } from "./types.ts";
+import type {
+  ChangeBatch,
+  FrozenTx,
+  Origin,
+  ReadTx,
+  Store,
+  Subscription,
+  WriteTx,
+} from "./types.ts";
 
 /** The last closure in a batch may exceed these. */
 const BATCH_BYTES = 1 << 20;
@@ -53,8 +61,6 @@ export class RaftStore implements Store, StateMachine {
   #pendingVersion = 0;
   /** Of this manager; it never changes. */
   #raftId = 0;
-  /** The last proposal, until its outcome is known. */
-  #proposed: WrittenEntry | undefined;
 
   constructor(options: StoreOptions) {
     this.#clock = options.clock;
@@ -116,15 +122,8 @@ export class RaftStore implements Store, StateMachine {
    */
   #applyOne(entry: CommittedEntry): AppliedEntry | undefined {
     const { index, data } = entry;
-    // After any other entry, the proposal's objects are outdated.
-    const proposed = this.#proposed;
-    this.#proposed = undefined;
     try {
-      // Equal bytes on an equal state have the same effect.
-      const own = proposed !== undefined && sameBytes(proposed.bytes, data);
-      return own
-        ? applyWritten(this.#state, proposed, index)
-        : applyBatch(this.#state, data, index);
+      return applyBatch(this.#state, data, index);
     } catch (error) {
       const later = whyLater(data);
       if (later !== undefined) {
@@ -148,7 +147,6 @@ export class RaftStore implements Store, StateMachine {
     const state = await readImage(chunks);
     state.index = index;
     this.#state = state;
-    this.#proposed = undefined;
     this.#tell({ index, term: 0, origin: UNKNOWN, changes: [], reset: true });
   }
 
@@ -180,7 +178,7 @@ export class RaftStore implements Store, StateMachine {
       for (const job of queue.slice(from)) job.reject(notLeader());
       return queue.length;
     }
-    const entry = new EntryWriter();
+    const entry = new EntryDraft();
     const nextVersion = (): number => --this.#pendingVersion;
     const leader = (): NodeId | undefined => consensus.status().leader?.nodeId;
     const now = this.#clock.now();
@@ -204,7 +202,7 @@ export class RaftStore implements Store, StateMachine {
 
   async #propose(
     consensus: Consensus,
-    entry: EntryWriter,
+    entry: EntryDraft,
     level: number,
     done: readonly { readonly job: Job; readonly result: unknown }[],
   ): Promise<void> {
@@ -212,14 +210,12 @@ export class RaftStore implements Store, StateMachine {
       if (entry.actions > 0) {
         const start = this.#clock.now();
         this.#raftId ||= consensus.status().raftId;
-        const written = entry.finish({ writtenMs: start, raftId: this.#raftId });
-        this.#proposed = written;
+        const bytes = entry.finish({ writtenMs: start, raftId: this.#raftId });
         const raises = level > this.#state.level;
-        await consensus.propose(raises ? raisingEntry(level, written.bytes) : written.bytes);
+        await consensus.propose(raises ? raisingEntry(level, bytes) : bytes);
         this.#onCommit?.(this.#clock.now() - start);
       }
     } catch (error) {
-      this.#proposed = undefined;
       for (const { job } of done) job.reject(error);
       return;
     }
@@ -227,12 +223,8 @@ export class RaftStore implements Store, StateMachine {
   }
 }
 
-function isFull(entry: EntryWriter): boolean {
+function isFull(entry: EntryDraft): boolean {
   return entry.bytes >= BATCH_BYTES || entry.actions >= BATCH_ACTIONS;
-}
-
-function sameBytes(one: Uint8Array, other: Uint8Array): boolean {
-  return one === other || (one.length === other.length && Buffer.compare(one, other) === 0);
 }
 
 function notLeader(): ClusterError {

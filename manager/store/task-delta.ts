@@ -38,7 +38,7 @@ export function taskDelta(before: Task, after: Task): skep.v1.TaskDelta.$Propert
 }
 
 /** By identity, because a spread keeps unchanged fields. */
-export function sameButForHotFields(before: Task, after: Task): boolean {
+function sameButForHotFields(before: Task, after: Task): boolean {
   return (
     before.serviceId === after.serviceId &&
     before.serviceName === after.serviceName &&
@@ -54,7 +54,7 @@ export function sameButForHotFields(before: Task, after: Task): boolean {
   );
 }
 
-export function sameGeneric(before: Task, after: Task): boolean {
+function sameGeneric(before: Task, after: Task): boolean {
   const [one, other] = [before.assignedGeneric, after.assignedGeneric];
   return one === other || (one.length === 0 && other.length === 0);
 }

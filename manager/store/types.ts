@@ -2,6 +2,7 @@
  * The store's interface. A read sees one consistent version. A write sees all earlier writes of
  * this leader, and is durable once its promise resolves.
  */
+import type { Instant } from "../../shared/clock.ts";
 import type {
   Cluster,
   Config,
@@ -14,7 +15,6 @@ import type {
   Volume,
   VolumeHome,
 } from "../../shared/domain/objects.ts";
-import type { Origin } from "./entry-writer.ts";
 
 export interface Tables {
   readonly node: Node;
@@ -148,3 +148,11 @@ export interface Store {
  * applying it pauses each manager, for some 10 ms.
  */
 export const CHANGES_A_WRITE = 250;
+
+/** Says who wrote an entry, and when. Both are zero if the entry does not say. */
+export interface Origin {
+  /** The time on the leader's clock. */
+  readonly writtenMs: Instant;
+  /** The leader's id in Raft. */
+  readonly raftId: number;
+}
