@@ -41,7 +41,7 @@ export async function besiege(leader: BenchManager, forMs: number): Promise<stri
   const ms = (share: number): string => quantile(times, share).toFixed(0);
   return (
     `${siege.made} connections were made; ${times.length} writes in that time: ` +
-    `p50 ${ms(0.5)} ms, p99 ${ms(0.99)} ms (goal: below 1,000)`
+    `p50 ${ms(0.5)} ms, p99 ${ms(0.99)} ms`
   );
 }
 
