@@ -7,17 +7,17 @@ import type { WriteTx } from "../store/types.ts";
 
 export interface ActionContext {
   readonly now: Instant;
-  /** Who asks, for the service's history. */
+  /** The client that sent the request. The service's history records it. */
   readonly client: string;
   readonly features: readonly ManagerFeature[];
 }
 
-/** Gets the service as it is stored. It throws a ClusterError to refuse. */
+/** Runs an action on the stored service. It throws a ClusterError to refuse the action. */
 export type ServiceAct = (tx: WriteTx, service: Service, context: ActionContext) => void;
 /** Parses the arguments of an action on one service. */
 export type ServiceAction = (document: unknown) => ServiceAct;
 
-/** Returns warnings for the client. It throws a ClusterError to refuse. */
+/** Runs an action and returns warnings for the client. It throws a ClusterError to refuse. */
 export type ClusterAct = (tx: WriteTx, now: Instant) => readonly string[];
 /** Parses the arguments of an action that concerns no single service. */
 export type ClusterAction = (document: unknown) => ClusterAct;

@@ -1,16 +1,16 @@
-/** JSON helpers. Pure. */
+/** Formats times, bytes and addresses for the JSON of Docker's API. */
 import type { Instant } from "../../shared/clock.ts";
 import type { Meta } from "../../shared/domain/objects.ts";
 
 const NEVER = "0001-01-01T00:00:00Z";
 const DAY_MS = 86_400_000;
 
-/** Formatting a date is slow, and most times of a long list fall on few days. */
+/** Caches the last date: formatting is slow, and most times in a long list fall on few days. */
 let lastDay = { day: Number.NaN, text: "" };
 const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
 const FRACTIONS = Array.from({ length: 1_000 }, (_, ms) => fractionOf(ms * 1e6));
 
-/** As Go's RFC3339Nano. */
+/** Formats a time like Go's RFC3339Nano. A missing time becomes Go's zero time. */
 export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
   if (ms === undefined || ms <= 0) return NEVER;
   const day = Math.floor(ms / DAY_MS);
@@ -24,7 +24,7 @@ export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
   return `${lastDay.text}T${two(3_600_000)}:${two(60_000)}:${two(1_000)}${fraction}Z`;
 }
 
-/** Without zeros at the end. */
+/** Formats a fraction of a second without trailing zeros, such as ".25". Returns "" for 0. */
 function fractionOf(nanos: number): string {
   if (nanos === 0) return "";
   let [value, digits] = [nanos, 9];
@@ -50,7 +50,7 @@ export function toBase64(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 }
 
-/** Accepts `192.0.2.1:2377`, `[2001:db8::1]:2377` and bare addresses. */
+/** Returns the host of `192.0.2.1:2377`, `[2001:db8::1]:2377` or an address without a port. */
 export function bareAddress(addr: string): string {
   const bracketed = /^\[([^\]]*)\](?::\d+)?$/.exec(addr);
   if (bracketed !== null) return bracketed[1] ?? "";

@@ -28,13 +28,16 @@ export function lookUpNode(tx: ReadTx, input: string): Node {
 export function lookUpTask(tx: ReadTx, input: string): Task {
   const exact = tx.get("task", input as TaskId);
   if (exact !== undefined) return exact;
-  // SERVICE.SLOT.ID
+  // A task's name has the form SERVICE.SLOT.ID, so its last part is the id.
   const named = tx.get("task", input.slice(input.lastIndexOf(".") + 1) as TaskId);
   const matches = named !== undefined && taskName(named) === input ? [named] : [];
   return only("task", input, matches, () => tx.byIdPrefix("task", input, 2));
 }
 
-/** The newest task of a service or of its slot (`web.3`, `web.HOSTNAME`), or else `lookUpTask`. */
+/**
+ * Returns the newest task of a service (`web`) or of a slot (`web.3`, `web.HOSTNAME`). If there is
+ * no such task, it falls back to `lookUpTask`.
+ */
 export function lookUpNewestTask(tx: ReadTx, input: string): Task {
   const [serviceName = ""] = input.split(".");
   const [service] = tx.by("service", "name", serviceName);

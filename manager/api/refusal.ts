@@ -1,7 +1,7 @@
 /** Converts errors to HTTP statuses and Docker's error documents. */
 import { ClusterError, type ErrorCode, messageOf } from "../../shared/errors.ts";
 
-/** Clients match on Go's spelling. */
+/** The names of the gRPC codes as Go spells them, because clients match on that spelling. */
 const GO_NAMES: Readonly<Record<ErrorCode, string>> = {
   CANCELLED: "Canceled",
   UNKNOWN: "Unknown",
@@ -21,7 +21,7 @@ const GO_NAMES: Readonly<Record<ErrorCode, string>> = {
   UNAUTHENTICATED: "Unauthenticated",
 };
 
-/** Words an error as Docker passes on its managers' errors. */
+/** Wraps an error in the `rpc error: …` text that Docker gives to its managers' errors. */
 export function asRpcError(error: unknown): ClusterError {
   const code = error instanceof ClusterError ? error.code : "UNKNOWN";
   return new ClusterError(code, `rpc error: code = ${GO_NAMES[code]} desc = ${messageOf(error)}`, {
@@ -32,7 +32,7 @@ export function asRpcError(error: unknown): ClusterError {
 export interface Refusal {
   readonly status: number;
   readonly message: string;
-  /** Logged, because it is our fault. */
+  /** True if the error is the server's fault. The gateway logs such errors. */
   readonly fault: boolean;
 }
 

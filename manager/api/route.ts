@@ -1,4 +1,4 @@
-/** Routes as values, independent of sockets. */
+/** Defines routes, requests and answers as plain values that do not depend on a socket. */
 import type { Instant } from "../../shared/clock.ts";
 import type { ApiVersion } from "../../shared/docker-api.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -9,9 +9,9 @@ import { asRpcError } from "./refusal.ts";
 import { REQUEST_TIMEOUT_MS } from "./timeout.ts";
 
 export interface ApiRequest {
-  /** As it was sent. */
+  /** The URL as the client sent it. */
   readonly url: string;
-  /** Decoded. */
+  /** The parameters in the route's path, such as `id`, with percent escapes decoded. */
   readonly params: Readonly<Record<string, string | undefined>>;
   readonly query: URLSearchParams;
   readonly header: (name: string) => string | undefined;
@@ -45,12 +45,13 @@ export function json(value: unknown, status = 200): ApiAnswer {
   return { kind: "json", status, value };
 }
 
-/** A few milliseconds of rendering. */
+/** A part of a list covers this many items, which take a few milliseconds to render. */
 const ITEMS_A_PART = 200;
 
 /**
- * The arguments are used later, so they may read only a frozen state.
- * @param render returns JSON
+ * Answers with a JSON array that is rendered part by part. The arguments are used after this
+ * function has returned, so they may read only a frozen state.
+ * @param render returns the JSON text of one item
  */
 export function list<Item>(
   items: Iterable<Item>,
@@ -77,7 +78,7 @@ export function empty(status: number): ApiAnswer {
   return { kind: "empty", status };
 }
 
-/** The state is at least as new as the request. */
+/** Calls `look` on a state of the store that is at least as new as the request. */
 export async function read<R>(
   ports: GatewayPorts,
   signal: AbortSignal,

@@ -7,13 +7,16 @@ import { Cron } from "croner";
 import type { Instant } from "../../shared/clock.ts";
 
 export interface CronTimes {
-  /** Undefined if there is none. */
+  /** Returns the first due time after `after`, or undefined if there is none. */
   next(after: Instant): Instant | undefined;
-  /** The last ones, `until` included, oldest first. */
+  /** Returns the last `count` due times up to and including `until`, oldest first. */
   last(count: number, until: Instant): readonly Instant[];
 }
 
-/** Five fields, six with seconds first, seven with a year last; or a name like @daily. */
+/**
+ * An expression has five fields, six (seconds first) or seven (also a year at the end), or it is a
+ * name like @daily.
+ */
 const SHAPE = /^(?:@\w+|\S+(?:\s+\S+){4,6})$/;
 
 export function parseCron(expression: string, timezone = "UTC"): CronTimes | undefined {

@@ -1,4 +1,4 @@
-/** The homes of local volumes, and the cluster's policy for them. */
+/** The routes that list and forget the homes of local volumes, and get and set their policy. */
 import type { VolumePolicy } from "../../shared/domain/volume-report.ts";
 import { type Handler, json, type Route, read, write } from "../api/route.ts";
 import { clusterWaits } from "./policy.ts";
