@@ -1,17 +1,17 @@
-/** Answers of the API in views, for what the live state does not have. */
+/** Lets a view fetch data from the API that the live state does not include. */
 import { useEffect, useState } from "preact/hooks";
 import { api } from "../api-client.ts";
 
 export interface Answer<T> {
-  /** The last one, while a newer one is on its way. */
+  /** The latest answer. It stays while a newer one is being fetched. */
   readonly value?: T;
   readonly problem?: string;
 }
 
-/** What changes often is asked for once it rests. */
+/** A path is fetched again only after `changed` has stayed the same for this long. */
 const SETTLE_MS = 300;
 
-/** Asks when the path appears, and again when `changed` differs. */
+/** Fetches the path if it is defined, and fetches it again whenever `changed` changes. */
 export function useAnswer<T>(path: string | undefined, changed: unknown): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T> & { readonly path?: string | undefined }>({});
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** A terminal in a task, on whichever node that is. */
+/** The console view opens a terminal in a task, on whichever node the task runs. */
 import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
@@ -12,7 +12,7 @@ import { logSource } from "./logs/log-source.ts";
 const SHELLS = ["sh", "bash", "ash", "zsh"];
 
 interface ConsoleProps {
-  /** Of a task. */
+  /** The name or id of a task. A service's name selects one of its running tasks. */
   readonly name: string;
 }
 
@@ -22,7 +22,7 @@ export function ConsoleView({ name }: ConsoleProps): JSX.Element {
 
 function Console({ name }: ConsoleProps): JSX.Element {
   const source = logSource(name);
-  // It stays open when the task ends, and while the page shows the past.
+  // Remembers the task, so that the console stays when the task ends or the page shows the past.
   const [task, setTask] = useState(() => (canAct.peek() ? running(source) : undefined));
   const found = task ?? running(source);
   useEffect(() => {
@@ -139,7 +139,7 @@ function NoTask({ name }: { readonly name: string }): JSX.Element {
   );
 }
 
-/** The terminal's style sheet stays, for the next console. */
+/** Loads the terminal's style sheet and code. The sheet stays loaded for the next console. */
 function useTerminal(): ComponentType<TerminalProps> | undefined {
   const [Terminal, setTerminal] = useState<ComponentType<TerminalProps>>();
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** Logs of a service over all its tasks, or of one task. */
+/** The logs view shows the log of all tasks of a service, or of one task. */
 import type { JSX } from "preact";
 import { compareNames } from "../../shared/compare-names.ts";
 import { link, moment, query } from "../address-client.ts";

@@ -1,4 +1,4 @@
-/** Nodes with their tasks, by state. */
+/** The map view shows each node with its tasks, marked by their state. */
 import { useSignalEffect } from "@preact/signals";
 import type { JSX } from "preact";
 import { link, moment, query, setParams } from "../address-client.ts";
@@ -10,7 +10,7 @@ import { MapFilter, termOf, withTerm } from "./map/filter.ts";
 import { filter, overview, stacks } from "./map/map-signals.ts";
 import { NodeGrid } from "./map/node-grid.tsx";
 
-/** Filtering all tasks takes longer than a key press. */
+/** The filter applies once typing has paused this long, because filtering all tasks is slow. */
 const TYPING_MS = 120;
 const MOST_CONCERNS = 6;
 
@@ -78,7 +78,7 @@ function Stacks(): JSX.Element | null {
   );
 }
 
-/** Also the legend of the marks. */
+/** Shows how many tasks have each mark. The buttons filter the map and serve as its legend. */
 function Counts(): JSX.Element {
   const chosen = termOf(query.value, "is");
   const toggle = (mark: string) => () =>

@@ -1,11 +1,11 @@
-/** The tasks of a service, for views that show them all. */
+/** Provides the tasks of a service to the views that show them all. */
 import { untracked } from "@preact/signals";
 import type { LiveService, LiveTask } from "../../shared/live/protocol.ts";
 import { nodes, shownAt, tasks } from "../cluster.ts";
 
 const MANY = 500;
 
-/** Wakes the component with each change, or once a second if there are very many. */
+/** Returns the tasks, and redraws the caller on each change, or once a second if there are many. */
 export function tasksOf({ id, replicas }: LiveService): readonly LiveTask[] {
   if ((replicas ?? nodes.ids.value.length) <= MANY) return tasks.with("service", id);
   shownAt.value;

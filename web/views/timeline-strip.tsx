@@ -1,4 +1,4 @@
-/** The last hour, day or week below every view. */
+/** The strip below every view shows the events of the last hour, day or week. */
 import type { JSX } from "preact";
 import { moment, setParams } from "../address-client.ts";
 import { connection } from "../cluster.ts";

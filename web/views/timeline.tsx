@@ -1,4 +1,4 @@
-/** What happened, in words, the newest first. */
+/** The timeline view lists the cluster's events, newest first. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX } from "preact";
 import {
@@ -108,7 +108,7 @@ function Events({ events }: { readonly events: readonly TimelineEvent[] }): JSX.
   );
 }
 
-/** The service's name leads to it as it was then. */
+/** Shows an event's text. The service's name links to the service as it was after the event. */
 function Text({ event }: { readonly event: TimelineEvent }): JSX.Element {
   const { text, service } = event;
   const name = services.get(service ?? "")?.name;

@@ -1,4 +1,4 @@
-/** Used, reserved and limit of nodes, services and tasks; now and over time. */
+/** The usage view shows the CPU and memory of nodes, services and tasks, now and over time. */
 import type { JSX } from "preact";
 import { address, moment, query, setParams } from "../address-client.ts";
 import { nodes, services, shownAt, tasks, usageOf } from "../cluster.ts";
@@ -50,14 +50,14 @@ function Table({ kind, rows }: { readonly kind: UsageKind; readonly rows: readon
 }
 
 function rowsOf(kind: "nodes" | "services"): readonly UsageRow[] {
-  shownAt.value; // once a second: numbers that flicker can't be read
+  shownAt.value; // Redraws once a second, because numbers that flicker can't be read.
   if (kind === "services")
     return serviceRows(services.peekAll(), tasks.peekAll(), (id) => usageOf("services", id));
   const owners = new Map(services.peekAll().map((service) => [service.id, service]));
   return nodeRows(nodes.peekAll(), owners, tasks.peekAll(), (id) => usageOf("nodes", id));
 }
 
-/** How often tasks report. */
+/** The usage of tasks is reported at this interval, so the table fetches it as often. */
 const REPORT_MS = 10_000;
 
 /** The live state has no usage of single tasks, since a cluster may have very many. */

@@ -1,4 +1,4 @@
-/** A terminal in a task. This file is loaded when a console is opened: xterm.js comes with it. */
+/** Draws a terminal in a task. This file and xterm.js are loaded only when a console opens. */
 import "./adopted-style-client.ts";
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
@@ -7,7 +7,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { openSocket } from "../../api-client.ts";
 
 export type Ending =
-  /** Null: no longer known. */
+  /** `exit` is the command's exit code, or null if the code is not known. */
   { readonly exit: number | null } | { readonly error: string };
 
 export interface TerminalProps {
@@ -17,14 +17,14 @@ export interface TerminalProps {
   readonly ended: (ending: Ending) => void;
 }
 
-/** @returns false for keys that the command does not get */
+/** Returns false for keys that the terminal must not send to the command. */
 function leaveToBrowser(event: KeyboardEvent, terminal: Terminal): boolean {
-  // Tab belongs to the command, so there must be another way out.
+  // Tab goes to the command, so Shift-Escape is the way to leave the terminal by keyboard.
   if (event.key === "Escape" && event.shiftKey) {
     terminal.blur();
     return false;
   }
-  // Ctrl-C copies what is selected; else it interrupts.
+  // Ctrl-C copies if text is selected. Otherwise it interrupts the command.
   return !(event.key === "c" && event.ctrlKey && terminal.hasSelection());
 }
 
@@ -41,7 +41,7 @@ export function TaskTerminal({ task, command, readsAloud, ended }: TerminalProps
     terminal.loadAddon(fit);
     terminal.open(box.current);
     terminal.attachCustomKeyEventHandler((event) => leaveToBrowser(event, terminal));
-    // The next Ctrl-C interrupts again.
+    // Clears the selection after a copy, so that the next Ctrl-C interrupts the command.
     terminal.element?.addEventListener("copy", () => terminal.clearSelection());
     fit.fit();
     terminal.focus();
@@ -61,7 +61,7 @@ export function TaskTerminal({ task, command, readsAloud, ended }: TerminalProps
   return <div class="terminal-box" ref={box} onKeyDown={(event) => event.stopPropagation()} />;
 }
 
-/** @returns ends the connection, and with it the command */
+/** Runs the command. Returns a function that closes the connection, which ends the command. */
 function connect(
   terminal: Terminal,
   task: string,
@@ -73,7 +73,7 @@ function connect(
   for (const word of command) query.append("command", word);
   const socket = openSocket(`/console?${query}`);
   const encoder = new TextEncoder();
-  // What is typed before the connection stands.
+  // Holds what the user types before the connection is open.
   const early: Message[] = [];
   const send = (message: Message): void => {
     if (socket.readyState === WebSocket.CONNECTING) early.push(message);
@@ -99,7 +99,7 @@ function connect(
   };
 }
 
-/** The page's colours, as they are when the console opens. */
+/** Returns the page's current colours. An open terminal does not follow a change of theme. */
 function themeOf(box: HTMLElement): { readonly background: string; readonly foreground: string } {
   const { backgroundColor: background, color: foreground } = getComputedStyle(box);
   return { background, foreground };

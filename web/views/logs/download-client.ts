@@ -1,4 +1,4 @@
-/** Hands a text to the browser as a file. */
+/** Makes the browser download the text as a file. */
 export function saveText(name: string, parts: readonly string[]): void {
   const url = URL.createObjectURL(new Blob([...parts], { type: "text/plain" }));
   const link = document.createElement("a");

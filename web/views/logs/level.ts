@@ -28,14 +28,17 @@ const WORDS: Readonly<Record<string, Level>> = {
   panic: "error",
 };
 
-/** Only the beginning: further on, "error" is more often a word of the message. */
+/**
+ * Only this many characters of a plain line are searched for a level. Further on, "error" is more
+ * often a word of the message.
+ */
 const BEGINNING = 160;
 
-/** `"level":"warn"`, `"severity":"ERROR"`, pino's `"level":30`, `level=info`. */
+/** Matches fields: `"level":"warn"`, `"severity":"ERROR"`, pino's `"level":30`, `level=info`. */
 const FIELD = /(?:^|[\s{,"])(?:log\.)?(?:level|severity|lvl)"?\s*[=:]\s*"?([A-Za-z]+|\d+)/i;
-/** `I1224 03:12:00.000000`, as Kubernetes' programs write it. */
+/** Matches the prefix that Kubernetes' programs write: `I1224 03:12:00.000000`. */
 const KLOG = /^([IWEF])\d{4} \d\d:/;
-/** Syslog's `<3>`. */
+/** Matches syslog's priority prefix, such as `<3>`. */
 const SYSLOG = /^<(\d{1,3})>/;
 const names = Object.keys(WORDS);
 const capitals = names.map((name) => name.toUpperCase()).join("|");
@@ -43,8 +46,8 @@ const anyCase = names
   .map(([first = "", ...rest]) => `[${first.toUpperCase()}${first}]${rest.join("")}`)
   .join("|");
 /**
- * `ERROR`, `[error]`, `Error:`, also after a time. In a sentence, "error" says nothing about the
- * line's level.
+ * Matches `ERROR`, `[error]` and `Error:`, also after a time. It does not match "error" in a
+ * sentence, where the word says nothing about the line's level.
  */
 const WORD = new RegExp(
   `(?:^|[\\s[(|<])(?:(${capitals})(?=[\\]):|>\\s]|$)|(${anyCase})(?=[\\]):|>]))`,
@@ -67,7 +70,7 @@ function named(word: string): Level | undefined {
   return Object.hasOwn(WORDS, key) ? WORDS[key] : undefined;
 }
 
-/** Of pino and bunyan: 10 is trace, 60 fatal. */
+/** Converts the numeric levels of pino and bunyan, which go from 10 (trace) to 60 (fatal). */
 function numbered(level: number): Level {
   if (level >= 50) return "error";
   if (level >= 40) return "warning";

@@ -7,20 +7,20 @@ import { type LogBatch, LogParser, type ShownLine } from "./log-stream.ts";
 
 export type LogReadState =
   | { readonly kind: "loading" }
-  /** With `follow`, until the reader closes; else all lines are there. */
+  /** The first page is loaded. A live log also receives new lines until the client is closed. */
   | { readonly kind: "open" }
   | { readonly kind: "lost"; readonly reason: string }
   | { readonly kind: "refused"; readonly reason: string };
 
 /** Lines come in bursts: they are drawn a few times a second at most. */
 const DRAW_MS = 100;
-/** The clocks and streams of nodes may lag behind each other by so much. */
+/** The clocks and log streams of nodes may lag behind each other by up to this much. */
 const LAG_MS = 10_000;
 const QUERY = "stdout=1&stderr=1&timestamps=1&details=1";
 
 export class LogClient {
   readonly lines: LogLines = new LogLines();
-  /** Counts the changes of the lines. */
+  /** Increases whenever lines are added, so that the view is drawn again. */
   readonly revision: Signal<number> = signal(0);
   readonly #state = signal<LogReadState>({ kind: "loading" });
   readonly #warnings = signal<readonly string[]>([]);
@@ -34,8 +34,8 @@ export class LogClient {
   #drawing: ReturnType<typeof setTimeout> | undefined;
 
   /**
-   * @param tail lines of each task that are read at once
-   * @param until shows the log as it was then; without it, new lines follow
+   * @param tail how many lines of each task one page reads
+   * @param until the past moment at which the log ends; if undefined, the client follows new lines
    */
   constructor(tail: number, until: Instant | undefined) {
     this.#tail = tail;
@@ -46,12 +46,12 @@ export class LogClient {
     return this.#state;
   }
 
-  /** What the managers say about lines that they could not get. */
+  /** The managers' warnings about lines that they could not get, and errors of `readOlder`. */
   get warnings(): ReadonlySignal<readonly string[]> {
     return this.#warnings;
   }
 
-  /** The oldest line is there. */
+  /** True once the log has been read back to its first line. */
   get isComplete(): ReadonlySignal<boolean> {
     return this.#isComplete;
   }
@@ -60,7 +60,10 @@ export class LogClient {
     return this.#isPaging;
   }
 
-  /** @param sources paths like `/services/ID`; a new task of the slot comes later */
+  /**
+   * Starts to read these sources. Call it again to add a source, such as a new task of the slot.
+   * @param sources API paths like `/services/ID`
+   */
   async read(sources: readonly string[]): Promise<void> {
     const added = sources.filter((source) => !this.#sources.includes(source));
     const isFirst = this.#sources.length === 0;
@@ -124,7 +127,7 @@ export class LogClient {
     const chunk = (bytes: Uint8Array): void => {
       const { lines, warnings } = parser.push(bytes);
       this.#warn(warnings);
-      // What came before a break comes again.
+      // A new connection repeats lines that the page already has, so those are dropped.
       this.#addSoon(lines.filter(({ atMs, task }) => atMs > (newest.get(task) ?? 0)));
       if (this.#state.peek().kind !== "open") this.#state.value = { kind: "open" };
     };
@@ -166,7 +169,7 @@ function reasonOf(error: unknown): { readonly reason: string } {
 const ENDED = 1000;
 const REFUSED = 4000;
 
-/** Of a log that ends. */
+/** Reads a log that is not followed, and resolves when the stream ends. */
 function readAll(path: string, until: AbortSignal): Promise<readonly LogBatch[]> {
   const parser = new LogParser();
   const batches: LogBatch[] = [];

@@ -1,4 +1,4 @@
-/** Search, levels, and how the lines are shown: all kept in the address. */
+/** The controls above a log. The search, the level and the switches are kept in the address. */
 import type { Signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { compareNames } from "../../../shared/compare-names.ts";
@@ -16,7 +16,7 @@ interface LogControlsProps {
   readonly follows: Signal<boolean>;
   /** Chooses the next line that the search finds, or the one before. */
   readonly step: (by: 1 | -1) => void;
-  /** Undefined without a search. */
+  /** The number of lines that match the search, or undefined if there is no search. */
   readonly found: number | undefined;
 }
 

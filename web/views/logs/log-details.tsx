@@ -1,4 +1,4 @@
-/** One line in full, with what is known about it. */
+/** Shows the chosen log line in full, with its task, node and time. */
 import type { JSX } from "preact";
 import { formatAddress } from "../../address.ts";
 import { link } from "../../address-client.ts";
@@ -39,12 +39,12 @@ export function LogDetails({ line, close }: LogDetailsProps): JSX.Element {
   );
 }
 
-/** JSON is indented. */
+/** Indents the text if it is JSON, and otherwise returns it unchanged. */
 function readable(text: string): string {
   if (!/^\s*[{[]/.test(text)) return text;
   try {
     return JSON.stringify(JSON.parse(text), undefined, 2);
   } catch {
-    return text; // it only looked like JSON
+    return text; // The text only looked like JSON.
   }
 }

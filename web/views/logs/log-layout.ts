@@ -1,10 +1,10 @@
-/** Which rows of the screen a line takes, so that only the visible lines are drawn. */
+/** Computes which screen rows each line takes, so that only the visible lines need drawing. */
 import type { ShownLine } from "./log-stream.ts";
 
-/** Row where each line begins; one more entry has the number of rows. */
+/** Holds the first row of each line. An extra entry at the end holds the total number of rows. */
 export type Layout = readonly number[];
 
-/** @param columns where lines wrap; undefined: each takes one row */
+/** @param columns the width at which lines wrap; if undefined, each line takes one row */
 export function layOut(lines: readonly ShownLine[], columns: number | undefined): Layout {
   const rows = [0];
   let row = 0;
@@ -20,7 +20,7 @@ export function rowCount(layout: Layout): number {
   return layout.at(-1) ?? 0;
 }
 
-/** Index of the line that takes this row. */
+/** Returns the index of the line that occupies this row. */
 export function lineAt(layout: Layout, row: number): number {
   let low = 0;
   let high = layout.length - 1;
@@ -37,7 +37,7 @@ const NARROW = /^[\x20-\x7e]*$/;
 const WIDE = /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]/u;
 const EMOJI = /\p{Extended_Pictographic}/u;
 
-/** In columns of a monospaced font. */
+/** Returns the width of the text in columns of a monospaced font. */
 function widthOf(text: string): number {
   if (NARROW.test(text)) return text.length;
   let width = 0;

@@ -1,10 +1,10 @@
-/** The lines that the page holds, by time, and which of them it shows. */
+/** Holds the loaded log lines in order of time, and tracks which of them pass the filters. */
 import type { Instant } from "../../../shared/clock.ts";
 import type { ShownLine } from "./log-stream.ts";
 
 export type Filter = (line: ShownLine) => boolean;
 
-/** More would slow the browser down. */
+/** The page drops the oldest lines beyond this number, because more would slow the browser. */
 export const MOST_LINES = 200_000;
 
 const nothing: Filter = () => false;
@@ -25,12 +25,12 @@ export class LogLines {
     return this.#shown;
   }
 
-  /** Those of the shown lines that a search finds. */
+  /** The shown lines that match the search. */
   get found(): readonly ShownLine[] {
     return this.#found;
   }
 
-  /** Nodes send at their own pace, so that a line may belong before others. */
+  /** Inserts lines by time. Nodes send at their own pace, so a new line may precede held ones. */
   add(lines: readonly ShownLine[]): void {
     const sorted = lines.toSorted(byTime);
     const [first] = sorted;
@@ -62,7 +62,7 @@ export class LogLines {
   }
 }
 
-/** Index of the first line at that time or later. */
+/** Returns the index of the first line at that time or later. */
 export function firstAt(lines: readonly ShownLine[], atMs: Instant): number {
   let low = 0;
   let high = lines.length;
@@ -76,14 +76,14 @@ export function firstAt(lines: readonly ShownLine[], atMs: Instant): number {
 
 export interface Page {
   readonly lines: readonly ShownLine[];
-  /** There are no older ones. */
+  /** True if the log has no older lines. */
   readonly isFirst: boolean;
 }
 
 /**
- * From the last lines of each task: what lacks none in between. A busy task's last lines are of the
- * last second, those of a quiet one of days.
- * @param most of each task
+ * Cuts the last lines of each task down to the period in which no task's lines are missing. A busy
+ * task's last lines may cover one second, while those of a quiet task cover days.
+ * @param most how many lines of each task were requested
  */
 export function wholePage(lines: readonly ShownLine[], most: number): Page {
   const tasks = new Map<string, { count: number; fromMs: Instant }>();
@@ -96,7 +96,7 @@ export function wholePage(lines: readonly ShownLine[], most: number): Page {
   return { lines: lines.filter(({ atMs }) => atMs >= fromMs), isFirst: cut.length === 0 };
 }
 
-/** The newest line of each task. */
+/** Returns the time of the newest line of each task. */
 export function newestOf(lines: readonly ShownLine[]): ReadonlyMap<string, Instant> {
   const newest = new Map<string, Instant>();
   for (const { task, atMs } of lines) newest.set(task, Math.max(atMs, newest.get(task) ?? 0));

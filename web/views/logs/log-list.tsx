@@ -1,4 +1,4 @@
-/** The lines of a log. Only those in sight are elements, so that 100,000 scroll as well as ten. */
+/** Draws only the visible lines of a log, so that 100,000 lines scroll as smoothly as ten. */
 import type { Signal } from "@preact/signals";
 import type { JSX, RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
@@ -11,18 +11,18 @@ export interface LogListProps extends RowLook {
   readonly lines: readonly ShownLine[];
   readonly wraps: boolean;
   readonly chosen: Signal<ShownLine | undefined>;
-  /** The end stays in sight while lines come. */
+  /** While this is true, the list scrolls to its end whenever lines arrive. */
   readonly follows: Signal<boolean>;
   readonly reachedTop: () => void;
 }
 
-/** Drawn above and below what is in sight. */
+/** The list draws this many extra rows above and below the visible ones. */
 const SPARE_ROWS = 15;
 
 interface Size {
   readonly rowPx: number;
   readonly heightPx: number;
-  /** Characters of text beside the time and the task. */
+  /** The number of characters that fit in a row beside the time and the task's name. */
   readonly columns: number;
 }
 
@@ -84,7 +84,7 @@ export function LogList(props: LogListProps): JSX.Element {
 const PROBE_COLUMNS = 100;
 const PROBE: ShownLine = { atMs: 0, task: "", isError: false, text: "0".repeat(PROBE_COLUMNS) };
 
-/** Measures a hidden row. */
+/** Measures the list's height, and uses a hidden row to measure the row height and the columns. */
 function useSize(box: RefObject<HTMLDivElement | null>, taskColumns: number): Size {
   const [size, setSize] = useState<Size>({ rowPx: 20, heightPx: 0, columns: 80 });
   useLayoutEffect(() => {
@@ -105,8 +105,9 @@ function useSize(box: RefObject<HTMLDivElement | null>, taskColumns: number): Si
 }
 
 /**
- * Keeps the end in sight, or the line at the top, when lines come before it or a filter hides some.
- * @returns remembers the line at the top
+ * Keeps the scroll position when lines are added or filtered out: at the end while the list follows
+ * the log, and otherwise at the line that was at the top.
+ * @returns a function that remembers the top line; the caller must call it on every scroll
  */
 function useAnchor(
   box: RefObject<HTMLDivElement | null>,
@@ -131,7 +132,7 @@ function useAnchor(
   };
 }
 
-/** Scrolls to a line when it is chosen out of sight, as by a search. */
+/** Scrolls to the chosen line if it is out of sight, for example when a search chose it. */
 function useSight(
   box: RefObject<HTMLDivElement | null>,
   lines: readonly ShownLine[],
@@ -148,7 +149,7 @@ function useSight(
   }, [chosen]);
 }
 
-/** Of the line, or of the next one if a filter hides it. */
+/** Returns the index of the line, or of the next line if a filter hides this one. */
 function indexOf(lines: readonly ShownLine[], line: ShownLine): number {
   const first = firstAt(lines, line.atMs);
   let index = first;

@@ -1,15 +1,15 @@
-/** One line of a log. */
+/** Draws one line of a log. */
 import type { JSX } from "preact";
 import type { Search } from "./log-search.ts";
 import type { ShownLine } from "./log-stream.ts";
 import { formatLogTime } from "./log-time.ts";
 
 export interface TaskLabel {
-  /** `shop_web` */
+  /** The service's name, such as `shop_web`. */
   readonly service: string;
-  /** `.1` */
+  /** The rest of the task's name, such as `.1`. */
   readonly slot: string;
-  /** 0 to 7. */
+  /** Selects one of the CSS classes `colour-0` to `colour-7`. */
   readonly colour: number;
 }
 
@@ -17,7 +17,7 @@ export interface RowLook {
   readonly search: Search | undefined;
   readonly isUtc: boolean;
   readonly labelOf: (task: string) => TaskLabel;
-  /** Of the longest names. */
+  /** The width of the column of task names, in characters. */
   readonly taskColumns: number;
   readonly slotColumns: number;
 }
@@ -26,7 +26,7 @@ interface LogRowProps {
   readonly line: ShownLine;
   readonly look: RowLook;
   readonly isChosen: boolean;
-  /** Columns. */
+  /** The number of characters at which the text wraps, or undefined if it does not wrap. */
   readonly wrapAt: number | undefined;
   readonly onClick?: () => void;
 }
@@ -52,7 +52,7 @@ export function LogRow({ line, look, isChosen, wrapAt, onClick }: LogRowProps): 
       {wrapAt === undefined ? (
         <span class="log-text">{text}</span>
       ) : (
-        // Half a column more, so that rounding breaks no line early.
+        // The extra half column keeps rounding from wrapping a line too early.
         <span class="log-text wraps" style={{ width: `${wrapAt + 0.5}ch` }}>
           {text}
         </span>

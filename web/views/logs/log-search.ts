@@ -1,15 +1,15 @@
-/** Finds what the user typed, in any case; between slashes, it is a regular expression. */
+/** Searches log lines and ignores case. A query between slashes is a regular expression. */
 
 export interface Search {
   readonly finds: (text: string) => boolean;
-  /** Parts of a text, in order; every second one is a match. */
+  /** Splits a text at the matches. The parts at odd indexes are the matches. */
   readonly split: (text: string) => readonly string[];
 }
 
-/** In one line. */
+/** At most this many matches are highlighted in one line. */
 const MOST_MATCHES = 100;
 
-/** Undefined for an empty search. */
+/** Returns undefined if the query is empty. */
 export function searchFor(query: string): Search | undefined {
   if (query === "") return undefined;
   const pattern = patternOf(query);

@@ -1,4 +1,4 @@
-/** What `/logs/NAME` shows: a service, or the tasks of one slot, ended ones included. */
+/** Finds what `/logs/NAME` shows: a service, one task, or all tasks of a slot, even ended ones. */
 import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
 import { serviceNamed, services, taskName, tasks } from "../../cluster.ts";
 import { tasksOf } from "../service-tasks.ts";
@@ -6,7 +6,7 @@ import { tasksOf } from "../service-tasks.ts";
 export interface LogSource {
   readonly service: LiveService;
   readonly tasks: readonly LiveTask[];
-  /** Of the API. */
+  /** The API paths whose logs are read: `/services/ID`, or `/tasks/ID` for each task. */
   readonly paths: readonly string[];
 }
 

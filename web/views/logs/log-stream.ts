@@ -3,7 +3,7 @@ import type { Instant } from "../../../shared/clock.ts";
 import { type Level, levelOf } from "./level.ts";
 
 export interface ShownLine {
-  /** With a fraction: the order of lines is finer than a millisecond. */
+  /** The time includes a fraction of a millisecond, which keeps close lines in order. */
   readonly atMs: Instant;
   readonly task: string;
   readonly isError: boolean;
@@ -13,7 +13,7 @@ export interface ShownLine {
 
 export interface LogBatch {
   readonly lines: readonly ShownLine[];
-  /** What the managers say about lines that they could not get. */
+  /** The managers' warnings about lines that they could not get, and text that did not parse. */
   readonly warnings: readonly string[];
 }
 
@@ -77,7 +77,10 @@ const TASK = "com.docker.swarm.task.id=";
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal sequences begin with one
 const TERMINAL_CODES = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\))/g;
 
-/** `2026-12-24T03:12:00.123456789Z KEY=VALUE,… text`, as `timestamps` and `details` ask for. */
+/**
+ * Parses `2026-12-24T03:12:00.123456789Z KEY=VALUE,… text`, which is the form of a line when the
+ * request sets `timestamps` and `details`.
+ */
 function parseLine(line: string, isError: boolean): ShownLine | undefined {
   const afterTime = line.indexOf(" ");
   const afterDetails = line.indexOf(" ", afterTime + 1);
@@ -91,7 +94,7 @@ function parseLine(line: string, isError: boolean): ShownLine | undefined {
   return { atMs, task, isError, text, ...(level && { level }) };
 }
 
-/** `Date` drops what is finer than a millisecond. */
+/** Parses a time and keeps the fraction of a millisecond, which `Date` would drop. */
 function parseTime(time: string): Instant {
   const finer = /\.\d{3}(\d+)Z$/.exec(time)?.[1] ?? "0";
   return Date.parse(time) + Number(`0.${finer}`);

@@ -1,12 +1,12 @@
-/** Times of lines, to the millisecond, in the reader's time zone or in UTC. */
+/** Formats the time of a log line to the millisecond, in the browser's time zone or in UTC. */
 import type { Instant } from "../../../shared/clock.ts";
 
 export interface LogTime {
-  /** "12-24" */
+  /** The month and day, such as "12-24". */
   readonly day: string;
-  /** "03:12:00" */
+  /** The time of day, such as "03:12:00". */
   readonly time: string;
-  /** ".123" */
+  /** The milliseconds with their dot, such as ".123". */
   readonly millis: string;
 }
 

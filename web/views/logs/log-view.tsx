@@ -1,4 +1,4 @@
-/** The log of a service or task: its lines, and what narrows them down. */
+/** Shows the log of a service or task, with the controls that filter it. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -36,7 +36,7 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
   const chosen = useSignal<ShownLine | undefined>(undefined);
   const labels = useMemo(() => new Map<string, TaskLabel>(), []);
   useFilter(reader, search);
-  reader.revision.value; // drawn again when lines come
+  reader.revision.value; // Reading the signal redraws the view when lines arrive.
   const { params } = address.value;
   const onlyFound = search !== undefined && params["context"] === undefined;
   const { shown, found } = reader.lines;
@@ -82,7 +82,10 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
   );
 }
 
-/** While a drag over the timeline goes on, the last log stays. */
+/**
+ * Returns the client that reads the log. The old client's lines stay until the new client has
+ * loaded, so that the log does not go blank during a drag over the timeline.
+ */
 function useReader(
   { paths, tasks: own }: LogSource,
   until: Instant | undefined,
@@ -129,7 +132,7 @@ function State({ reader, lines, isLive, tryAgain }: StateProps): JSX.Element {
   const held = reader.lines.all.length;
   return (
     <div class="row log-state">
-      {/* Not the count, which a screen reader would read all the time. */}
+      {/* The line count is outside the status, or a screen reader would keep reading it. */}
       <span role="status">
         {state.kind === "loading" && "Loading…"}
         {state.kind === "lost" && <span class="problem">Connecting again: {state.reason}</span>}
@@ -177,7 +180,7 @@ function longestName({ tasks: own }: LogSource): number {
 
 const COLOURS = 8;
 
-/** Kept, because a task may leave the cluster while its lines stay. */
+/** Returns a task's label and caches it, because the task may be removed while its lines stay. */
 function labelOf(id: string, labels: Map<string, TaskLabel>): TaskLabel {
   const known = labels.get(id);
   if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-/** The chosen task or node, beside the map. */
+/** Shows the details of the chosen task or node beside the map. */
 import type { JSX } from "preact";
 import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
 import { address, here, link, setParams } from "../../address-client.ts";

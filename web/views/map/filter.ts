@@ -1,8 +1,8 @@
-/** What `?q=` on the map means: words that all have to match. */
+/** Parses and applies the map's filter (`?q=`), a list of words that must all match. */
 import type { LiveNode, LiveService, LiveTask } from "../../../shared/live/protocol.ts";
 import { type Mark, markOf } from "../../task-marks.ts";
 
-/** A task with what people know it by. */
+/** A task with its name and service, which the filter also matches against. */
 export interface TaskSubject {
   readonly task: LiveTask;
   readonly name: string;
@@ -27,12 +27,12 @@ export class MapFilter {
     return this.#terms.length === 0;
   }
 
-  /** Tells whether a node is wanted whatever runs on it. */
+  /** Returns true if the node itself matches the filter, whatever tasks run on it. */
   matchesNode(node: LiveNode): boolean {
     return this.#terms.every((term) => termMatchesNode(term, node));
   }
 
-  /** @param node undefined while the task waits for one */
+  /** @param node the task's node, or undefined if the task has none yet */
   matchesTask(subject: TaskSubject, node: LiveNode | undefined): boolean {
     return this.#terms.every(
       (term) =>
@@ -47,7 +47,7 @@ export function withTerm(query: string, key: string, value: string): string {
   return [...others, ...(value === "" ? [] : [`${key}:${value}`])].join(" ");
 }
 
-/** The value of a word like `stack:shop`, or "". */
+/** Returns the value of the word with this key, such as `shop` for `stack:shop`, or else "". */
 export function termOf(query: string, key: string): string {
   const word = query.split(/\s+/).find((one) => one.startsWith(`${key}:`));
   return word?.slice(key.length + 1) ?? "";
@@ -94,7 +94,7 @@ function isMark(mark: Mark, value: string): boolean {
   return value === "problem" ? mark === "failed" || mark === "waiting" : mark === value;
 }
 
-/** `disk` asks for the label, `disk=ssd` also for its value. */
+/** `disk` matches any label with that key. `disk=ssd` requires that value too. */
 function hasLabel(labels: Readonly<Record<string, string>>, wanted: string): boolean {
   return Object.entries(labels).some(([key, value]) =>
     wanted.includes("=")

@@ -1,4 +1,4 @@
-/** What the map derives from the cluster, each as seldom as it is of use. */
+/** The signals that the map derives from the cluster. Each is recomputed as seldom as possible. */
 import { computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Instant } from "../../../shared/clock.ts";
 import { compareNames } from "../../../shared/compare-names.ts";
@@ -10,7 +10,7 @@ import { isOnMap, type Overview, overviewOf } from "./overview.ts";
 
 export const filter: Signal<MapFilter> = signal(new MapFilter(""));
 
-/** Recomputed once a second, when the shown time moves: numbers that flicker can't be read. */
+/** The overview changes only with `shownAt`, once a second, because flickering is unreadable. */
 export const overview: ReadonlySignal<Overview> = computed(() =>
   overviewOf({
     now: shownAt.value,
@@ -20,7 +20,7 @@ export const overview: ReadonlySignal<Overview> = computed(() =>
   }),
 );
 
-/** Ids with spaces between: equal lists are equal strings, which wake no component. */
+/** Holds ids separated by spaces. Equal lists are equal strings, so they cause no redraw. */
 export type IdList = string;
 
 export function idsIn(list: IdList): readonly string[] {
@@ -36,7 +36,7 @@ const coarseNow: ReadonlySignal<Instant> = computed(
   () => Math.floor(shownAt.value / COARSE_MS) * COARSE_MS,
 );
 
-/** Few nodes have room for names, many for marks only. */
+/** With few nodes, the cards have room for task names. With many, they show only marks. */
 export type Density = "roomy" | "normal" | "dense";
 
 export const density: ReadonlySignal<Density> = computed(() => {
@@ -45,7 +45,7 @@ export const density: ReadonlySignal<Density> = computed(() => {
   return count <= 150 ? "normal" : "dense";
 });
 
-/** By name. Where not all fit on a screen, those with problems come first. */
+/** Orders the nodes by name. On a dense map, the nodes with problems come first. */
 export const nodeOrder: ReadonlySignal<IdList> = computed(() => {
   const sorted = [...nodes.all.value].sort((a, b) => compareNames(a.name, b.name));
   if (density.value !== "dense") return listOf(sorted);
@@ -54,14 +54,17 @@ export const nodeOrder: ReadonlySignal<IdList> = computed(() => {
   return listOf([...sorted.filter(isFirst), ...sorted.filter((node) => !isFirst(node))]);
 });
 
-/** Seldom recomputed, because nodes that change places can't be pointed at. */
+/**
+ * The nodes with failed tasks. The set is recomputed only every 10 s, because nodes that keep
+ * changing places are hard to point at.
+ */
 const troubledNodes: ReadonlySignal<ReadonlySet<string>> = computed(() => {
   const now = coarseNow.value;
   const failed = tasks.peekAll().filter((task) => markOf(task) === "failed" && isOnMap(task, now));
   return new Set(failed.map(({ node }) => node));
 });
 
-/** The tasks that the map shows on a node, or waiting for one (""). */
+/** Returns the tasks that the map shows on a node. For "", returns those that have no node yet. */
 export function shownTasks(node: string): IdList {
   const place = nodes.get(node);
   const shown = tasks.with("node", node).filter((task) => {
@@ -73,7 +76,7 @@ export function shownTasks(node: string): IdList {
   return listOf(inOrder(shown));
 }
 
-/** By name, so that a replaced task is where the one before it was. */
+/** Sorts tasks by name, so that a replacement appears where the task that it replaces was. */
 export function inOrder(some: readonly LiveTask[]): readonly LiveTask[] {
   return some
     .map((task) => ({ task, name: taskName(task) }))

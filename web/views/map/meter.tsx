@@ -1,10 +1,10 @@
-/** How much of a node's CPU or memory is in use. */
+/** Draws a bar that shows how much of a node's CPU or memory is in use. */
 import type { JSX } from "preact";
 import { formatBytes, formatCores } from "../../format.ts";
 
 interface MeterProps {
   readonly kind: "cpu" | "memory";
-  /** Undefined while it is not known. */
+  /** The cores or bytes in use, or undefined if the usage is not known. */
   readonly used: number | undefined;
   readonly whole: number;
   readonly labelled: boolean;

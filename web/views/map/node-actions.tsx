@@ -1,4 +1,4 @@
-/** Takes a node out of service, and back. */
+/** The buttons that drain a node and make it active again. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { LiveNode } from "../../../shared/live/protocol.ts";

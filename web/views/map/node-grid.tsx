@@ -1,4 +1,4 @@
-/** A card for each node with a mark for each task. One listener serves all of them. */
+/** Draws a card for each node and a mark for each task. The grid handles the events of them all. */
 import { type Signal, signal, useComputed } from "@preact/signals";
 import type { JSX, TargetedEvent } from "preact";
 import { setParams } from "../../address-client.ts";
@@ -21,7 +21,7 @@ export function NodeGrid(): JSX.Element {
         onClick={({ target }) => open(target)}
         onKeyDown={moveFocus}
         onPointerOver={({ target, clientX: x, clientY: y, pointerType }) => {
-          // A finger opens the details at once.
+          // Only a mouse gets the tooltip, because a touch opens the details at once.
           if (pointerType === "mouse") peekAt(target, x, y);
         }}
         onPointerLeave={() => peekAt(null, 0, 0)}
@@ -135,7 +135,7 @@ function peekAtFocused({ target }: FocusEvent): void {
   peekAt(element, left, bottom);
 }
 
-/** Left and right reach everything, up and down the next node. */
+/** Left and right move the focus through all nodes and tasks. Up and down move between nodes. */
 function moveFocus(event: TargetedEvent<HTMLElement, KeyboardEvent>): void {
   const step = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }[event.key];
   if (step === undefined) return;

@@ -1,4 +1,4 @@
-/** What needs somebody's attention, in words, and how many tasks are in which state. */
+/** Counts the tasks by state, and describes the problems that need the user's attention. */
 import type { Instant } from "../../../shared/clock.ts";
 import type { LiveNode, LiveService, LiveTask } from "../../../shared/live/protocol.ts";
 import { formatCount } from "../../format.ts";
@@ -6,7 +6,7 @@ import { MARKS, type Mark, markOf } from "../../task-marks.ts";
 
 export interface Concern {
   readonly mark: Mark;
-  /** What it is about, with its address. */
+  /** The name of what has the problem. It links to `path` with `params`. */
   readonly subject: string;
   readonly path: string;
   readonly params?: Readonly<Record<string, string>>;
@@ -25,11 +25,11 @@ export interface ClusterView {
   readonly now: Instant;
 }
 
-/** A failed task is replaced by another one, and then only of interest for a while. */
+/** A failed task stays on the map only this long, because another task replaces it. */
 const RECENT_MS = 10 * 60_000;
-/** Every task waits for a moment. */
+/** Every new task waits briefly, so only a longer wait counts as a problem. */
 const SHORT_WAIT_MS = 5000;
-/** More nodes than these in the same trouble are counted, not named. */
+/** If more nodes than this are not ready, the overview counts them instead of naming each. */
 const NAMED_NODES = 3;
 
 export function isOnMap(task: LiveTask, now: Instant): boolean {
@@ -76,7 +76,7 @@ function nodeConcerns(nodes: readonly LiveNode[]): readonly Concern[] {
   return [{ mark: "failed", subject, path: "/", params, text: "are down or disconnected" }];
 }
 
-/** One line for each reason. */
+/** Groups a service's troubled tasks by their problem, and returns one concern for each group. */
 function taskConcerns(service: LiveService, tasks: readonly LiveTask[]): readonly Concern[] {
   const groups = new Map<string, LiveTask[]>();
   for (const task of tasks) addTo(groups, `${markOf(task)} ${problemOf(task)}`, task);
@@ -94,7 +94,7 @@ function taskConcerns(service: LiveService, tasks: readonly LiveTask[]): readonl
 
 function problemOf({ state, unhealthy, message, exitCode }: LiveTask): string {
   if (state === "running" && unhealthy) return "unhealthy";
-  // Without Swarm's "task: non-zero exit (1): …".
+  // Removes Swarm's prefix "task: non-zero exit (1): ", because the exit code is added below.
   const cause = (message ?? "").replace(/^task: non-zero exit \(\d+\)(: )?/, "");
   const why = [exitCode ? `exit code ${exitCode}` : "", cause].filter(Boolean).join(": ");
   const verb = { failed: "failed", rejected: "rejected", orphaned: "lost with the node" };

@@ -1,4 +1,4 @@
-/** What is under the pointer or the focus, beside it. */
+/** Shows a tooltip for the task or node that is under the pointer or has the focus. */
 import type { ReadonlySignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { nodes, shownAt, taskName, tasks, usageOf } from "../../cluster.ts";

@@ -1,4 +1,4 @@
-/** An action with what it will do, and the API's refusal if it fails. */
+/** The form explains an action before it runs, and shows the API's error if the action fails. */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
@@ -11,7 +11,7 @@ interface ActionFormProps {
   /** May resolve with a list of warnings, which keep the form open until they are read. */
   readonly run: () => Promise<unknown>;
   readonly close: () => void;
-  /** Fields. */
+  /** The form's input fields. */
   readonly children?: ComponentChildren;
 }
 

@@ -1,4 +1,4 @@
-/** Scale, update, roll back, restart; and the runs of a scheduled job. */
+/** The forms that scale, update, roll back or restart a service, and run or pause a cron job. */
 
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
@@ -19,7 +19,7 @@ import {
 
 export interface ActionProps {
   readonly service: LiveService;
-  /** That the service wants now. */
+  /** The number of the service's slots that have a task now. */
   readonly tasks: number;
   readonly close: () => void;
 }
@@ -100,7 +100,7 @@ function Scale({ service, close }: ActionProps): JSX.Element {
   );
 }
 
-/** The spec as it is when the form opens, without the labels that have no effect. */
+/** Fetches the service's spec when the form opens, and leaves out its invalid labels. */
 function useSpec({ id, invalidLabels = [] }: LiveService) {
   const { value, problem } = useAnswer<ApiService>(`/services/${id}`, undefined);
   const labels = Object.entries(value?.Spec.Labels ?? {});

@@ -1,4 +1,4 @@
-/** The versions of a service, and the runs of a job: who changed what, and what came of it. */
+/** Shows who changed what in each version of a service, and how each run of a job ended. */
 import type { JSX } from "preact";
 import type {
   Schedule,

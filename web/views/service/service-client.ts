@@ -1,4 +1,4 @@
-/** Reads what the live state does not have of a service, and changes it. */
+/** Changes a service through the API: updates its spec, or runs an action on it. */
 import { RESOLVE_IMAGE } from "../../../shared/docker-api.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { api } from "../../api-client.ts";
@@ -10,10 +10,10 @@ export interface ApiService {
   readonly Spec: ServiceSpec;
 }
 
-/** The answer waits until two managers have the new image. */
+/** The time limit for an update to a new image. The API answers once two managers have it. */
 const NEW_IMAGE_MS = 30 * 60_000;
 
-/** @returns the API's warnings */
+/** Applies `change` to the service's current spec. Returns the API's warnings. */
 export async function changeSpec(
   id: string,
   change: (spec: ServiceSpec) => ServiceSpec,
@@ -28,7 +28,7 @@ export async function changeSpec(
   return answer?.Warnings ?? [];
 }
 
-/** @param action one of `manager/control/service-actions.ts` */
+/** @param action the name of a service action, such as "restart" or "pause-schedule" */
 export async function actOn(id: string, action: string, body: object = {}): Promise<void> {
   await api("POST", `/skep/v1/services/${id}/${action}`, { body });
 }

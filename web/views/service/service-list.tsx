@@ -1,4 +1,4 @@
-/** All services with their state; those with a problem come first. */
+/** Lists all services with their state. Those with a problem come first. */
 import type { JSX } from "preact";
 import { compareNames } from "../../../shared/compare-names.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
@@ -11,7 +11,7 @@ import { type ServiceSummary, summarize } from "./summary.ts";
 import { isUnderWay, titleOf } from "./update-state.ts";
 
 export function ServiceList(): JSX.Element {
-  // Once a second: rows that jump can't be read.
+  // The list follows `shownAt`, once a second, because rows that keep jumping can't be read.
   const now = shownAt.value;
   const summaries = summarize(services.peekAll(), tasks.peekAll(), now);
   const found = summaries

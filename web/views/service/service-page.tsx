@@ -1,4 +1,4 @@
-/** One service: its tasks, its update, what they wait for, and what one can do about it. */
+/** Shows one service: its tasks and what they wait for, its update, and the actions on it. */
 import type { JSX } from "preact";
 import type { LiveService, LiveUpdate } from "../../../shared/live/protocol.ts";
 import { link, moment } from "../../address-client.ts";
@@ -36,7 +36,7 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
       )}
       <Waiting service={service} rows={rows} />
       <SlotsTable rows={rows} />
-      {/* The managers keep these as they are now. */}
+      {/* The API has only the current runs and versions, so a view of the past omits them. */}
       {isScheduled(service) && moment.value === undefined && <Runs service={service} />}
       {moment.value === undefined && <Versions service={service} />}
     </div>
@@ -90,7 +90,10 @@ function Fact({ name, children }: { readonly name: string; readonly children: un
 
 const LOOPBACK = /^(localhost|127\..*|\[::1\])$/;
 
-/** `skep ui` serves the page on loopback, where the service's port is not. */
+/**
+ * Links to a published port. `skep ui` serves the page on loopback, where the port is not
+ * published, so the link then uses the address of a ready node.
+ */
 function Port({ port }: { readonly port: string }): JSX.Element {
   const node = nodes.all.value.find(({ state }) => state === "ready");
   const host = LOOPBACK.test(location.hostname) ? node?.addr : location.hostname;

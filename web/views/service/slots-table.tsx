@@ -1,4 +1,4 @@
-/** The replicas of a service by slot; while an update runs, the old and the new version apart. */
+/** Lists a service's tasks by slot. During an update, old and new tasks get separate columns. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { isTerminal } from "../../../shared/domain/task-state.ts";

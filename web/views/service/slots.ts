@@ -1,20 +1,20 @@
-/** Tasks of a service by slot, those of earlier versions apart. */
+/** Groups a service's tasks by slot, and separates outdated tasks from current ones. */
 import { compareNames } from "../../../shared/compare-names.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
 
 export interface SlotRow {
-  /** `web.1`; for a global service, `web.NODE`. */
+  /** The slot's name: `web.1`, or `web.NODE` for a global service. */
   readonly name: string;
-  /** Up to date; if no task runs in the slot, the last task that ended. */
+  /** The up-to-date task. If all tasks have ended, it is the newest that was not told to stop. */
   readonly current: LiveTask | undefined;
-  /** What an update has yet to replace, or what stops. */
+  /** The task that an update has yet to replace, or that is stopping. */
   readonly before: LiveTask | undefined;
-  /** Ended tasks, newest first. */
+  /** The slot's other ended tasks, newest first. */
   readonly past: readonly LiveTask[];
 }
 
-/** Whether the service's update has yet to replace the task. */
+/** Returns true if the service's update has yet to replace the task. */
 export function isOutdated({ version, update }: LiveService, task: LiveTask): boolean {
   const replaced = update?.replaces ?? version - 1;
   switch (update?.state) {
@@ -23,7 +23,7 @@ export function isOutdated({ version, update }: LiveService, task: LiveTask): bo
       return task.version <= replaced;
     case "rollback_started":
     case "rollback_paused":
-      // Tasks of the version that comes back may still run.
+      // Older tasks are not outdated: they may run the version that the rollback restores.
       return task.version === replaced;
     default:
       return false;
@@ -44,7 +44,7 @@ export function slotRows(
     const name = nameOf(task);
     slots.set(name, [...(slots.get(name) ?? []), task]);
   }
-  // What is left of a slot after scaling down is history.
+  // A slot that was scaled away has only ended tasks, and gets no row.
   return [...slots]
     .map(([name, own]) => rowOf(service, name, own))
     .filter(({ current, before }) => current !== undefined || before !== undefined)
@@ -60,7 +60,7 @@ function rowOf(service: LiveService, name: string, own: readonly LiveTask[]): Sl
   return { name, current, before: active.find(isBefore), past };
 }
 
-/** How many slots run the service's version. */
+/** Counts the slots whose up-to-date task is running or has completed. */
 export function updatedCount(rows: readonly SlotRow[]): number {
   return rows.filter(({ current }) => current?.state === "running" || current?.state === "complete")
     .length;

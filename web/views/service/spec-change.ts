@@ -1,4 +1,4 @@
-/** Changes of a service's spec, and what they will do, in words. */
+/** Changes a service's spec, and explains to the user what a change will do. */
 
 import { taggedImage } from "../../../shared/domain/image-name.ts";
 import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
@@ -8,7 +8,7 @@ import { formatCount, formatDuration } from "../../format.ts";
 
 export interface TemplateChange {
   readonly image: string;
-  /** `KEY=VALUE` a line. */
+  /** The environment variables, with one `KEY=VALUE` on each line. */
   readonly environment: string;
 }
 
@@ -24,14 +24,14 @@ export function withTemplate(spec: ServiceSpec, change: TemplateChange): Service
   const Env = change.environment.split("\n").filter((line) => line.trim() !== "");
   const ContainerSpec = {
     ...template?.ContainerSpec,
-    // An unchanged text keeps its digest, and the absence of a list.
+    // Only edited fields are set, so that an image keeps its digest and a missing Env stays so.
     ...(image !== before.image && { Image: newImage(image, before.image) }),
     ...(Env.join("\n") !== before.environment && { Env }),
   };
   return { ...spec, TaskTemplate: { ...template, ContainerSpec } };
 }
 
-/** Whoever edits the tag and leaves the old digest behind it means the new tag. */
+/** Drops the digest if the user edited the tag but left the old digest, so the new tag applies. */
 function newImage(image: string, before: string): string {
   const [name = "", digest] = image.split("@");
   return taggedImage(digest === before.split("@")[1] ? name : image);
@@ -59,7 +59,7 @@ const ON_FAILURE = {
   rollback: "all go back to the version before",
 };
 
-/** How the tasks are replaced when the task template changes. */
+/** Explains how the tasks will be replaced when the task template changes. */
 export function explainReplacement(spec: ServiceSpec, tasks: number): string {
   const {
     Mode: mode,

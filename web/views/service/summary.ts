@@ -1,4 +1,4 @@
-/** The state of each service in numbers. */
+/** Counts the tasks of each service by state, for the list of services. */
 import type { Instant } from "../../../shared/clock.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
@@ -8,12 +8,12 @@ export interface ServiceSummary {
   readonly service: LiveService;
   readonly running: number;
   readonly wanted: number;
-  /** Tasks that neither run well nor ended as they should. */
+  /** The numbers of starting, waiting and failed tasks, by mark. */
   readonly others: ReadonlyMap<Mark, number>;
   readonly isProblem: boolean;
 }
 
-/** A failed task is replaced, and then of interest only for a while. */
+/** A failed task is counted only this long, because another task replaces it. */
 const RECENT_MS = 10 * 60_000;
 
 export function summarize(

@@ -1,4 +1,4 @@
-/** An update that goes on or waits: how far it is, and the decisions that it allows. */
+/** Shows the progress of a service's update, with buttons for the decisions that it allows. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { LiveService, LiveUpdate } from "../../../shared/live/protocol.ts";

@@ -1,8 +1,8 @@
-/** What an update is doing, and what a user can decide about it. */
+/** Names the state of an update, and lists the decisions that a user can make about it. */
 import type { UpdateState } from "../../../shared/domain/objects.ts";
 import type { LiveUpdate } from "../../../shared/live/protocol.ts";
 
-/** Each is an action of the API: `POST /skep/v1/services/NAME/promote-update`. */
+/** Each decision is an action of the API, such as `POST /skep/v1/services/NAME/promote-update`. */
 export const DECISIONS = {
   promote: {
     label: "Promote",

@@ -1,4 +1,4 @@
-/** Why tasks wait, node by node, as `skep why` says it. */
+/** Shows why tasks wait, node by node, as `skep why` does. */
 import type { JSX } from "preact";
 import type { NodeAnswer, WaitingTasks, WhyReport } from "../../../shared/domain/plan-report.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
@@ -17,7 +17,7 @@ export function Waiting({ service, rows }: WaitingProps): JSX.Element | null {
   const waiting = rows.flatMap(({ current }) =>
     current !== undefined && markOf(current) === "waiting" ? current : [],
   );
-  // The managers explain the present only; the past has the tasks' own messages.
+  // The managers can explain only the present. For the past, the tasks' own messages must do.
   const asks = waiting.length > 0 && moment.value === undefined;
   const { value, problem } = useAnswer<WhyReport>(
     asks ? `/skep/v1/why/${service.name}` : undefined,

@@ -1,4 +1,4 @@
-/** How people call the kinds of events. */
+/** The names that the page shows for the kinds of events. */
 import { TIMELINE_KINDS, type TimelineKind } from "../../../shared/live/protocol.ts";
 import { formatCount } from "../../format.ts";
 
@@ -10,7 +10,7 @@ export const KIND_NAMES: Readonly<Record<TimelineKind, readonly [one: string, ma
   election: ["election", "elections"],
 };
 
-/** "1 deploy, 3 failures", or "nothing happened". */
+/** Returns a text like "1 deploy, 3 failures", or "nothing happened". */
 export function describeCounts(countOf: (kind: TimelineKind) => number): string {
   const parts = TIMELINE_KINDS.filter((kind) => countOf(kind) > 0).map((kind) =>
     formatCount(countOf(kind), ...KIND_NAMES[kind]),

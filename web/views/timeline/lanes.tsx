@@ -1,4 +1,4 @@
-/** A lane for each kind of event over time. Dragging over them shows the cluster as it was. */
+/** Draws a lane for each kind of event. Dragging over the lanes shows the cluster as it was. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX, TargetedEvent, TargetedPointerEvent } from "preact";
 import type { Instant } from "../../../shared/clock.ts";
@@ -13,7 +13,7 @@ import { bucketOf, gapsIn, positionOf, type Window } from "./window.ts";
 /** Heights of a lane and of a bar in it, in units of the drawing. */
 const LANE = 10;
 const BAR = 8;
-/** A bar of this many events or more fills its lane. */
+/** A bar reaches its full height at this many events. */
 const FULL = 32;
 
 /** The moment under the pointer. */
@@ -95,7 +95,7 @@ function bars(counts: readonly number[], lane: number): string {
     .join("");
 }
 
-/** What happened about then. */
+/** Describes the events in the bucket that contains this moment. */
 function describe(at: Instant): string {
   const record = timeline.value;
   if (record === undefined) return "";
@@ -113,7 +113,7 @@ function momentUnder({ currentTarget, clientX }: TargetedPointerEvent<HTMLElemen
   return Math.round(fromMs + share * (toMs - fromMs));
 }
 
-/** The end of the timeline is now, and live. */
+/** Shows the cluster at this moment. A moment within half a bucket of now makes the page live. */
 function show(at: Instant): void {
   const { toMs, fromMs, buckets } = shownWindow.peek();
   const isNow = at >= now.peek() - (toMs - fromMs) / buckets / 2;

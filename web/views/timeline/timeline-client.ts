@@ -1,4 +1,4 @@
-/** The record of the shown hour, day or week. */
+/** Fetches the timeline of the shown hour, day or week, and adds live events to it. */
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Timeline } from "../../../shared/live/protocol.ts";
 import { moment, setParams } from "../../address-client.ts";
@@ -6,10 +6,10 @@ import { api, session } from "../../api-client.ts";
 import { connection, now, recentEvents } from "../../cluster.ts";
 import { momentAfter, type Range, type Window, windowOf, withNewEvents } from "./window.ts";
 
-/** The longest that anybody chose; a moment of the past may need a longer one. */
+/** The range that the user chose last. The window is longer if the shown moment lies before it. */
 export const range: Signal<Range> = signal("hour");
 
-/** A string, because a new object each second would wake every reader. */
+/** Holds the window as a string, because a new object each second would redraw every reader. */
 const windowKey = computed(() => JSON.stringify(windowOf(range.value, now.value, moment.value)));
 export const shownWindow: ReadonlySignal<Window> = computed(
   () => JSON.parse(windowKey.value) as Window,
@@ -20,7 +20,7 @@ interface Fetched {
   readonly timeline: Timeline;
 }
 const fetched: Signal<Fetched | undefined> = signal(undefined);
-/** Why there is no timeline, in the API's words. */
+/** The error message of the last fetch, if that fetch failed. */
 export const timelineProblem: Signal<string | undefined> = signal(undefined);
 
 export const timeline: ReadonlySignal<Timeline | undefined> = computed(() => {
@@ -34,7 +34,7 @@ const hasClock = computed(() => now.value > 0);
 export function followTimeline(): void {
   effect(() => {
     const window = shownWindow.value;
-    // Fetched again when the connection is back.
+    // The effect reads `isLost`, so it fetches the timeline again when the connection is back.
     if (session.value === undefined || isLost.value || !hasClock.value) return;
     const until = new AbortController();
     void fetchTimeline(window, until.signal);
@@ -54,7 +54,7 @@ async function fetchTimeline(window: Window, signal: AbortSignal): Promise<void>
   }
 }
 
-/** Shows the cluster as it was when the event before or after the shown moment happened. */
+/** Moves the shown moment to the previous or next event. After the last event, the page is live. */
 export function stepToEvent(step: -1 | 1): void {
   const events = timeline.peek()?.events ?? [];
   const at = moment.peek() ?? Number.POSITIVE_INFINITY;

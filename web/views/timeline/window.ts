@@ -1,4 +1,4 @@
-/** Which part of the record the timeline shows, and what is in it. */
+/** Computes the period that the timeline shows, and the events and gaps in that period. */
 import type { Instant } from "../../../shared/clock.ts";
 import type { Timeline, TimelineEvent, TimelineKind } from "../../../shared/live/protocol.ts";
 
@@ -20,8 +20,9 @@ export interface Window {
 }
 
 /**
- * Ends at now, rounded up, so that parts don't shift under the pointer.
- * @param at a moment that has to be in it, where the record goes back that far
+ * Returns a window that ends at now, rounded up to a whole bucket so that the bars don't shift
+ * under the pointer.
+ * @param at a moment that the window must include; the range grows to reach it, up to a week
  */
 export function windowOf(wanted: Range, now: Instant, at: Instant | undefined): Window {
   const reaches = (range: Range): boolean => {
@@ -34,15 +35,15 @@ export function windowOf(wanted: Range, now: Instant, at: Instant | undefined): 
   return { range, fromMs: toMs - bucketMs * buckets, toMs, buckets };
 }
 
-/** The record puts changes within 200 ms together, under the time of the last. */
+/** The managers record changes within 200 ms as one group, under the time of the last change. */
 const GROUPED_MS = 200;
 
-/** When the cluster can be seen with what the event tells. */
+/** Returns a moment at which the recorded state already includes the event's change. */
 export function momentAfter({ atMs }: TimelineEvent): Instant {
   return atMs + GROUPED_MS;
 }
 
-/** From 0 at the window's start to 1 at its end. */
+/** Returns the position of a moment, from 0 at the window's start to 1 at its end. */
 export function positionOf({ fromMs, toMs }: Window, at: Instant): number {
   return Math.min(1, Math.max(0, (at - fromMs) / (toMs - fromMs)));
 }
@@ -51,7 +52,7 @@ export function bucketOf(window: Window, at: Instant): number {
   return Math.min(window.buckets - 1, Math.floor(positionOf(window, at) * window.buckets));
 }
 
-/** Adds what happened since the timeline was fetched. An event with a known id replaces it. */
+/** Adds the events since the timeline was fetched. An event replaces one with the same id. */
 export function withNewEvents(
   timeline: Timeline,
   window: Window,
@@ -64,7 +65,7 @@ export function withNewEvents(
   ) as Record<TimelineKind, number[]>;
   for (const event of added) {
     const { id, kind, atMs, count = 1 } = event;
-    // Older ones are counted already, but may not be among the newest that were listed.
+    // The fetched counts already include older events, even though the list omits them.
     if (atMs < oldest) continue;
     const bucket = bucketOf(window, atMs);
     const known = events.get(id);
@@ -75,7 +76,7 @@ export function withNewEvents(
   return { ...timeline, counts, events: [...events.values()].sort((a, b) => a.atMs - b.atMs) };
 }
 
-/** Parts of the window without a record, as positions. */
+/** Returns the parts of the window that were not recorded, as positions from 0 to 1. */
 export function gapsIn(
   { recordedFromMs, gaps }: Timeline,
   window: Window,

@@ -1,9 +1,9 @@
-/** The API's answer in the shape that uPlot draws, and in words. */
+/** Converts a usage chart from the API to the data that uPlot draws, and describes it in words. */
 import type { UsageChart, UsageLine } from "../../../shared/live/protocol.ts";
 
 export type Quantity = "cpu" | "memoryBytes";
 
-/** Seconds, then the values of each line. */
+/** Returns the times in seconds, followed by one array of values for each line. */
 export function chartData(
   { timesMs, lines }: UsageChart,
   quantity: Quantity,
@@ -16,7 +16,7 @@ export interface PointedLine {
   readonly value: number;
 }
 
-/** The line next to the pointer. */
+/** Returns the line whose value at this step is closest to the value under the pointer. */
 export function nearestLine(
   { lines }: UsageChart,
   quantity: Quantity,
@@ -34,7 +34,7 @@ export function nearestLine(
   return nearest;
 }
 
-/** For those who don't see the chart. */
+/** Describes a line by its last and highest values, for users who cannot see the chart. */
 export function describeLine(
   line: UsageLine | undefined,
   quantity: Quantity,

@@ -1,4 +1,4 @@
-/** Usage over time: of the cluster, or of the node or service that is chosen in the table. */
+/** Charts the usage over time of the cluster, or of the node or service chosen in the table. */
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
@@ -138,14 +138,14 @@ interface ChartAnswer {
   readonly problem?: string;
 }
 
-/** Asks again when a new point would show. */
+/** Fetches the chart, and fetches it again whenever the time has advanced by one point. */
 function useChart(subject: ChartSubject, rangeMs: number): ChartAnswer {
   const [answer, setAnswer] = useState<ChartAnswer>({});
   const stepMs = rangeMs / POINTS;
   const until = moment.value ?? Math.ceil(shownAt.value / stepMs) * stepMs;
   const range = `from=${Math.round(until - rangeMs)}&to=${Math.round(until)}&points=${POINTS}`;
   const path = `/skep/v1/live/usage?${range}&${subjectQuery(subject)}`;
-  // Without the state, an id could be a node's or a service's.
+  // Until the cluster's state has loaded, the page cannot tell a node's id from a service's.
   const isLoaded = nodes.ids.value.length > 0;
   useEffect(() => {
     if (!isLoaded) return;

@@ -1,4 +1,4 @@
-/** A chart over time. This file is loaded when there is something to draw: uPlot comes with it. */
+/** Draws a chart over time. This file and uPlot are loaded only when the usage view opens. */
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import UPlot from "uplot";
@@ -14,7 +14,7 @@ export interface LineChartProps {
   readonly format: (value: number) => string;
   /** Called while the pointer is over the chart. */
   readonly point: (line: PointedLine | undefined) => void;
-  /** Somebody clicked on a moment. */
+  /** Called when the user clicks on a moment in the chart. */
   readonly choose: (at: Instant) => void;
 }
 
@@ -29,7 +29,7 @@ export function LineChart(props: LineChartProps): JSX.Element {
   const { chart, quantity, names } = props;
   const shown = useRef(chart);
   shown.current = chart;
-  // A new chart only for other lines: those that are there stay while data comes.
+  // Creates a new plot only when the lines or the quantity change. New data reuses the plot.
   useEffect(() => {
     const at = box.current;
     if (at === null) return;
@@ -54,7 +54,7 @@ export function LineChart(props: LineChartProps): JSX.Element {
   return <div class="line-chart" ref={box} />;
 }
 
-/** Steps between round numbers of MiB and GiB. */
+/** The memory axis steps in powers of two, so that its labels are round numbers of MiB and GiB. */
 const POWERS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const LONG_MS = 2 * 24 * 3_600_000;
 
@@ -114,7 +114,7 @@ function optionsOf(
   };
 }
 
-/** Of a class, in today's theme. */
+/** Returns the text colour that a CSS class has in the current theme. */
 function colourOf(name: string, at: HTMLElement): string {
   const probe = document.createElement("i");
   probe.className = name;
@@ -124,7 +124,7 @@ function colourOf(name: string, at: HTMLElement): string {
   return color;
 }
 
-/** A canvas does not follow the style sheet by itself. */
+/** Calls `changed` when the theme changes, because a canvas does not follow the style sheet. */
 function whenThemeChanges(changed: () => void): () => void {
   const chosen = new MutationObserver(changed);
   chosen.observe(document.documentElement, { attributeFilter: ["data-theme"] });

@@ -1,4 +1,4 @@
-/** What nodes and services use, have reserved and may use at most; in cores and bytes. */
+/** Builds the usage table's rows: the used, reserved and limit amounts, in cores and bytes. */
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveNode, LiveService, LiveTask, Usage } from "../../../shared/live/protocol.ts";
 
@@ -15,12 +15,12 @@ const COLUMNS = [
 export type Column = (typeof COLUMNS)[number];
 
 export interface Amounts {
-  /** Undefined until the first sample. */
+  /** The amount in use, or undefined if it was not measured. */
   readonly used: number | undefined;
   readonly reserved: number;
   /** What the tasks may use together; undefined if one of them has no limit. */
   readonly limit: number | undefined;
-  /** Of a node: what it has. */
+  /** The total amount that the node has. Only the rows of nodes have a capacity. */
   readonly capacity?: number;
 }
 
@@ -67,7 +67,7 @@ export function serviceRows(
 
 /** A task of `GET /skep/v1/top?by=task`. */
 export interface TopTask {
-  /** `web.1`, or `web.NODE_ID` */
+  /** The task's name: `web.1`, or `web.NODE_ID` for a global service. */
   readonly Name: string;
   readonly Service?: string;
   readonly Cpu: number;
@@ -138,13 +138,16 @@ function limitOf(limits: readonly number[]): number | undefined {
 
 const NEAR = 0.9;
 
-/** Whether what is used comes near to what there is, or may be. */
+/** Returns true if the usage exceeds 90% of the node's capacity, or of the limit in other rows. */
 export function isNearLimit({ used, limit, capacity }: Amounts): boolean {
   const most = capacity ?? limit;
   return used !== undefined && most !== undefined && used > most * NEAR;
 }
 
-/** The tasks may use more than the node has: then it slows them down, or ends some. */
+/**
+ * Returns true if the tasks' reservations or limits add up to more than the node has. If the tasks
+ * use that much, the node slows them down or kills some.
+ */
 export function isOvercommitted({ reserved, limit, capacity }: Amounts): boolean {
   return capacity !== undefined && (reserved > capacity || (limit ?? 0) > capacity);
 }
@@ -154,7 +157,7 @@ export interface Order {
   readonly isDescending: boolean;
 }
 
-/** Like `cpu`, or `-cpu` with the highest first. */
+/** Parses a sort order: `cpu` is ascending, and `-cpu` is descending. */
 export function parseOrder(text: string | undefined): Order {
   const isDescending = text?.startsWith("-") ?? true;
   const name = text?.replace(/^-/, "");
@@ -169,7 +172,7 @@ export function sortRows(
   return rows.toSorted((a, b) => {
     const [x, y] = [valueIn(a, column), valueIn(b, column)];
     if (x === y) return a.name < b.name ? -1 : 1;
-    // What is not known comes last in both directions.
+    // Unknown values come last in both directions.
     if (x === undefined) return 1;
     if (y === undefined) return -1;
     return x < y ? -direction : direction;

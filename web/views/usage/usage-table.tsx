@@ -1,4 +1,4 @@
-/** Used, reserved and limit of each node or service, sorted by any of them. */
+/** Shows the usage, reservations and limits of nodes, services or tasks in a sortable table. */
 import type { JSX } from "preact";
 import { address, link, setParams } from "../../address-client.ts";
 import { formatBytes, formatCores } from "../../format.ts";
@@ -156,7 +156,7 @@ interface ShareProps {
   readonly whole: number;
 }
 
-/** What is used as a bar, what is reserved as a mark on it. */
+/** Draws the used amount as a bar, and the reserved amount as a mark on that bar. */
 function Share({ used, reserved, whole }: ShareProps): JSX.Element {
   const part = (value: number): string => `${Math.min(100, (100 * value) / whole).toFixed(1)}%`;
   return (
