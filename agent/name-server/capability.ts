@@ -13,7 +13,7 @@ export const nameServer: Capability = {
     const server = new NameServer({ kernel, nodeId: membership.nodeId, model, clock, logger });
     const ownership = kernel.onOwned((owned) => (owned ? server.start() : void server.stop()));
     return {
-      // A task loses its names before the kernel loses the way to it.
+      // The server drops a task's names before the kernel drops its rules for that task.
       beforeApply({ members }) {
         const leaving = members.filter(({ before, after }) => before?.ready && !after?.ready);
         if (leaving.length === 0) return;
@@ -35,7 +35,7 @@ export const nameServer: Capability = {
   },
 };
 
-/** Tells the server who its clients are. It holds a client's answers until `started`. */
+/** Tells the server about its clients. The server delays their answers until `started`, briefly. */
 function containerHooks(server: NameServer): ContainerHooks {
   return {
     attached({ task, spec }, { networks }) {

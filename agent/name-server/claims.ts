@@ -5,8 +5,8 @@ import { isStarting, TASKS } from "../network/own-service.ts";
 import { type NameIndex, plainName, sorted } from "./name-index.ts";
 
 /**
- * Kinds of names, the strongest first. The operator and the managers choose the first four. A node
- * chooses the others, so those never take a name of an earlier kind.
+ * Lists the kinds of names, the strongest first. The operator and the managers choose names of the
+ * first four kinds. A node chooses the others, so they never override a name of an earlier kind.
  */
 const KINDS = [
   "tasks",
@@ -21,7 +21,7 @@ const KINDS = [
 type Kind = (typeof KINDS)[number];
 
 export interface Claim {
-  /** "local": on one of the engine's own networks. */
+  /** The kind is "local" for a name on one of the engine's own networks. */
   readonly kind: Kind | "local";
   readonly virtualIps?: readonly string[];
   readonly members?: readonly NetworkMember[];
@@ -29,19 +29,22 @@ export interface Claim {
 }
 
 export interface Self {
-  /** Empty: a container that the managers have not reported. */
+  /** The id is empty if the managers have not reported the asking container. */
   readonly taskId: TaskId | "";
-  /** See ../network/own-service.ts. */
+  /** The task's health check connects to these names of its service (../network/own-service.ts). */
   readonly checkedNames?: readonly string[];
 }
 
-/** Keeps the order. Names on the engine's own networks are this node's own, so they stay. */
+/**
+ * Returns the claims of the strongest kind, in their order. It also keeps all local claims, because
+ * only this node decides the names on the engine's own networks.
+ */
 export function strongest<One extends Claim>(claims: readonly One[]): readonly One[] {
   const best = KINDS.find((kind) => claims.some((claim) => claim.kind === kind));
   return claims.filter(({ kind }) => kind === best || kind === "local");
 }
 
-/** Undefined: the network has no such name. */
+/** Returns who holds the name on the network, or undefined if the network has no such name. */
 export function claimOn(
   index: NameIndex,
   networkId: NetworkId,
@@ -97,7 +100,7 @@ function memberClaim(
   if (kind === undefined) return undefined;
   const holders = all.filter((member) => kindOf(member, name) === kind);
   const own = holders.filter((member) => member.taskId === taskId);
-  // No two containers have the same id, so one of their nodes lies.
+  // No two containers have the same id, so one of the nodes has reported a false one.
   if (kind === "container id" && holders.length > 1) return { kind, members: own };
   const ready = holders.filter((member) => member.ready);
   // Members of a clustered program must find each other to become healthy.

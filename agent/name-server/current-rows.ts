@@ -1,7 +1,7 @@
 /** Builds the name server's update for a change of the model. */
 import type { Changed, NetworkChange, NetworkModel, NetworkUpdate } from "../network/model.ts";
 
-/** Takes the rows from the model, since it may have later changes than this one. */
+/** Reads the changed rows from the model, which may already hold newer ones than `change`. */
 export function currentRows(
   model: NetworkModel,
   change: Pick<NetworkChange, "networks" | "services" | "members">,

@@ -1,9 +1,9 @@
-/** Words what the doctor says about the name server's process. */
+/** Builds the findings of `skep network doctor` about the name server's process. */
 import { type Finding, ok, problem } from "../network/doctor/finding.ts";
 
 export interface NameServerStatus {
   readonly running: boolean;
-  /** Why the last server did not start, else empty. */
+  /** Says why the last server did not start. It is empty if there was no failure. */
   readonly failing: string;
 }
 

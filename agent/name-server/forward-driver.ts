@@ -22,7 +22,10 @@ const NEXT_AFTER_MS = 1_000;
 const MAX_RESOLVERS = 3;
 const ROUNDS = 2;
 
-/** Undefined: no server answered. */
+/**
+ * Resolves with the first good answer. Without one, it resolves with the first error answer, or
+ * with undefined if no server has answered.
+ */
 export function forwardQuestion(
   question: Buffer,
   resolvers: readonly Resolver[],
@@ -69,7 +72,10 @@ export function forwardQuestion(
   });
 }
 
-/** @param done called once, later */
+/**
+ * Asks one server, and returns a function that cancels the query. `done` is called at most once,
+ * and never before this function has returned.
+ */
 function askOne(
   question: Buffer,
   resolver: Resolver,
@@ -107,7 +113,7 @@ const askUdp: Ask = (asked, { host, port }, done) => {
   socket.on("message", (answer) => {
     if (answersQuestion(answer, asked)) done(answer);
   });
-  // A connected socket hears only this server, and notices if it is absent.
+  // A connected socket receives only from this server, and gets an error if its port is closed.
   socket.connect(port, host, () => {
     if (!closed) socket.send(asked, (error) => error !== null && done());
   });

@@ -19,7 +19,7 @@ import { NameResolver } from "./name-resolver-driver.ts";
 import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
 import { openSockets } from "./sockets/sockets-driver.ts";
 
-/** How often a server without an agent looks whether any container still needs it. */
+/** A server without an agent checks at this interval whether any container still needs it. */
 const ORPHAN_LOOK_MS = 120_000;
 const OPEN_BOUND_MS = 20_000;
 const LAST_WORDS_MS = 100;
@@ -35,7 +35,7 @@ function hostResolvers(): readonly string[] {
     try {
       text = readFileSync(RESOLV_CONF, "utf8");
     } catch {
-      // No resolvers: only cluster names work.
+      // Without the file, the host has no resolvers, but the cluster's names still work.
     }
     known = { at: now, servers: nameServersOf(text) };
   }
@@ -88,7 +88,7 @@ for (const event of ["uncaughtException", "unhandledRejection"] as const) {
 }
 process.on("message", hear);
 process.on("disconnect", () => void endAfterLastContainer());
-// Ctrl-C reaches all processes of a terminal.
+// The server ignores Ctrl-C, which is meant for the agent.
 process.on("SIGINT", () => {});
 process.on("SIGTERM", () => process.exit(0));
 

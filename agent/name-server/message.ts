@@ -37,7 +37,7 @@ const CODES: Readonly<Record<Code, number>> = {
 
 const HEADER_BYTES = 12;
 const PLAIN_UDP_BYTES = 512;
-/** Larger packets would be fragmented. */
+/** UDP answers stay within this size, because larger packets may be fragmented. */
 const MAX_UDP_BYTES = 1_232;
 const MAX_TCP_BYTES = 65_535;
 const OPT_BYTES = 11;
@@ -48,7 +48,7 @@ const RECURSION_DESIRED = 0x0100;
 export function readQuery(bytes: Buffer): ReadResult {
   if (bytes.length < HEADER_BYTES) return { kind: "ignored" };
   const flags = bytes.readUInt16BE(2);
-  // Prevents loops between servers.
+  // Answering a response could start a loop between two servers.
   if ((flags & RESPONSE) !== 0) return { kind: "ignored" };
   if (((flags >> 11) & 0xf) !== 0) return refused(bytes, "NOTIMP");
   const questionEnd = bytes.readUInt16BE(4) === 1 ? endOfQuestion(bytes) : undefined;
@@ -90,7 +90,10 @@ function decodeQuestion(bytes: Buffer): ReadQuestion | undefined {
   }
 }
 
-/** A pointer could only lead into the header. */
+/**
+ * Returns the offset after the first question, or undefined if it is malformed. A compression
+ * pointer counts as malformed, because only the header comes before the first name.
+ */
 function endOfQuestion(bytes: Buffer): number | undefined {
   let at = HEADER_BYTES;
   for (;;) {
@@ -109,7 +112,7 @@ function refused(bytes: Buffer, code: Code): ReadResult {
   return { kind: "refused", reply };
 }
 
-/** @param limit in bytes; longer answers are truncated */
+/** Encodes an answer. If it would exceed `limit` bytes, it is cut and marked as truncated. */
 export function writeReply(
   query: Query,
   code: Code,
@@ -144,10 +147,13 @@ export function writeReply(
   return Buffer.concat([header, query.questionBytes, ...encoded, ...opt]);
 }
 
-/** Points to the query's name, which dns-packet would repeat: four times as many tasks fit. */
+/**
+ * Encodes a record whose name is a pointer to the question's name. dns-packet would repeat the
+ * whole name in each record, so that far fewer tasks would fit into an answer.
+ */
 function writeRecord({ type, data, ttl }: NameRecord): Buffer {
   const whole = encode({ type: "response", answers: [{ type, name: ".", ttl, data }] });
-  // After the header: the root's one byte, then type, class, TTL and data.
+  // The pointer replaces the root name's one byte. The type, class, TTL and data follow it.
   return Buffer.concat([Buffer.from([0xc0, HEADER_BYTES]), whole.subarray(HEADER_BYTES + 1)]);
 }
 
@@ -173,7 +179,7 @@ export function answersQuestion(answer: Buffer, question: Buffer): boolean {
   return lower(answer) === lower(question);
 }
 
-/** Another server may succeed. */
+/** True if the answer is an error other than NXDOMAIN, so that another server is worth asking. */
 export function isFailure(answer: Buffer): boolean {
   const code = codeOf(answer);
   return code !== CODES.NOERROR && code !== CODES.NXDOMAIN;

@@ -34,7 +34,7 @@ export class NameIndex {
     this.#servicesNamed.note(services);
   }
 
-  /** Two networks may use the same address. */
+  /** Returns a list, because two networks may use the same address. */
   membersAt(address: string): readonly NetworkMember[] {
     return sorted(this.#membersAt.get(plainAddress(address)));
   }
@@ -56,17 +56,17 @@ function keyOf(networkId: string, name: string): string {
   return `${networkId} ${plainName(name)}`;
 }
 
-/** The order in which rows arrived has no meaning. */
+/** Sorts rows by id, so that answers do not depend on the order in which the rows arrived. */
 export function sorted<T extends { readonly id: string }>(rows: Iterable<T>): readonly T[] {
   return [...rows].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** Equal for all spellings of an address. */
+/** Returns the same text for all spellings of an address. */
 export function plainAddress(address: string): string {
   return parseIpAddress(address) ?? address;
 }
 
-/** Ignores case and a trailing dot. */
+/** Returns the name in lower case and without a trailing dot. */
 export function plainName(name: string): string {
   const lower = name.toLowerCase();
   return lower.endsWith(".") ? lower.slice(0, -1) : lower;

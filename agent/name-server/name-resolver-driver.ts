@@ -13,8 +13,8 @@ export interface NameResolverOptions {
   readonly nodeId: NodeId;
   readonly clock: Clock;
   /**
-   * Chooses the first of equal answers. Random, since a counter would follow clients' query
-   * patterns (A, then AAAA).
+   * Returns a number that chooses which record comes first in an answer. It is random, because a
+   * counter would fall into step with clients' query patterns (A, then AAAA).
    */
   readonly turn: () => number;
   readonly hostResolvers: () => readonly string[];
@@ -31,13 +31,15 @@ export interface Place {
 }
 
 /**
- * Virtual addresses appear about 50 ms after a container's start, or much later. Resolvers give up
- * after 5 s.
+ * A new task's queries wait at most this long for its virtual addresses, which usually work about
+ * 50 ms after the container's start. The limit is below the 5 s after which resolvers give up.
  */
 const PROGRAMMING_BOUND_MS = 4_000;
-/** For other agents' tasks on this network host, whose state is unknown here. */
+/**
+ * Queries of another agent's task wait only this long, since that agent tells this server nothing.
+ */
 const UNTOLD_BOUND_MS = 500;
-/** Each holds a socket; more queries fail at once. */
+/** Each forwarded query holds a socket. Queries beyond this number fail at once. */
 const MAX_FORWARDED = 1_000;
 const DNS_PORT = 53;
 
@@ -45,7 +47,7 @@ export class NameResolver {
   readonly #index = new NameIndex();
   readonly #options: NameResolverOptions;
   readonly #tasks = new Map<TaskId, TaskFacts>();
-  /** Tasks whose queries have waited long enough. */
+  /** The queries of these tasks are answered without a wait. */
   readonly #ready = new Set<TaskId>();
   readonly #waits = new Map<
     TaskId,
@@ -83,7 +85,7 @@ export class NameResolver {
     this.#waits.delete(taskId);
   }
 
-  /** Returns the latest one, because an ended task's address may be in use again. */
+  /** Returns the newest task with the address, because an ended task's address may be reused. */
   #taskAt(address: string): TaskId | undefined {
     return [...this.#tasks].findLast(([, { addresses }]) => addresses?.includes(address))?.[0];
   }
@@ -95,13 +97,13 @@ export class NameResolver {
     return [...new Set(gateways)].filter((one) => one !== "");
   }
 
-  /** Undefined: send no answer. */
+  /** Returns the answer to a query, or undefined if the server must send none. */
   async answer(bytes: Buffer, place: Place): Promise<Buffer | undefined> {
     const query = readQuery(bytes);
     if (query.kind === "ignored") return undefined;
     if (query.kind === "refused") return query.reply;
     await this.#untilProgrammed(this.#askerAt(place), place);
-    // Again, since tasks may have changed during the wait.
+    // The asker is looked up again, since tasks may have changed during the wait.
     const asker = this.#askerAt(place);
     const limit = place.transport === "udp" ? query.udpSize : undefined;
     const verdict = resolve(this.#index, asker, query, this.#options.turn());
@@ -130,7 +132,10 @@ export class NameResolver {
     return { ...whole, checkedNames };
   }
 
-  /** A container may query before the managers have reported its task. */
+  /**
+   * Waits until the asker's virtual addresses work, or the time is up. A container may query before
+   * the managers have reported its task, so its address also identifies it.
+   */
   async #untilProgrammed(asker: Asker, { source }: Place): Promise<void> {
     const taskId = asker.taskId || this.#taskAt(plainAddress(source));
     if (taskId === undefined || this.#ready.has(taskId)) return;
@@ -139,7 +144,7 @@ export class NameResolver {
     await wait.over;
   }
 
-  /** Waits only once per task. */
+  /** Starts the task's only wait, which all its queries share. */
   #wait(taskId: TaskId, ours: boolean): { readonly over: Promise<void> } {
     const end = new AbortController();
     const boundMs = ours ? PROGRAMMING_BOUND_MS : UNTOLD_BOUND_MS;
@@ -174,7 +179,7 @@ export class NameResolver {
     const chosen = taskId === "" ? [] : (this.#tasks.get(taskId)?.resolvers ?? []);
     const servers = chosen.length > 0 ? chosen : this.#options.hostResolvers();
     const own = new Set(this.#gateways());
-    // No server answers the host at a bridge's address.
+    // The bridges' addresses are left out, because only containers get answers there.
     return servers
       .filter((host) => !own.has(plainAddress(host)))
       .map((host) => ({ host, port: DNS_PORT }));

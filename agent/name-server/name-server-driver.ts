@@ -22,9 +22,9 @@ export interface NameServerOptions {
 }
 
 const RESTART_MS = 500;
-/** A server that can't open its sockets will hardly succeed at once. */
+/** The pause is longer after a failed start, because an immediate retry would hardly succeed. */
 const RETRY_MS = 5_000;
-/** The last server may still wait for an outside resolver's answer. */
+/** The previous server gets this long to finish the queries that it has forwarded. */
 const LAST_ANSWERS_MS = 5_000;
 
 export class NameServer {
@@ -54,7 +54,7 @@ export class NameServer {
     });
   }
 
-  /** Undefined while another agent runs the name server. */
+  /** The status is undefined unless this agent is the one that runs the name server. */
   get status(): NameServerStatus | undefined {
     if (!this.#wanted) return undefined;
     return { running: this.#supervisor.phase === "up", failing: this.#failing };
@@ -115,7 +115,9 @@ export class NameServer {
     return server;
   }
 
-  /** The last server answers until queries go to the new one. */
+  /**
+   * Directs queries to the new server, and then ends the previous one, which answers until then.
+   */
   async #takeOver(server: NameServerProcess): Promise<void> {
     const { device } = server;
     await this.#options.kernel.leadQueries({ device, onLost: () => server.askToStop() });

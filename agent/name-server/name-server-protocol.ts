@@ -5,21 +5,21 @@ import type { NetworkUpdate } from "../network/model.ts";
 
 /** What the agent knows of a task that it runs. */
 export interface TaskFacts {
-  /** Without prefix lengths. Known before the task's container exists. */
+  /** The addresses have no prefix lengths. The agent knows them before the container exists. */
   readonly addresses?: readonly string[];
-  /** Empty: the host's resolvers. */
+  /** The server forwards the task's queries to these, or to the host's if the list is empty. */
   readonly resolvers?: readonly string[];
-  /** Names of its own service that its health check connects to. */
+  /** The task's health check connects to these names of its own service. */
   readonly checkedNames?: readonly string[];
   /** The container's other networks. */
   readonly beside?: Beside;
-  /** The task's virtual addresses work, so answers may contain them. */
+  /** True once the task's virtual addresses work, so that answers may contain them. */
   readonly programmed?: boolean;
 }
 
 export type ToNameServer =
   | { readonly kind: "update"; readonly update: NetworkUpdate }
-  /** Replaces earlier facts. */
+  /** This message replaces all earlier facts about the task. */
   | { readonly kind: "task"; readonly taskId: TaskId; readonly facts: TaskFacts }
   | { readonly kind: "gone"; readonly taskId: TaskId };
 

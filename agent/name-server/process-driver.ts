@@ -34,7 +34,7 @@ export class NameServerProcess implements Child {
   readonly #child: ChildProcess;
   readonly #logger: Logger;
 
-  /** @param events gets the signal or the exit code, in words */
+  /** @param events is told of the exit with a text such as "SIGKILL" or "exit code 1" */
   constructor(options: NameServerProcessOptions, events: ChildEvents<string>) {
     const { nodeId, namespace, logger, onMessage } = options;
     const node = [process.execPath, "--max-old-space-size=256", PROGRAM, MARK, nodeId];
@@ -42,7 +42,7 @@ export class NameServerProcess implements Child {
       namespace === undefined ? node : ["nsenter", `--net=${namespace}`, "--", ...node];
     const child = spawn(file, args, {
       detached: true,
-      // An inherited pipe would block a reader that waits for the agent's end.
+      // The server outlives the agent. If it inherited the agent's pipes, their readers would hang.
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       serialization: "advanced",
     });
@@ -81,7 +81,7 @@ export class NameServerProcess implements Child {
     });
   }
 
-  /** The server then answers from its last state, for as long as containers use it. */
+  /** Lets the server run on alone. It answers from its last state while containers use it. */
   disconnect(): void {
     if (this.#child.connected) this.#child.disconnect();
   }

@@ -1,6 +1,6 @@
 /**
- * Resolves a container's query on its own networks. Cluster names are never forwarded, even if they
- * have no address.
+ * Resolves a container's query on its own networks. A cluster name is not forwarded, even if it has
+ * no address, unless it has a dot and may also exist outside (see `resolveName`).
  */
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { parseIp } from "../../shared/ip.ts";
@@ -12,10 +12,10 @@ import { type NameIndex, plainName, sorted } from "./name-index.ts";
 
 export interface Asker extends Self {
   readonly nodeId: NodeId | "";
-  /** In search order. */
+  /** The networks are in the order in which they are searched. */
   readonly networks: readonly OverlayNetwork[];
   readonly local: readonly LocalNetwork[];
-  /** All networks are internal: queries never leave the host. */
+  /** True if all the asker's networks are internal. Its queries are then never forwarded. */
   readonly confined: boolean;
 }
 
@@ -30,18 +30,21 @@ export type Resolution =
   /** The name exists, but not with this type. */
   | { readonly kind: "no-data" }
   | { readonly kind: "no-name" }
-  /** `otherwise`: the cluster's records, for a name that does not exist outside. */
+  /** `otherwise` holds the cluster's records, which are the answer if the outside lookup fails. */
   | { readonly kind: "forward"; readonly otherwise?: readonly NameRecord[] };
 
 const VIRTUAL_IP_TTL = 5;
-/** Tasks may end at any time. */
+/** The TTL of a task's address is short, because tasks may end at any time. */
 const TASK_TTL = 1;
 const NO_DATA: Resolution = { kind: "no-data" };
 const NO_NAME: Resolution = { kind: "no-name" };
 /** Docker's resolver answers these types for its names, and forwards the others. */
 const OWN_TYPES: ReadonlySet<string> = new Set(["A", "AAAA", "MX", "ANY"]);
 
-/** @param here the node of this server, which decides if two networks use the same address */
+/**
+ * Identifies the client by its source address.
+ * @param here is this server's node. Its task wins if two networks use the same address.
+ */
 export function askerOf(index: NameIndex, source: string, here: NodeId): Asker {
   const at = index.membersAt(source);
   const member = at.find(({ nodeId }) => nodeId === here) ?? at[0];
@@ -120,7 +123,10 @@ function resolveName(
   return records.length > 0 ? { kind: "answer", records } : NO_DATA;
 }
 
-/** NAME on each network, in order of the networks' names, then `NAME.NETWORK`. */
+/**
+ * Lists where to look for a name: first as it is, on each network in the order of their names, and
+ * then as `NAME.NETWORK`.
+ */
 function placesOf(
   { networks, local }: Asker,
   name: string,
@@ -147,7 +153,7 @@ function recordsOf({ virtualIps = [], members = [], local = [] }: Claim): readon
   ];
 }
 
-/** Its host's address, for a task on its host's network. */
+/** Returns the member's addresses, or its host's address if it runs on the host's network. */
 function addressesOf({ addresses, hostAddr }: NetworkMember): readonly string[] {
   return addresses.length === 0 && hostAddr !== "" ? [hostAddr] : addresses;
 }
@@ -190,12 +196,12 @@ function resolveAddress(
   };
 }
 
-/** Empty for an attached container that does not run. */
+/** Returns the name for a PTR record. An attached container that does not run has none. */
 function ownName({ serviceId, taskName, aliases }: NetworkMember): readonly string[] {
   return serviceId === "" ? aliases.slice(0, 1) : [taskName];
 }
 
-/** `4.3.2.1.in-addr.arpa` → 1.2.3.4, and `ip6.arpa` likewise. */
+/** Turns `4.3.2.1.in-addr.arpa` into 1.2.3.4, and a name in `ip6.arpa` into its address. */
 export function addressOfReverse(name: string): string | undefined {
   const v4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.in-addr\.arpa$/.exec(name);
   if (v4 !== null) {
