@@ -1,4 +1,4 @@
-/** DNS over TCP: a two-byte length precedes each message (RFC 1035, 4.2.2). */
+/** Frames DNS messages for TCP, where a two-byte length precedes each (RFC 1035, 4.2.2). */
 
 export function readFrames(onMessage: (message: Buffer) => void): (chunk: Buffer) => void {
   let rest: Buffer = Buffer.alloc(0);

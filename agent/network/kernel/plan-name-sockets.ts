@@ -5,14 +5,14 @@
  */
 import { type CommandText, cmd } from "./commands/command-text.ts";
 
-/** Reserved for this kind of use (RFC 7600, RFC 6666), so no network of the cluster has them. */
+/** These addresses are reserved (RFC 7600, RFC 6666), so no network of the cluster has them. */
 const OWN_ADDRESSES = { v4: cmd`192.0.0.8`, v6: cmd`100::1` } as const;
 
 /**
- * Lines for `ip` in the new namespace. The link takes a query of any size. Answers are cut into
- * packets that fit every network, because nothing on their path cuts them again.
+ * Returns the lines for `ip` in the new namespace. The link takes a query of any size. Answers are
+ * cut into packets that fit every network, because nothing on their path cuts them again.
  *
- * @param host a process in the host's namespace
+ * @param host is the id of a process in the host's namespace
  */
 export function linkLines(
   device: CommandText,
@@ -32,7 +32,10 @@ export function linkLines(
   ];
 }
 
-/** A query still has the hardware address and the IP address of its bridge. */
+/**
+ * These rules deliver each query to the local sockets, although it is still addressed to its
+ * bridge's hardware address and IP address.
+ */
 export const TAKE_QUERIES: CommandText = cmd`
 add table netdev skep
 add chain netdev skep in { type filter hook ingress device "eth0" priority 0; }

@@ -1,6 +1,6 @@
 /**
- * Text that nft, ip, bridge and iptables read as root. The compiler refuses plain strings in it, to
- * prevent injection.
+ * Builds the text that nft, ip, bridge and iptables read as root. The compiler refuses plain
+ * strings in that text, to prevent injection.
  */
 import type { IpAddress } from "../../../../shared/ip.ts";
 import type { MacAddress } from "../../../../shared/network/mac.ts";
@@ -19,7 +19,7 @@ export type CommandPart =
   | WireguardKey
   | number;
 
-/** Such as cmd`ip daddr ${address} drop`. */
+/** Builds command text from a template, such as cmd`ip daddr ${address} drop`. */
 export function cmd(words: TemplateStringsArray, ...parts: readonly CommandPart[]): CommandText {
   let text = words[0] ?? "";
   for (const [at, part] of parts.entries()) text += `${plain(part)}${words[at + 1]}`;
@@ -35,7 +35,7 @@ export function joined(
 
 const IDENTIFIER = /^[A-Za-z0-9][A-Za-z0-9_.:-]*$/;
 
-/** Names contain ids that parse-rows.ts has checked. */
+/** Accepts a name as command text, or throws. parse-rows.ts has already checked the ids in it. */
 export function identifier(text: string): CommandText {
   if (!IDENTIFIER.test(text)) throw new RangeError(`${JSON.stringify(text)}: expected a name`);
   return text as CommandText;

@@ -19,12 +19,12 @@ export interface CommandOutcome {
 export interface NetCommandsOptions {
   /** Gets each command's pid, so that the caller can tell its changes from others'. */
   readonly onStart?: (pid: number) => void;
-  /** Replaces `nft` in PATH. */
+  /** This program runs in place of the `nft` in PATH. */
   readonly nft?: string;
 }
 
 export class NetCommands {
-  /** Such as `nsenter --net=…`. */
+  /** These words precede each command to enter the namespace, such as `nsenter --net=…`. */
   readonly enter: readonly string[];
   readonly #options: NetCommandsOptions;
 
@@ -38,15 +38,15 @@ export class NetCommands {
     await this.must("nft", ["-f", "-"], signal, script);
   }
 
-  /** Returns nothing if there is no such chain. */
+  /** Returns nft's listing of the chain, or an empty string if there is no such chain. */
   async rulesOf(table: CommandText, chain: string, signal: AbortSignal): Promise<string> {
     const { stdout } = await this.run("nft", ["list", "chain", ...table.split(" "), chain], signal);
     return stdout;
   }
 
-  /** Ignores what already exists or is already gone. */
+  /** Runs the lines with `ip`. It is no error if a thing already exists or is already gone. */
   async ip(lines: readonly CommandText[], signal: AbortSignal): Promise<void> {
-    // `-6` is an option of the whole batch.
+    // The IPv6 lines run separately, because `-6` is an option of a whole batch.
     const sixth = lines
       .filter((line) => line.startsWith("-6 "))
       .map((line) => line.slice(3) as CommandText);
@@ -83,7 +83,7 @@ export class NetCommands {
     return rowsIn(await this.must(command, ["-json", ...args], signal));
   }
 
-  /** As `list`, but empty if the command fails. Rejects if it can't be started. */
+  /** Works like `list`, but returns no rows if the command fails. */
   async listIfAny<Row>(
     command: "ip",
     args: readonly string[],
@@ -92,7 +92,7 @@ export class NetCommands {
     return rowsIn((await this.run(command, ["-json", ...args], signal)).stdout);
   }
 
-  /** Returns standard output; throws the command's error text. */
+  /** Returns the command's standard output. Throws with its error text if it fails. */
   async must(
     command: string,
     args: readonly string[],
@@ -132,7 +132,6 @@ export class NetCommands {
     const { nft = "nft", onStart } = this.#options;
     const [first = "", ...rest] = [...this.enter, command === "nft" ? nft : command, ...args];
     return new Promise((resolve, reject) => {
-      // `exec` would wait for a pipe that a grandchild holds.
       const child = spawn(first, rest, { stdio: "pipe", env: ENV, timeout: BOUND_MS });
       if (child.pid !== undefined) onStart?.(child.pid);
       const out: Buffer[] = [];
@@ -155,7 +154,10 @@ export class NetCommands {
   }
 }
 
-/** For `NetCommands`: enters a process's network namespace. Undefined: stays in this one. */
+/**
+ * Returns the words with which `NetCommands` enters a process's network namespace. Without a pid
+ * there are none, and commands run in the agent's own namespace.
+ */
 export function enterProcess(pid: number | string | undefined): readonly string[] {
   return pid === undefined ? [] : ["nsenter", `--net=/proc/${pid}/ns/net`];
 }

@@ -12,7 +12,7 @@ import { type CommandText, identifier } from "./command-text.ts";
 export interface LinkView {
   readonly ifindex?: number;
   readonly ifname: string;
-  /** The other end may be in another namespace. */
+  /** This is the index of a veth pair's other end, which may be in another namespace. */
   readonly link_index?: number;
   /** Set if packets leave by another namespace than the device's own. */
   readonly link_netnsid?: number;
@@ -40,7 +40,7 @@ export interface RouteView {
   readonly protocol?: string;
 }
 
-/** An entry of a device (`dst`) or of its bridge (`master`). */
+/** A forwarding entry, either of a VXLAN device (with `dst`) or of its bridge (with `master`). */
 export interface ForwardView {
   readonly mac: string;
   readonly ifname: string;
@@ -56,7 +56,10 @@ export interface NeighbourView {
   readonly lladdr?: string;
 }
 
-/** `other`: set up differently. `astray`: down, or not in its bridge. */
+/**
+ * A device is "other" if it has other settings than planned and must be created again. It is
+ * "astray" if it can be repaired: it is down, outside its bridge, or lacks an address.
+ */
 export type DeviceState = "absent" | "other" | "astray" | "right";
 
 export function vxlanState(plan: OverlayPlan, links: readonly LinkView[]): DeviceState {
@@ -127,7 +130,10 @@ function isOurs({ master, state, flags }: ForwardView, bridge: string): boolean 
   return master === bridge && state === "static" && flags?.includes("sticky") === true;
 }
 
-/** Ingress ports that need hairpin mode, since a container may reach itself. */
+/**
+ * Returns the bridge's container ports that are not in hairpin mode yet. They need that mode
+ * because a published port may lead a container to itself.
+ */
 export function straightPorts(bridge: string, links: readonly LinkView[]): readonly CommandText[] {
   return links
     .filter(({ master, ifname }) => master === bridge && ifname.startsWith("veth"))

@@ -3,15 +3,15 @@
  * conntrack entries, which the kernel by default forgets after a minute in a half-closed state, and
  * after five minutes with a full window.
  *
- * INVARIANT: the table is never replaced, only its rules are. Connections lose their timeouts with
- * the object that has them, and their zones with the sets.
+ * INVARIANT: the table is never replaced, only its rules are. Deleting the timeout object would
+ * take connections' timeouts away, and deleting the sets would take their zones away.
  */
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import { CONNECTIONS_TABLE, MARK_FORWARDED, MARK_MASK } from "../names.ts";
 import { eachFamily, FAMILIES, type Family, WORDS } from "../nft/families.ts";
 import { baseChain, type NftChain, named } from "../nft/nft-table.ts";
 
-/** Five days and an hour. */
+/** An idle connection keeps its conntrack entry for five days and an hour. */
 export const IDLE_SECONDS = 435_600;
 /**
  * A sender repeats what is not acknowledged at least every two minutes, and gives up after about
@@ -20,8 +20,9 @@ export const IDLE_SECONDS = 435_600;
 export const UNACKNOWLEDGED_SECONDS = 1_200;
 
 /**
- * `retrans` also covers a full window. Because it is no shorter than the states' own timeouts, the
- * kernel takes `unack` for repeated data. It evicts closing connections when its table is full.
+ * Sets the timeout of each TCP state. The kernel also uses `retrans` for a full window. Because
+ * `retrans` is no shorter than the states' own timeouts, the kernel uses `unack` for retransmitted
+ * data. Long timeouts are safe for closing connections, which a full conntrack table evicts.
  */
 const POLICY = joined(
   [
@@ -39,8 +40,8 @@ const MARK_STALE = 0x5d000000;
 const SECOND_ZONE = 65_535;
 
 /**
- * Rules that mark such a SYN, for a table with the sets `ready_v4` and `ready_v6`. They must come
- * after conntrack and before NAT, where only an old entry has a destination.
+ * Returns the rules that set MARK_STALE, for a table with the sets `ready_v4` and `ready_v6`. They
+ * must run after conntrack and before NAT, where only an old entry has a rewritten destination.
  * @param ours matches the connections that the table balances
  */
 export function markStale(ours: (family: Family) => CommandText): readonly CommandText[] {
@@ -70,7 +71,7 @@ function forFlows(
 function renewal(hook: CommandText): Readonly<Record<string, NftChain>> {
   const zone = cmd`ct original zone set ${SECOND_ZONE}`;
   return {
-    // This chain runs before all other zones are set, since the first one counts.
+    // This chain runs before all others that set a zone, because a packet keeps its first zone.
     [`zone_${hook}`]: baseChain(
       cmd`filter hook ${hook} priority -310`,
       forFlows((flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ${zone}`),
@@ -94,7 +95,7 @@ const AGAIN = eachFamily(({ type, suffix }) => {
   return cmd`again_${suffix} { type ${key}; ${limits}; }`;
 });
 
-/** The script may run any number of times. */
+/** Returns a script that creates or updates the table, and is safe to run repeatedly. */
 function scriptOf(
   sets: readonly CommandText[],
   chains: ReadonlyMap<CommandText, NftChain>,
@@ -113,7 +114,10 @@ function scriptOf(
   return cmd`${joined(lines, "\n")}\n`;
 }
 
-/** Only a connection's first packet passes a chain of the type nat. Before all masquerading. */
+/**
+ * This hook sees only a connection's first packet, as all of the type nat do. Its priority puts it
+ * before all masquerading.
+ */
 const NEW_LEAVING = cmd`nat hook postrouting priority 80`;
 
 export const CONTAINER_CONNECTIONS: CommandText = scriptOf(
@@ -126,8 +130,9 @@ export const CONTAINER_CONNECTIONS: CommandText = scriptOf(
 );
 
 /**
- * Makes a container's conntrack accept packets outside the window, as late copies are. It would not
- * rewrite them otherwise, and they would draw a reset. The setting is the namespace's own.
+ * This setting makes a container's conntrack accept packets outside the window, such as late
+ * duplicates. Otherwise it would not rewrite them, and the receiver would answer with a reset. Each
+ * namespace has its own value.
  */
 export const BE_LIBERAL = "/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal";
 
@@ -136,8 +141,9 @@ const FORWARDED = cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`;
 const PUBLISHED = cmd`meta l4proto tcp ct status dnat add @published { ct original proto-dst }`;
 
 /**
- * The host keeps its settings, so it drops our invalid packets before they draw a reset. The rules
- * collect the published ports, because those of host mode are the engine's.
+ * Skep leaves the host's conntrack settings alone, so this table drops our invalid packets before
+ * they cause a reset. Its rules learn the published ports from the traffic, because the engine sets
+ * up those in host mode.
  */
 export const HOST_CONNECTIONS: CommandText = scriptOf(
   [...AGAIN, cmd`published { type inet_service; flags dynamic; size 65536; }`],

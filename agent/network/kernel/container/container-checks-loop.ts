@@ -15,7 +15,7 @@ export interface ContainerChecksOptions {
 }
 
 const PERIOD_MS = 5_000;
-/** With many containers, the period grows to this much for each. */
+/** With many containers, the period is this time multiplied by their number. */
 const PER_CONTAINER_MS = 1_000;
 
 /** Runs until the signal aborts. */

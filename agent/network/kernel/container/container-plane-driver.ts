@@ -23,7 +23,7 @@ import { ANNOUNCE, planHardware } from "./plan-hardware.ts";
 import { ASK, askedServers, ROUTE_LOOPBACK, resolverChains, resolverOf } from "./plan-resolver.ts";
 import { NO_VIRTUAL, planVirtual, type VirtualPlan } from "./plan-virtual.ts";
 
-/** Has one task per network that the container was attached to separately. */
+/** A container has several tasks if it was attached to several networks separately. */
 interface Container {
   readonly pid: number;
   readonly namespace: number;
@@ -32,7 +32,7 @@ interface Container {
   plan: VirtualPlan;
   /** The table is null while its state is unknown. */
   table: NftTable | null;
-  /** `words`: what LOOK prints for the plan `key`. Undefined: unknown. */
+  /** `words` are what LOOK must print for the plan `key`. This is undefined while unknown. */
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
   stopping: boolean;
   /** Serializes changes to the namespace. */
@@ -42,11 +42,11 @@ interface Container {
 export interface InForce {
   readonly overlays: readonly OverlayPlan[];
   readonly topology: Topology;
-  /** Members by task. */
+  /** Holds each task's rows in `topology.members`, by the task's id. */
   readonly placesOf: ReadonlyMap<string, readonly TopologyMember[]>;
 }
 
-/** The exit status says whether our table is whole. */
+/** Prints a container's devices and routes. It fails if our table's balancing rules are gone. */
 const LOOK = `ip link show; ip -4 route show; ip -6 route show; nft list chain ${TABLE} balance | grep -q vmap`;
 
 /**
@@ -59,7 +59,9 @@ const LET_GO = [
   "done; true",
 ].join(" ");
 
-/** Run nft with and without the setting that name queries need. */
+/**
+ * Both scripts run nft. ASKING turns on the setting that DNS queries need, and CLEAR turns it off.
+ */
 const ASKING = `echo 1 > ${ROUTE_LOOPBACK}; nft -f - && { ${LET_GO}; }`;
 const CLEAR = `echo 0 > ${ROUTE_LOOPBACK}; nft -f -`;
 
@@ -85,7 +87,7 @@ export class ContainerPlane {
     if (known?.tasks.has(taskId) === true && known.pid === pid) return;
     this.#leave(taskId);
     if (namespace === undefined) return;
-    // The kernel reuses inodes.
+    // The known container may have ended, because the kernel reuses a namespace's inode.
     if (known !== undefined && this.#alive(known)) {
       known.tasks.add(taskId);
       return;
@@ -147,7 +149,7 @@ export class ContainerPlane {
   async verify(signal: AbortSignal): Promise<boolean> {
     let missing = false;
     await this.#each(async (container) => {
-      // In turn, because a container's table counts as unknown while a change is written.
+      // The check waits in the queue, because the table is null while a change is being written.
       if (await container.turns.run(() => this.#isDamaged(container, signal))) missing = true;
     });
     return missing;
@@ -183,7 +185,7 @@ export class ContainerPlane {
     }
   }
 
-  /** Returns failures by task. */
+  /** Programs all containers, and returns the failures by task. */
   async apply(inForce: InForce, signal: AbortSignal): Promise<ReadonlyMap<TaskId, LeftOut>> {
     const failures = await this.#each((container) => this.#applyOne(container, inForce, signal));
     signal.throwIfAborted();
@@ -223,7 +225,7 @@ export class ContainerPlane {
   }
 
   async #clear({ commands, table, namespace }: Container, signal: AbortSignal): Promise<void> {
-    // A null table was never written, and the namespace may be the host's.
+    // A table that is null may never have been written, and the namespace may be the host's.
     const script = cmd`${removeTable(TABLE)}${removeTable(CONNECTIONS_TABLE)}`;
     if (table !== null) await commands.must("sh", ["-c", CLEAR], signal, script);
     this.#containers.delete(namespace);
@@ -268,7 +270,8 @@ export class ContainerPlane {
     const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
     const before = container.table;
-    // Before the first connection. The host's table fails alike, and the doctor reports that.
+    // The timeouts must be set before the first connection. A refusal is only logged, because nft
+    // refuses the host's table too, and the doctor reports that.
     const refusal = before === null ? await keepConnections(commands, signal) : undefined;
     if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
     const script = before === null ? renderTable(table) : diffTable(before, table);
@@ -320,7 +323,7 @@ export class ContainerPlane {
     const words = routes.flatMap((route) => routeWords(route, devices) ?? []);
     await commands.ip(
       words.map((one) =>
-        // An engine's route may have a better metric than the default 1024.
+        // The metric is explicit, because the engine's route may beat the default of 1024.
         isIpv6(one) ? cmd`-6 route replace ${one} metric 1` : cmd`route replace ${one}`,
       ),
       signal,

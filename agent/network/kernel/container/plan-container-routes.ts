@@ -1,6 +1,6 @@
 /**
- * Plans container routes that the engine doesn't add. The default route leads to the ingress
- * network: with a routing rule, datagram replies would get a wrong source address.
+ * Plans the container routes that the engine doesn't add. The default route leads to the ingress
+ * network, because a routing rule in its place would give UDP replies a wrong source address.
  */
 import type { IpAddress } from "../../../../shared/ip.ts";
 import type { IpSubnet } from "../../../../shared/network/subnet.ts";
@@ -11,7 +11,7 @@ import { isIpv6 } from "../topology.ts";
 export interface ContainerRoute {
   readonly to: IpSubnet | "default";
   readonly via: IpAddress;
-  /** The device on these subnets, or else one with this MTU. */
+  /** The route uses the device that is on one of these subnets, or else one that has `mtu`. */
   readonly subnets: readonly IpSubnet[];
   readonly mtu: number;
 }
@@ -42,7 +42,7 @@ export interface ContainerDevice {
   readonly mtu: number;
 }
 
-/** Returns undefined if there is no such device. */
+/** Returns the arguments of `ip route replace`, or undefined if no device fits the route. */
 export function routeWords(
   { to, via, subnets, mtu }: ContainerRoute,
   devices: readonly ContainerDevice[],

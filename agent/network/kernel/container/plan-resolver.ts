@@ -1,6 +1,7 @@
 /**
- * Leads containers' queries to our name server, past the engine's. That one doesn't forward single
- * labels with `ndots`, nor anything from internal networks. Its address stays in containers' files.
+ * Redirects containers' DNS queries from the engine's name server to ours. The engine's server
+ * forwards neither single labels with `ndots` nor any query from an internal network. The
+ * containers' resolv.conf still lists the engine's address.
  */
 import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
@@ -8,12 +9,15 @@ import { baseChain, type NftChain, named } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { isIpv6 } from "../topology.ts";
 
-/** Docker's name server in each container. */
+/** Docker's name server has this address in each container. */
 export const ENGINE_RESOLVER: CommandText = cmd`127.0.0.11`;
 
 export const ASK: CommandText = cmd`ask`;
 
-/** The result is empty without IPv4, since the engine's address is IPv4. */
+/**
+ * Returns the address at which a container reaches our name server. It is empty if the container's
+ * networks have no IPv4, because only an IPv4 address can replace the engine's.
+ */
 export function resolverOf(
   overlays: readonly OverlayPlan[],
   overlayIds: ReadonlySet<string>,
@@ -56,5 +60,5 @@ export function resolverChains(
   });
 }
 
-/** Lets packets from loopback addresses leave. */
+/** This setting lets packets with a loopback source address leave the container. */
 export const ROUTE_LOOPBACK = "/proc/sys/net/ipv4/conf/all/route_localnet";

@@ -31,7 +31,7 @@ export interface VirtualPlan {
 export interface DesiredVirtualIps {
   readonly topology: Topology;
   readonly networkIds: ReadonlySet<string>;
-  /** Differs between containers. */
+  /** The salt differs between containers, so that they do not all start with the same backend. */
   readonly salt: string;
 }
 
@@ -66,7 +66,7 @@ export function planVirtual(
   };
 }
 
-/** The sets that `markStale` needs. */
+/** Returns the sets of ready tasks' addresses, which the rules of `markStale` need. */
 export function readySets(ready: readonly TopologyMember[]): ReadonlyMap<CommandText, NftSet> {
   const all = ready.flatMap(({ hostAddr, addresses }) => (hostAddr === "" ? addresses : hostAddr));
   const of = (family: Family): NftSet =>
@@ -82,7 +82,7 @@ interface VirtualIp {
   readonly chain: CommandText;
   /** There are no rules if the service has no backend. */
   readonly rules: readonly CommandText[];
-  /** Ends conntrack's memory of datagrams' destinations when backends change. */
+  /** The conntrack zone of UDP changes with the backends, so that flows choose a backend again. */
   readonly zone: number;
 }
 
@@ -151,7 +151,7 @@ function addressSets(
   });
 }
 
-/** Not 0, the zone of connections that began before this table. */
+/** This zone differs from 0, which holds the connections that began before this table existed. */
 const TCP_ZONE = cmd`1`;
 
 const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
@@ -160,8 +160,8 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
       ({ nft, suffix }) =>
         cmd`meta l4proto udp ct original zone set ${nft} daddr map @zones_${suffix}`,
     ),
-    // A container may connect before this table exists. In another zone, its retry a second
-    // later reaches a task.
+    // A container may connect before this table exists. Its retry a second later is in another
+    // zone, so it gets a new conntrack entry and reaches a task.
     ...eachFamily(
       ({ nft, suffix }) =>
         cmd`meta l4proto tcp ${nft} daddr @all_${suffix} ct original zone set ${TCP_ZONE}`,
@@ -176,7 +176,7 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
     cmd`nat hook output priority -110`,
     eachFamily(({ nft, suffix }) => cmd`${nft} daddr vmap @virtual_${suffix}`),
   ),
-  // Nothing rewrites an invalid packet. A reset would end its connection.
+  // NAT skips invalid packets, so they arrive here. A reset would end their connection.
   refuse: {
     rules: [cmd`ct state invalid drop`, cmd`meta l4proto tcp reject with tcp reset`, cmd`reject`],
   },

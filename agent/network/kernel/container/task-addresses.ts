@@ -9,7 +9,7 @@ export interface TaskAddresses {
   readonly addresses: readonly IpAddress[];
 }
 
-/** A task on its host's network has none. */
+/** Leaves out networks on which the task has no address, as when it uses its host's network. */
 export function parseTaskAddresses(given: readonly NetworkAttachment[]): readonly TaskAddresses[] {
   return given.flatMap(({ networkId, addresses: cidrs }) => {
     const addresses = cidrs.flatMap((cidr) => parseIpAddress(cidr.split("/")[0] ?? "") ?? []);

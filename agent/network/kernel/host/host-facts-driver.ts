@@ -11,9 +11,9 @@ export interface HostFacts {
   readonly underlay: Underlay;
   readonly routes: readonly RouteView[];
   readonly ways: HostRoutes;
-  /** The overlays' addresses are left out. */
+  /** The host has these addresses, not counting those on the overlays' devices. */
   readonly addresses: ReadonlySet<IpAddress>;
-  /** Nodes of a one-machine cluster have loopback addresses. */
+  /** True if the node's address is a loopback address, as in a cluster on one machine. */
   readonly onLoopback: boolean;
 }
 
@@ -28,7 +28,7 @@ export async function hostFacts(
 ): Promise<HostFacts> {
   const links = await commands.list<LinkView>("ip", ["addr", "show"], signal);
   const routesOf = (family: string): Promise<readonly RouteView[]> =>
-    // The kernel may lack a family.
+    // The command fails if the kernel lacks the address family.
     commands.listIfAny("ip", [family, "route", "show"], signal);
   const routes = [...(await routesOf("-4")), ...(await routesOf("-6"))];
   const has = (address: string, { addr_info: all }: LinkView): boolean =>
@@ -41,7 +41,7 @@ export async function hostFacts(
     .flatMap(({ addr_info: all = [] }) => all)
     .flatMap(({ local = "" }) => parseIpAddress(local) ?? []);
   return {
-    // Behind NAT the address is not this machine's.
+    // The address is empty if no device has it, as behind NAT.
     underlay: { networkHost, address: (link && own) ?? "", mtu: link?.mtu ?? DEFAULT_MTU, ipv6 },
     routes,
     ways: hostRoutes(links, routes, managers),
@@ -51,8 +51,8 @@ export async function hostFacts(
 }
 
 /**
- * A kernel that forwards IPv6 drops advertised routers unless `accept_ra` is 2. With 0, a program
- * handles the advertisements.
+ * Raises `accept_ra` from 1 to 2, because a kernel that forwards IPv6 otherwise drops the routes
+ * that routers have advertised. A value of 0 stays, since a program handles advertisements then.
  */
 export async function keepRouters(
   commands: NetCommands,

@@ -63,7 +63,7 @@ export class HostPlane {
   readonly #filter: HostFilter;
   readonly #mesh: Mesh;
   readonly #guard: Guard;
-  /** From the last call, in force or not. */
+  /** The last `apply` was given these overlays. Some of them may have failed. */
   #wanted: readonly OverlayPlan[] = [];
   /** The entries in force, by overlay. An overlay is absent if its entries are unknown. */
   readonly #entries = new Map<string, SeenOverlayEntries>();
@@ -102,7 +102,8 @@ export class HostPlane {
       }
     }
     await this.#applySettings(overlays, signal);
-    // Before the mesh's table, which keeps queries from a server of release 0.2.0.
+    // The path to the name server comes first, because the mesh's table drops the queries that a
+    // name server of release 0.2.0 would still answer.
     const unnamed = await this.#applyNames(overlays, signal);
     const services = await this.#mesh.apply(overlays, topology, signal);
     await this.#filter.apply(overlays, signal);
@@ -112,7 +113,9 @@ export class HostPlane {
     return { overlays: failed, services: [...services, ...unnamed] };
   }
 
-  /** Returns the failure. Networks and published ports work without names. */
+  /**
+   * Returns a failure instead of throwing, since networks and ports work without the name server.
+   */
   async #applyNames(
     overlays: readonly OverlayPlan[],
     signal: AbortSignal,
@@ -126,7 +129,7 @@ export class HostPlane {
     }
   }
 
-  /** The next `apply` restores what is missing. */
+  /** Compares the kernel with the plans, so that the next `apply` restores what is missing. */
   async verify(
     overlays: readonly OverlayPlan[],
     topology: Topology,
@@ -162,12 +165,12 @@ export class HostPlane {
     try {
       await this.#enableHairpin([port], signal);
     } catch (error) {
-      // The port has gone, or the next check finds it.
+      // Either the port has gone, or the next `verify` tries again.
       this.#logger.debug({ port, err: messageOf(error) }, "no hairpin mode on a port");
     }
   }
 
-  /** A published port may lead a container to itself. */
+  /** Turns on hairpin mode, because a published port may lead a container to itself. */
   async #enableHairpin(ports: readonly CommandText[], signal: AbortSignal): Promise<void> {
     const lines = ports.map((port) => cmd`link set ${port} type bridge_slave hairpin on`);
     await this.#commands.ip(lines, signal);
@@ -184,7 +187,7 @@ export class HostPlane {
     this.names.forget();
   }
 
-  /** Such as `80/tcp`. */
+  /** Lists the published ports that other programs listen on, such as `80/tcp`. */
   get taken(): readonly string[] {
     return this.#mesh.taken;
   }
@@ -194,12 +197,12 @@ export class HostPlane {
     return this.#mesh.lookForFreedPorts(signal);
   }
 
-  /** What this kernel can't do. */
+  /** Lists the features that this kernel does not support. */
   get leftOut(): readonly LeftOut[] {
     return this.#mesh.connections.leftOut;
   }
 
-  /** Says whether a removed item is still wanted: our own removals are reported too. */
+  /** True if a removed entry is still wanted. The monitor reports our own removals too. */
   lacks(removed: Removed): boolean {
     return this.#wanted.some(({ bridge, vxlan, entries }) => {
       if (removed.kind === "neighbour") {
@@ -225,7 +228,7 @@ export class HostPlane {
     if (before === overlay.entries) return;
     if (before === undefined) {
       await this.#ensureDevices(overlay, signal);
-      // Stale entries would misdirect an address's next owner.
+      // The kernel's entries are read, since stale ones would misdirect an address's next owner.
       before = entriesThere(overlay, await this.#seenEntries(signal));
     }
     const { ip, bridge } = diffEntries(overlay, before);
@@ -238,7 +241,7 @@ export class HostPlane {
     const links = await this.#links(signal);
     const bridge = bridgeState(overlay, links);
     if (bridge === "absent") {
-      // Podman makes a bridge when the first container starts; Docker's was removed.
+      // Podman creates a bridge only for the first container. With Docker, someone has removed it.
       const ports = await this.#portsOf(overlay, links, signal);
       if (ports.length > 0) {
         this.#logger.warn({ network: overlay.name, ports }, "recreating a removed bridge");
@@ -247,7 +250,7 @@ export class HostPlane {
       this.#settings = "";
       this.names.forget();
     } else if (bridge === "astray") {
-      // Each new address makes the kernel forget the bridge's neighbours.
+      // Only a wrong bridge is set up again: a new address makes the kernel forget its neighbours.
       await this.#commands.ip(rightBridge(overlay), signal);
     }
     const state = vxlanState(overlay, links);
@@ -271,7 +274,7 @@ export class HostPlane {
     this.#settings = settings.join();
   }
 
-  /** Bridged packets pass no filter without this module. */
+  /** Loads br_netfilter, without which bridged packets bypass the IP filters and NAT. */
   async #loadBridgeFilter(signal: AbortSignal): Promise<void> {
     const load = `[ -e /proc/sys/net/bridge ] || modprobe br_netfilter`;
     const { code, stderr } = await this.#commands.run("sh", ["-c", load], signal);
@@ -296,7 +299,7 @@ export class HostPlane {
     await this.#filter.removeAll(signal);
     await this.names.removeAll(signal);
     await this.removeDevices([], signal);
-    // The guard goes after the devices that it guards.
+    // The guard is removed last, so that no device is ever unguarded.
     await this.#guard.removeAll(signal);
     this.#entries.clear();
   }

@@ -7,12 +7,12 @@ import type { Overlay } from "../../segments.ts";
 import type { LinkView, RouteView } from "../commands/links.ts";
 import { isOverlayDevice } from "../names.ts";
 
-/** Address → its role. */
+/** Maps each address that this host depends on to a description, such as "a router". */
 export type HostRoutes = ReadonlyMap<string, string>;
 
 /**
- * Leaves out workers: they report their own addresses, and could block a network for others
- * (leave-out.ts).
+ * Collects the addresses of the managers, the routers and this host. Workers are left out: they
+ * report their own addresses, so one could block a network for other nodes (see leave-out.ts).
  */
 export function hostRoutes(
   links: readonly LinkView[],
@@ -31,13 +31,13 @@ export function hostRoutes(
   return ways;
 }
 
-/** Devices with an advertised router: see keepRouters. */
+/** Returns the devices whose default route a router has advertised: see `keepRouters`. */
 export function advertisedDevices(routes: readonly RouteView[]): readonly string[] {
   const heard = routes.filter(({ dst, protocol }) => dst === "default" && protocol === "ra");
   return [...new Set(heard.flatMap(({ dev }) => dev ?? []))];
 }
 
-/** Returns undefined if the overlay can be on this host. */
+/** Returns why the overlay cannot be on this host, or undefined if it can. */
 export function blockedBy(
   { subnets }: Pick<Overlay, "subnets">,
   ways: HostRoutes,

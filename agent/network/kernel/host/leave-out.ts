@@ -10,7 +10,10 @@ import type { HostFacts } from "./host-facts-driver.ts";
 
 type Host = Pick<HostFacts, "addresses" | "onLoopback"> & {
   readonly networkHost: string;
-  /** This node's address is gone. Peers would drop its packets, so it refuses at once instead. */
+  /**
+   * True if this node's address is gone. Other hosts would drop its packets, so they are left out,
+   * and connections to their tasks are refused at once.
+   */
   readonly isCutOff?: boolean;
 };
 
@@ -30,7 +33,7 @@ export function leaveOut(
   const own = new Set<string>(
     topology.networks.flatMap(({ subnets }) => subnets.map(({ gateway }) => gateway)),
   );
-  // This happens while an address moves between nodes.
+  // A peer may list one of this node's gateway addresses while that address moves between nodes.
   const withoutOurs = (peer: Peer): Peer => ({
     ...peer,
     gateways: peer.gateways.filter(({ addresses }) => !addresses.some((one) => own.has(one))),
@@ -42,13 +45,13 @@ export function leaveOut(
     networkHost,
   }: TopologyMember): string | undefined => {
     if (hostAddr !== "") {
-      // A process on this very host.
+      // A process on this host may have one of this host's addresses.
       if (networkHost === host.networkHost && host.addresses.has(hostAddr)) return undefined;
       return problemWith(hostAddr);
     }
     const ours = addresses.find((address) => own.has(address));
     if (ours !== undefined) return `its address ${ours} is this node's own`;
-    // Its node is already reported.
+    // An empty reason drops the member without a report, since the problem is its node's.
     return networkHost === host.networkHost || reached.has(nodeId) ? undefined : "";
   };
   const members = topology.members.filter((member) => {

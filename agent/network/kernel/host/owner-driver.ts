@@ -13,7 +13,7 @@ import { type Child, type ChildEvents, Supervisor } from "../../../supervisor/su
 import { SHARED_FOLDER } from "../../shared-file-driver.ts";
 
 const AGAIN_MS = 2000;
-/** Longer than a waiting agent needs to get the lock. */
+/** This pause is longer than a waiting agent needs to get the lock. */
 const SOON_MS = 200;
 /** The helper exits with this status if the locked file was removed. */
 const FILE_GONE = 3;
@@ -24,7 +24,7 @@ type ExitCode = number | null;
 
 export interface OwnershipOptions {
   readonly networkHost: string;
-  /** With a name, the agent owns only a part of the host. */
+  /** The name selects another lock, for an agent that owns only a part of the host. */
   readonly name?: string;
   readonly folder?: string;
   readonly clock: Clock;
@@ -87,7 +87,7 @@ export class Ownership {
 
   /** Starts a holder, which is ready when it has the lock, and holds it until its input ends. */
   #hold(flags: readonly string[], events: ChildEvents<ExitCode>): Child {
-    // Descriptor 3 is the lock. A leaving owner may have removed its file.
+    // Descriptor 3 is the locked file. The script checks that no leaving owner has removed it.
     const script = `[ /proc/self/fd/3 -ef "$0" ] || exit ${FILE_GONE}; echo owned; exec cat > /dev/null`;
     const holder = spawn("flock", [...flags, this.#file, "sh", "-c", script, this.#file], {
       stdio: ["pipe", "pipe", "ignore"],

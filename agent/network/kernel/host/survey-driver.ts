@@ -23,7 +23,7 @@ export interface Survey {
   readonly facts: HostFacts;
   /** The networks that would cut this host off, by id. The topology still lists them. */
   readonly blocked: ReadonlyMap<string, LeftOut>;
-  /** The data of peers that would break this host. The topology lacks it. */
+  /** Lists the nodes and tasks whose addresses would break this host. `topology` omits them. */
   readonly leftOut: readonly LeftOut[];
 }
 

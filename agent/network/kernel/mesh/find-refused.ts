@@ -1,6 +1,9 @@
 /** Finds the bad items of a batch, so that the others can take effect. */
 
-/** Tests halves, which takes few calls. Undefined: `accepts` refuses even an empty list. */
+/**
+ * Returns the items that `accepts` refuses. It tests halves of the list, which takes few calls.
+ * Returns undefined if `accepts` refuses even an empty list.
+ */
 export async function findRefused<Item>(
   items: readonly Item[],
   accepts: (some: readonly Item[]) => Promise<boolean>,

@@ -9,7 +9,7 @@ import type { NetworkSubnet } from "../../model.ts";
 import type { Overlay } from "../../segments.ts";
 import { isIpv6, type Topology } from "../topology.ts";
 
-/** The same in all clusters, since only nodes' bridges use it (RFC 4193). */
+/** All clusters can share this private prefix (RFC 4193), since only nodes' bridges use it. */
 const PREFIX = 0xfd53_6b65_7000n << 80n;
 const PREFIX_BITS = 96;
 const MTU_OPTION = "com.docker.network.driver.mtu";
@@ -23,7 +23,7 @@ function within(ipv4: string): string {
   return formatIp({ bits: PREFIX | (parseIp(ipv4)?.bits ?? 0n), width: 128 });
 }
 
-/** Skips networks with an IPv6 subnet, or with an MTU too small for IPv6. */
+/** Adds the derived addresses, unless the ingress network has IPv6 or too small an MTU for it. */
 export function withIngressIpv6(topology: Topology): Topology {
   const ingress = topology.networks.find((network) => network.ingress);
   if (ingress === undefined || ingress.subnets.some(({ subnet }) => isIpv6(subnet)))

@@ -12,7 +12,7 @@ import { findRefused } from "./find-refused.ts";
 import { meshPorts } from "./mesh-ports.ts";
 import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
 
-/** Leaves out connections, of which a busy host has many. */
+/** Matches listening sockets in /proc/net, and skips connections, of which a busy host has many. */
 const NO_PEER = ":0000 0[7A] ";
 const SOCKETS = ["tcp", "tcp6", "udp", "udp6"].map((name) => `/proc/net/${name}`);
 
@@ -34,7 +34,7 @@ export class Mesh {
     this.#logger = logger;
   }
 
-  /** Returns the services that failed. */
+  /** Writes the tables, and returns the services whose published ports nft refuses. */
   async apply(
     overlays: readonly OverlayPlan[],
     topology: Topology,
@@ -81,12 +81,12 @@ export class Mesh {
     this.#refused = new Set();
   }
 
-  /** Such as `80/tcp`. */
+  /** Lists the published ports that other programs listen on, such as `80/tcp`. */
   get taken(): readonly string[] {
     return [...this.#taken].map((key) => key.split(" . ").toReversed().join("/")).toSorted();
   }
 
-  /** Other programs keep their ports. */
+  /** Finds the published ports that other programs listen on. The mesh leaves those ports alone. */
   async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
     const wanted = meshPorts(topology);
     const listening = wanted.size === 0 ? new Set() : await this.#listening(signal);

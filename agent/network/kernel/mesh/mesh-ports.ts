@@ -6,11 +6,11 @@ import { type CommandText, cmd } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
 
 export interface MeshPort extends PublishedPort {
-  /** Such as `tcp . 80`. */
+  /** The key is the protocol and the published port in nft's syntax, such as `tcp . 80`. */
   readonly key: CommandText;
 }
 
-/** Ports of one service and protocol. */
+/** The ports of a group have the same service and the same protocol. */
 export type PortGroup = readonly [MeshPort, ...MeshPort[]];
 
 export function meshPorts({ services }: Topology): ReadonlySet<CommandText> {
@@ -19,7 +19,10 @@ export function meshPorts({ services }: Topology): ReadonlySet<CommandText> {
   return keys;
 }
 
-/** Each start of a task plans the mesh again, and most services are the same objects as before. */
+/**
+ * Groups a service's ingress ports by protocol. The result is cached, because each start of a task
+ * plans the mesh again, and most services are then the same objects as before.
+ */
 export const publishedBy: (service: TopologyService) => readonly PortGroup[] = cachedByObject(
   ({ ports }) => {
     const published = ports
@@ -38,17 +41,17 @@ function cachedByObject<Key extends object, Value>(make: (key: Key) => Value): (
   return (key) => cached(cache, key, () => make(key));
 }
 
-/** Packets walk the rules of ranges one by one, so there must be few of them. */
+/** Only a range of at least this many ports gets a rule, since packets pass those one by one. */
 const LONG_RANGE = 256;
 
 export interface PortLayout {
-  /** Such as `16384-32768`. Each gets a rule. */
+  /** Each of these long ranges, such as `16384-32768`, gets a rule. */
   readonly ranges: readonly CommandText[];
   /** The other ports, which are elements of maps. */
   readonly listed: readonly MeshPort[];
-  /** The ranges whose target ports are the published ones. */
+  /** In these long ranges, each target port equals the published port. */
   readonly unshifted: readonly CommandText[];
-  /** Published port → target port, for all other ports, since nft can't add to a port. */
+  /** Maps each port outside `unshifted` to its target port, since nft can't add to a port. */
   readonly targets: ReadonlyMap<CommandText, CommandText>;
 }
 

@@ -49,7 +49,10 @@ export function planEntryZones(
   return { name: ZONES_TABLE, sets, chains: chainsOf(ingress) };
 }
 
-/** Connections that began before this table, in the default zone. The rules fill the set. */
+/**
+ * Declares the set of connections that began before this table existed, and so are in the default
+ * zone. The rules fill the set.
+ */
 function olderFlows(family: Family): NftSet {
   const { type } = WORDS[family];
   const key = cmd`ether_addr . ${type} . inet_service . ${type}`;
@@ -92,9 +95,10 @@ function chainsOf({ bridge }: OverlayPlan): ReadonlyMap<CommandText, NftChain> {
         cmd`drop`,
       ],
     },
-    // An older handshake must not finish: the client's next SYN starts a second one in the zone.
-    // Only the mark tells that it is older. A task that reaches a port of its own node keeps its
-    // hardware address, so its connection has the default zone and its replies go to a peer.
+    // This chain drops the reply of a handshake that began before this table, because the client's
+    // next SYN starts a second one in the peer's zone. The default zone alone does not identify
+    // such a handshake, so the rule checks the mark: a task that connects to a port of its own node
+    // keeps its hardware address, so it also has the default zone, and its replies go to a peer.
     handshake: { rules: [cmd`ct mark @marks drop`] },
   });
 }

@@ -40,7 +40,7 @@ import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-r
 export interface MeshPlan {
   readonly table: NftTable;
   readonly returns: NftTable;
-  /** Includes taken ports. */
+  /** Holds all published ports, also those that other programs listen on. */
   readonly ports: ReadonlySet<CommandText>;
   readonly slots: BalancerSlots;
 }
@@ -120,15 +120,16 @@ function openPorts(
     );
     return groupsOf(free, members).flatMap((ports) => {
       const open = planGroup(service, ports, members, balancer);
-      // Without a ready task, the host itself refuses at once.
+      // Without a ready task the ports get no rule, so the host itself refuses connections at once.
       return open.rules.length === 0 ? [] : [{ ports, at, ...open }];
     });
   });
 }
 
 /**
- * The kernel finds a map by walking a list, so 10,000 ports with a map each take a minute to load.
- * Only processes need one for each port, because each process listens on other ports.
+ * Keeps a service's ports in groups that share a map. The kernel finds a map by walking a list, so
+ * 10,000 ports with a map each take a minute to load. Only tasks that are processes need a map for
+ * each port, because each process listens on different ports.
  */
 function groupsOf(
   byProtocol: readonly PortGroup[],
@@ -172,8 +173,8 @@ function planGroup(
       rules.push(cmd`${match} ${dnat} ${to}`);
     }
     if (port.protocol !== "udp") continue;
-    // Conntrack keeps sending datagrams to their first destination, even after that has gone. A
-    // zone per backend ends this.
+    // Conntrack keeps sending datagrams to their first backend, even after that has gone. With a
+    // zone for each backend, a flow that picks another backend gets a new conntrack entry.
     const backends = balancer.slots.get(map) ?? [];
     const numbers = backends.map((target) => cmd`${zoneOf(target)}`);
     balancer.sets.set(cmd`z_${map}`, slotMap(cmd`ct zone`, numbers));
@@ -182,7 +183,7 @@ function planGroup(
   return { name, rules, zones };
 }
 
-/** Each listed port's key, with the jump to its group's chain. */
+/** Yields the key of each listed port, with the jump to its group's chain. */
 function* jumps(
   groups: readonly OpenPorts[],
   chain: CommandText,
@@ -297,9 +298,9 @@ function hostChains(
 function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
   const forwarded = cmd`ct mark and ${MARK_MASK} != ${MARK_FORWARDED}`;
   return [
-    // Keeps out LAN machines that route to containers through this host.
+    // This rule keeps out machines on the LAN that route to containers through this host.
     cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
-    // Nothing rewrites an invalid reply, so it would draw a reset from the client.
+    // NAT skips an invalid reply, and the client would answer the unchanged packet with a reset.
     ...overlays
       .filter(({ ingress }) => ingress)
       .map(({ bridge }) => cmd`ct state invalid iifname "${bridge}" oifname != "${bridge}" drop`),
@@ -330,13 +331,16 @@ function bridgesOf(bridges: readonly CommandText[]): CommandText {
   return quoted.length === 1 ? joined(quoted, ", ") : cmd`{ ${joined(quoted, ", ")} }`;
 }
 
-/** Returns "" for all addresses of the host. */
+/**
+ * Returns the address at which the service publishes its ports: "" for all addresses of the host,
+ * or undefined if the label is no valid address.
+ */
 function addressOf({ labels }: TopologyService): IpAddress | "" | undefined {
   const text = labels[ADDRESS_LABEL.name] ?? "";
   return text === "" || parseIp(text)?.bits === 0n ? "" : parseIpAddress(text);
 }
 
-/** Returns undefined for round robin. */
+/** Returns the packet's fields whose hash picks the backend, or undefined for round robin. */
 function stickTo(port: PublishedPort, sticky: boolean, family: Family): CommandText | undefined {
   const client = cmd`${WORDS[family].nft} saddr`;
   if (sticky) return client;
@@ -375,7 +379,10 @@ function subnetsOf(ingress: OverlayPlan, family: Family): CommandText | undefine
   return subnets.length === 1 ? all : cmd`{ ${all} }`;
 }
 
-/** All packets pass here, so rare matches come last. */
+/**
+ * Returns the rules that mark connections from peers, and the replies to them. All packets pass
+ * these rules, so the rare matches come last.
+ */
 function returning(ingress: OverlayPlan): readonly CommandText[] {
   const mine = cmd`ct mark and ${MARK_MASK} == ${MARK_RETURN}`;
   const marks = FAMILIES.flatMap((family) => {
@@ -403,7 +410,7 @@ function leaving(ingress: OverlayPlan): readonly CommandText[] {
   for (const family of FAMILIES) {
     const own = subnetsOf(ingress, family);
     if (own === undefined) continue;
-    // Another task would answer a task directly.
+    // Without masquerading, the backend would answer a client on the ingress network directly.
     rules.push(cmd`${forwarded} ${WORDS[family].nft} saddr ${own} masquerade`);
   }
   return rules;

@@ -16,14 +16,17 @@ import { isIpv6, type Topology } from "../topology.ts";
 const NUMBERS = 0x00ffffff;
 
 export interface ReturnRoutes {
-  /** Peer's hardware address → its mark. */
+  /** Maps each peer's hardware address to its connection mark. */
   readonly marks: ReadonlyMap<CommandText, CommandText>;
   readonly table: NftTable;
 }
 
 export const NO_RETURNS: ReturnRoutes = { marks: new Map(), table: emptyTable(RETURNS_TABLE) };
 
-/** Peer's hardware address → the low bits of its address, which survive restarts. */
+/**
+ * Maps each peer's hardware address to a number. The number is the low bits of the peer's ingress
+ * address, so it stays the same across restarts.
+ */
 export function peerNumbers(
   ingress: OverlayPlan,
   { peers }: Topology,
@@ -57,12 +60,12 @@ export function planReturnRoutes(
         others: nftSet(cmd`type ether_addr`, [...marks.keys()]),
       }),
       chains: named({
-        // A container that forges a node's address would attract replies to others.
+        // A container that forges a node's hardware address could divert replies to that node.
         posing: baseChain(cmd`filter hook prerouting priority -10`, [
           cmd`iifname != "${ingress.vxlan}" ether saddr @others drop`,
         ]),
-        // After br_netfilter, at 0, where the inet table marks the packet. Only packets of the
-        // ingress bridge are marked.
+        // This chain runs after br_netfilter (priority 0), in which the inet table marks the
+        // packet. Only packets of the ingress bridge have such a mark.
         returning: baseChain(cmd`filter hook prerouting priority 10`, [
           cmd`ether daddr set meta mark map @ways meta mark set 0`,
         ]),

@@ -19,7 +19,7 @@ export interface TakenPortsOptions {
 
 const POLL_MS = 750;
 
-/** The caller wakes it after each pass. */
+/** Returns the loop, which the caller must wake after each pass over the data plane. */
 export function watchTakenPorts(options: TakenPortsOptions): Pick<Reconciler, "wake"> {
   const { host, passes, clock, logger, signal } = options;
   let lookedAt = Number.NEGATIVE_INFINITY;

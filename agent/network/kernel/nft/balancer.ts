@@ -16,7 +16,7 @@ export function assignSlots<Target extends string>(
 ): readonly Target[] {
   const missing = new Set<Target>(wanted);
   const slots = before.map((one) => (missing.delete(one) ? one : undefined));
-  // Spreads the clients' first requests.
+  // The salt orders new backends differently for each client, which spreads their first requests.
   const added = [...missing].sort((a, b) => hash(salt + a) - hash(salt + b) || (a < b ? -1 : 1));
   const kept: Target[] = [];
   let end = slots.length;
@@ -28,10 +28,13 @@ export function assignSlots<Target extends string>(
   return [...kept, ...added];
 }
 
-/** A power of two, large enough for nearly equal shares. */
+/** The number is a power of two, and large enough to give backends nearly equal shares. */
 export const STICKY_SLOTS = 256;
 
-/** Rendezvous hashing: only a removed backend's slots move. */
+/**
+ * Assigns slots by rendezvous hashing: a slot changes only if its backend goes or a new one wins
+ * it.
+ */
 export function stickySlots<Target extends string>(
   targets: readonly Target[],
   before: readonly Target[] = [],
@@ -50,11 +53,11 @@ export function stickySlots<Target extends string>(
 
 const ZONES = 65_535;
 
-/** A conntrack zone other than 0, the default zone. */
+/** Maps a number to a conntrack zone other than 0, which is the default zone. */
 export const zoneAt = (number: number): number => 1 + (number % ZONES);
 export const zoneOf = (target: string): number => zoneAt(hash(target));
 
-/** FNV-1a with a final mix: its low bits are too similar for similar texts. */
+/** Computes FNV-1a and mixes the result, since FNV's low bits are too alike for similar texts. */
 function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) {
@@ -66,11 +69,12 @@ function hash(text: string): number {
 }
 
 export interface Balanced {
-  /** Picks a slot. */
+  /** This expression picks a slot. */
   readonly by: CommandText;
   /**
-   * Lookups of a backend, one for each rule. A packet that is in the old rules while a transaction
-   * commits sees the new map, which may lack its slot. The second lookup gives it the first slot.
+   * Each of these expressions looks up a backend, and gets a rule of its own. A packet that is in
+   * the old rules while a transaction commits sees the new map, which may lack its slot. The second
+   * lookup gives that packet the first slot.
    */
   readonly picks: readonly CommandText[];
 }
@@ -94,8 +98,9 @@ export class Balancer {
   }
 
   /**
-   * @param type such as `ip daddr . tcp dport`
-   * @param stick the client's part of a packet; undefined: round-robin
+   * Adds a map of backends, and returns the expressions that pick from it.
+   * @param type is the type of the map's values, such as `ip daddr . tcp dport`
+   * @param stick names the packet's fields that identify a client, or is undefined for round robin
    */
   add(
     name: CommandText,
@@ -125,9 +130,10 @@ export function slotMap(type: CommandText, values: readonly CommandText[]): NftS
 }
 
 /**
- * nftables 1.1.7 stores a slot's number with its four bytes reversed. No other form of key will do:
- * 1.0.6 refuses every other type, and 1.0.2 refuses the number as a part of a longer key
- * (test/conformance/nftables). The reversed numbers, but for 0, lie above all slots.
+ * Returns a slot's number in both byte orders, because nftables 1.1.7 stores it with its four bytes
+ * reversed. No other form of key will do: 1.0.6 refuses every other type, and 1.0.2 refuses the
+ * number as a part of a longer key (test/conformance/nftables). Apart from 0, the reversed numbers
+ * are larger than any slot's, so they never collide.
  */
 function inBothByteOrders(key: CommandText): readonly CommandText[] {
   const slot = Number(key);

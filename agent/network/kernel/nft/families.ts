@@ -1,4 +1,4 @@
-/** nftables' words for the two address families. */
+/** Lists nftables' keywords for the two address families. */
 import type { IpAddress } from "../../../../shared/ip.ts";
 import type { IpSubnet } from "../../../../shared/network/subnet.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
@@ -10,7 +10,7 @@ export const FAMILIES = ["v4", "v6"] as const;
 interface FamilyWords {
   readonly nft: CommandText;
   readonly type: CommandText;
-  /** Value of `meta nfproto`. */
+  /** `meta nfproto` has this value for the family. */
   readonly protocol: CommandText;
   readonly suffix: CommandText;
 }
@@ -20,7 +20,7 @@ export const WORDS: Readonly<Record<Family, FamilyWords>> = {
   v6: { nft: cmd`ip6`, type: cmd`ipv6_addr`, protocol: cmd`ipv6`, suffix: cmd`v6` },
 };
 
-/** One rule for each family. */
+/** Returns one rule for each address family. */
 export const eachFamily = (rule: (words: FamilyWords) => CommandText): readonly CommandText[] =>
   FAMILIES.map((family) => rule(WORDS[family]));
 

@@ -1,6 +1,6 @@
 /**
- * An nftables table as a value, rendered whole or as the commands between two states. nft runs a
- * script as one transaction, so packets never see a half-changed table.
+ * Describes an nftables table as a value, and renders it whole or as the commands between two
+ * states. nft runs a script as one transaction, so packets never see a half-changed table.
  */
 import {
   type CommandPart,
@@ -11,11 +11,11 @@ import {
 } from "../commands/command-text.ts";
 
 export interface NftSet {
-  /** Such as `type ipv4_addr : verdict`. */
+  /** The type is written as nft declares it, such as `type ipv4_addr : verdict`. */
   readonly type: CommandText;
   readonly kind: "set" | "map";
   readonly elements: ReadonlyMap<CommandText, CommandText>;
-  /** The keys that a script has for each element. Absent: only the element's own. */
+  /** Returns all keys under which a script writes an element. By default it writes only `key`. */
   readonly spellings?: (key: CommandText) => readonly CommandText[];
 }
 
@@ -26,7 +26,7 @@ export interface NftChain {
 }
 
 export interface NftTable {
-  /** Such as `inet skep`. */
+  /** The name includes the family, such as `inet skep`. */
   readonly name: CommandText;
   readonly sets: ReadonlyMap<CommandText, NftSet>;
   readonly chains: ReadonlyMap<CommandText, NftChain>;
@@ -45,7 +45,7 @@ export const nftSet = (type: CommandText, elements: readonly CommandPart[]): Nft
   ...{ kind: "set", type, elements: new Map(elements.map((one) => [cmd`${one}`, NOTHING])) },
 });
 
-/** A table's sets or chains. */
+/** Turns an object of sets or chains into a map, and checks their names. */
 export function named<Part>(parts: Readonly<Record<string, Part>>): Map<CommandText, Part> {
   return new Map(Object.entries(parts).map(([name, part]) => [identifier(name), part]));
 }
@@ -59,10 +59,10 @@ export function emptyTable(name: CommandText): NftTable {
   return { name, sets: new Map(), chains: new Map() };
 }
 
-/** Replaces any table of that name. */
+/** Returns a script that creates the table, and replaces any table of that name. */
 export function renderTable(table: NftTable): CommandText {
   const { name } = table;
-  // The table is added first, so that there is one to delete.
+  // `removeTable` adds the table before deleting it, since nft cannot delete a missing table.
   const changes = diffTable(emptyTable(name), table);
   return cmd`${removeTable(name)}add table ${name}\n${changes}`;
 }
@@ -71,7 +71,9 @@ export function removeTable(name: CommandText): CommandText {
   return cmd`add table ${name}\ndelete table ${name}\n`;
 }
 
-/** Orders the commands so that they only refer to what exists. */
+/**
+ * Returns the commands that turn `before` into `after`. Each refers only to what exists by then.
+ */
 export function diffTable(before: NftTable, after: NftTable): CommandText {
   const { name } = after;
   const lines: CommandText[] = [];
@@ -109,7 +111,7 @@ export function diffTable(before: NftTable, after: NftTable): CommandText {
 const KIND = { set: cmd`set`, map: cmd`map` } as const;
 
 /**
- * INVARIANT: a name's declaration never changes, since names include what their types depend on.
+ * INVARIANT: a set never changes its type, since its name includes all that the type depends on.
  */
 function assertSameType(before: NftSet, after: NftSet): void {
   if (before.type === after.type && before.kind === after.kind) return;
@@ -159,7 +161,7 @@ function diffElements(
   return lines;
 }
 
-/** The elements that `other` lacks, or has with another value. */
+/** Returns the elements that `other` lacks, or has with another value. */
 function differing(elements: NftSet["elements"], other: NftSet["elements"]): readonly Element[] {
   const found: Element[] = [];
   elements.forEach((value, key) => {

@@ -1,10 +1,10 @@
-/** Finds the host's ends of an overlay's containers. */
+/** Finds the host's ends of the veth pairs of an overlay's containers. */
 import { enterProcess, NetCommands } from "../commands/commands-driver.ts";
 import type { LinkView } from "../commands/links.ts";
 import type { EngineNetworks } from "./engine-networks-driver.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 
-/** Asks the containers, since a removed bridge no longer lists them. */
+/** Looks into each container's namespace, since a removed bridge no longer lists its ports. */
 export async function containerPorts(
   engines: EngineNetworks,
   overlay: OverlayPlan,

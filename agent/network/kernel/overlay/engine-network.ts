@@ -1,6 +1,6 @@
 /**
- * Describes an overlay in Docker's API and in Podman's. Through Docker's API, Podman doesn't report
- * the bridge, and starts a name server at our address.
+ * Describes an overlay in Docker's API and in Podman's. Podman needs its own API: through Docker's,
+ * it doesn't report the bridge, and it starts a name server at our address.
  */
 import { NETWORK_LABEL } from "../names.ts";
 import { bare, isIpv6 } from "../topology.ts";
@@ -8,12 +8,12 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 
 export interface BridgeNetwork {
   readonly id: string;
-  /** Empty: not made for an overlay. */
+  /** The id is empty if the network was not created for an overlay. */
   readonly overlayId: string;
   readonly internal: boolean;
   readonly bridge: string;
   readonly mtu: string;
-  /** The engine lets all packets into it. */
+  /** True if the engine's firewall lets all packets into the network. */
   readonly unfiltered: boolean;
   readonly subnets: readonly { readonly subnet: string; readonly gateway: string }[];
   readonly containers: readonly { readonly id: string; readonly addresses: readonly string[] }[];
@@ -138,7 +138,7 @@ export const LIBPOD_NETWORKS: NetworkApi = {
     ipv6_enabled: plan.subnets.some(({ subnet }) => isIpv6(subnet)),
     dns_enabled: false,
     subnets: plan.subnets,
-    // A segment is not isolated from the network's other segments.
+    // Only a network with a single segment is isolated, since segments must reach each other.
     options: { mtu: String(plan.mtu), ...(plan.ways.length === 0 && { isolate: "true" }) },
     labels: labelsOf(plan),
   }),

@@ -21,7 +21,10 @@ interface ContainerView {
   readonly State?: { readonly Pid?: number };
 }
 
-/** `made`: has a new bridge. `kept`: differs from the plan, but is in use. */
+/**
+ * A network is "made" if it was just created, and "there" if it already existed. It is "kept" if it
+ * differs from the plan, but stays because containers use it.
+ */
 export type Ensured =
   | { readonly kind: "made" | "there" | "kept" }
   | { readonly kind: "refused"; readonly reason: string };
@@ -52,7 +55,9 @@ export class EngineNetworks {
     return (await this.#api(signal)).keepsNameServers ? nameServersIn(pid) : [];
   }
 
-  /** Throws only if the engine doesn't answer. */
+  /**
+   * Makes the engine's network match the overlay. A refusal to create it is returned, not thrown.
+   */
   async ensure(overlay: OverlayPlan, signal: AbortSignal): Promise<Ensured> {
     this.#usesNftables ??= usesNftables(
       await this.#client.call<EngineFirewall>("GET", "/info", {}, signal),
@@ -116,7 +121,7 @@ export class EngineNetworks {
         const body = { Container, Force: true };
         await this.#client.call("POST", path, { body }, signal);
       } catch (error) {
-        // The container has ended.
+        // The engine refuses if the container has ended meanwhile.
         if (!(error instanceof EngineError)) throw error;
         this.#logger.debug(
           { container: Container, err: error.message },

@@ -1,4 +1,4 @@
-/** Keeps the engine's networks in step with the overlays, and asks the engine only about changes. */
+/** Keeps the engine's networks in step with the overlays. It asks the engine only about changes. */
 import { EngineError } from "../../../engine/client-driver.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
@@ -11,7 +11,7 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 export interface EngineOverlaysOptions {
   readonly engines: EngineNetworks;
   readonly commands: NetCommands;
-  /** The engine has made a network, whose bridge has no forwarding entries yet. */
+  /** Called when the engine has made a network, whose bridge has no forwarding entries yet. */
   readonly onMade: () => void;
 }
 

@@ -24,7 +24,7 @@ const TABLES: readonly FilterTable[] = (["iptables", "ip6tables"] as const).flat
   { family, name: "raw", scriptOf: segmentsScript, jumpsOf: planSegmentJumps },
   { family, name: "filter", scriptOf: filterScript, jumpsOf: planJumps },
 ]);
-/** Seconds to wait for the lock. */
+/** These flags make iptables wait up to 5 seconds for its lock. */
 const WAIT_FOR_LOCK = ["-w", "5"] as const;
 
 export class HostFilter {
@@ -48,7 +48,7 @@ export class HostFilter {
     }
   }
 
-  /** The next `apply` restores what is missing. */
+  /** Compares the kernel with the scripts, so that the next `apply` restores what is missing. */
   async verify(signal: AbortSignal): Promise<void> {
     for (const [table, script] of this.#scripts) {
       if (script === "") continue;
@@ -69,7 +69,7 @@ export class HostFilter {
     const restore = ["--noflush", ...WAIT_FOR_LOCK];
     const { code, stderr } = await this.#commands.run(`${family}-restore`, restore, signal, script);
     if (code !== 0) {
-      // Without this table, the engine doesn't filter with it either.
+      // If the host lacks this table, the engine cannot filter with it either.
       this.#logger.debug({ err: stderr.trim() }, `no table ${name} of ${family}`);
       return;
     }

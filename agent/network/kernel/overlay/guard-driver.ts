@@ -13,7 +13,7 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 
 export class Guard {
   readonly #host: LiveNftTables;
-  /** Missing while no network is encrypted. */
+  /** This table is in the tunnels' namespace, and exists only while a network is encrypted. */
   readonly #tunnels: LiveNftTables;
   readonly #networkHost: string;
 
@@ -56,7 +56,7 @@ export class Guard {
     this.#tunnels.forget();
   }
 
-  /** The tunnels' table goes with their namespace. */
+  /** Removes the host's tables. The tunnels' table disappears with their namespace. */
   async removeAll(signal: AbortSignal): Promise<void> {
     this.forget();
     await this.#host.write([planGuard([], []), NO_ZONES], signal);

@@ -17,14 +17,14 @@ import type { OverlayPlan } from "./plan-overlay.ts";
 export type FilteredBridge = Pick<OverlayPlan, "bridge" | "internal" | "ways">;
 export type IptablesFamily = "iptables" | "ip6tables";
 
-/** Input of `iptables-restore`; empty without overlays. */
+/** Returns the input of `iptables-restore` for the filter table. It is empty without overlays. */
 export function filterScript(bridges: readonly FilteredBridge[]): CommandText {
   if (bridges.length === 0) return cmd``;
   const forward = [
     ...[MARK_FORWARDED, MARK_RETURN].map(
       (mark) => cmd`-m connmark --mark ${mark}/${MARK_MASK} -j ACCEPT`,
     ),
-    // Bridged packets pass here too.
+    // Packets within one bridge also pass the FORWARD chain, so they need a rule too.
     ...bridges.flatMap(({ bridge, ways }) =>
       [bridge, ...ways.map((way) => way.bridge)].map((to) => cmd`-i ${bridge} -o ${to} -j ACCEPT`),
     ),
@@ -56,8 +56,8 @@ function restoreScript(
 }
 
 /**
- * Engines from version 28 drop packets in the raw tables that come by another bridge than the
- * container's.
+ * Returns the input of `iptables-restore` that lets packets pass between a network's segments.
+ * Engines from version 28 drop, in the raw table, packets from another bridge than the container's.
  */
 export function segmentsScript(
   bridges: readonly FilteredBridge[],
@@ -72,7 +72,7 @@ export function segmentsScript(
   return lines.length === 0 ? cmd`` : restoreScript(cmd`raw`, [SEGMENTS_CHAIN], lines);
 }
 
-/** The engine appends its jump to the raw table; ours must come first. */
+/** Plans the commands that put our jump first in the raw table, before the engine's rules. */
 export function planSegmentJumps(rules: string): readonly (readonly string[])[] {
   const own = `-A PREROUTING -j ${SEGMENTS_CHAIN}`;
   const lines = rules.split("\n").filter((line) => line.startsWith("-A PREROUTING "));
@@ -111,7 +111,7 @@ export function planJumps(rules: string): readonly (readonly string[])[] {
   return jumps;
 }
 
-/** iptables rewords rules, so they are counted, not compared. */
+/** True if `rules` has the script's chains. iptables rewords rules, so they are only counted. */
 export function hasChains(script: string, rules: string): boolean {
   const count = (text: string, chain: string): number =>
     text.split("\n").filter((line) => line.startsWith(`-A ${chain} `)).length;
@@ -144,7 +144,7 @@ export function hostSettings(
     "net.bridge.bridge-nf-call-iptables=1",
     "net.bridge.bridge-nf-call-ip6tables=1",
     ...overlays.flatMap(({ bridge, ingress }) => [
-      // Loose: 0 has no effect on a host that is strict for all devices.
+      // The value is 2 (loose), because 0 has no effect on a host that is strict for all devices.
       `net.ipv4.conf.${bridge}.rp_filter=2`,
       ...(ingress ? [`net.ipv4.conf.${bridge}.route_localnet=1`] : []),
     ]),

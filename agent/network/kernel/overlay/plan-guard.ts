@@ -1,7 +1,7 @@
 /**
- * Plans which VXLAN packets to accept. VXLAN has no authentication, so a frame must come from the
- * node that frames to its sender go to. The table also keeps this host's containers and users from
- * posing as the host.
+ * Plans which VXLAN packets to accept. VXLAN has no authentication, so a frame is accepted only
+ * from the node that has the frame's source hardware address. The table also keeps this host's
+ * containers and users from posing as the host.
  *
  * Forged source addresses still get through, except into encrypted networks (../../tunnel).
  */
@@ -23,11 +23,12 @@ import {
 } from "../nft/nft-table.ts";
 import { type OverlayPlan, SOURCE_PORTS } from "./plan-overlay.ts";
 
-/** The VXLAN network identifier, by bit offset. */
+/** Selects a packet's VXLAN network identifier by its bit offset and length. */
 const NUMBER = cmd`@th,96,24`;
 /**
- * That identifier and the frame's sender, without the bytes between them. nftables 1.0.2 can't join
- * raw fields into a key, so the key is one field, and a chain for each node checks the address.
+ * Selects that identifier and the frame's sender; the mask clears the bytes between them. nftables
+ * 1.0.2 can't join raw fields into a key, so the key is one field, and a chain for each node checks
+ * the packet's source address.
  */
 const FRAME = cmd`@th,96,128`;
 const FRAME_MASK = cmd`0xffffff00000000000000ffffffffffff`;
@@ -35,7 +36,7 @@ const FRAME_MASK = cmd`0xffffff00000000000000ffffffffffff`;
 const frameKey = (vni: number, sender: MacAddress): CommandText =>
   identifier(`0x${vni.toString(16).padStart(6, "0")}00000000000000${sender.replaceAll(":", "")}`);
 
-/** @param nodes other nodes' addresses */
+/** @param nodes lists the other nodes' addresses */
 export function planGuard(overlays: readonly OverlayPlan[], nodes: readonly IpAddress[]): NftTable {
   if (overlays.length === 0) return emptyTable(GUARD_TABLE);
   const origins = new Map<string, Origin>();
@@ -72,7 +73,10 @@ function originOf(addresses: readonly IpAddress[]): Origin {
   return { name, jump: cmd`jump ${name}`, rules };
 }
 
-/** A host's own network may use such devices too. */
+/**
+ * Matches a packet from a container that forges its source address. The device's kind is not enough
+ * to tell, because a host's own network may use a bridge or a veth device too.
+ */
 const FORGED = cmd`meta iifkind { "bridge", "veth" } fib saddr . iif oif missing`;
 
 function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, NftChain> {
@@ -84,7 +88,7 @@ function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, Nf
       rules: [
         cmd`${FORGED} drop`,
         cmd`${FRAME} & ${FRAME_MASK} vmap @senders`,
-        // Other programs may have VXLAN networks.
+        // Only our identifiers are dropped, since other programs may have VXLAN networks too.
         cmd`${ours} drop`,
       ],
     },
@@ -95,7 +99,7 @@ function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, Nf
       ],
     },
     in: baseChain(cmd`filter hook input priority -5`, [cmd`${vxlan} goto frames`]),
-    // A container's packets leave with this host's address, which peers trust.
+    // A container's packets would leave with this host's address, which peers trust.
     through: baseChain(
       cmd`filter hook forward priority -5`,
       eachFamily(({ nft, suffix }) => cmd`${vxlan} ${nft} daddr @nodes_${suffix} goto passing`),

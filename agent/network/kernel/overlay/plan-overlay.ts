@@ -29,22 +29,22 @@ export interface OverlayPlan extends Omit<Overlay, "subnets" | "options" | "data
   readonly vxlan: CommandText;
   readonly port: number;
   readonly mtu: number;
-  /** Peers derive it from the gateway address. */
+  /** The bridge has this hardware address. Peers derive it from the gateway address. */
   readonly mac: MacAddress;
   readonly subnets: readonly OverlaySubnet[];
   /** If this is empty, the kernel chooses the source address. */
   readonly local: IpAddress | "";
   readonly entries: OverlayEntries;
-  /** Other segments, which this host routes to. */
+  /** Lists the network's other segments, to which this host routes. */
   readonly ways: readonly Way[];
 }
 
 export interface OverlayEntries {
-  /** Remote address → hardware address. */
+  /** Maps each remote IP address to its hardware address. */
   readonly neighbours: ReadonlyMap<IpAddress, MacAddress>;
-  /** Hardware address → underlay or tunnel address. */
+  /** Maps each hardware address to the underlay or tunnel address of its node. */
   readonly forwards: ReadonlyMap<MacAddress, IpAddress>;
-  /** Hardware address → permitted sources of its VXLAN packets. */
+  /** Maps each hardware address to the addresses that its VXLAN packets may come from. */
   readonly origins: ReadonlyMap<MacAddress, readonly IpAddress[]>;
 }
 
@@ -97,14 +97,17 @@ function mtuOf(overlay: Overlay, underlay: Underlay): number {
   return Math.max(SMALLEST_MTU, underlay.mtu - overhead);
 }
 
-/** An interface's IPv4 address, if any, decides its hardware address. */
+/** Derives an interface's hardware address from its IPv4 address, or else from its IPv6 address. */
 export function macOf(addresses: readonly IpAddress[]): MacAddress {
   const ipv4 = addresses.filter((address) => !isIpv6(address)).toSorted()[0];
   if (ipv4 !== undefined) return macOfIpv4(ipv4);
   return macOfIpv6(addresses.toSorted()[0] ?? "");
 }
 
-/** Sources of a peer's VXLAN packets; ours go to the first. During a key rotation there are two. */
+/**
+ * Returns the addresses that a peer's VXLAN packets may come from. This node sends to the first. An
+ * encrypted network has two of them during a key rotation.
+ */
 function placesOf({ encrypted }: Overlay, { addr, keys }: Peer): readonly IpAddress[] {
   return encrypted ? keys.map(({ key }) => tunnelAddress(key)) : [addr];
 }
@@ -160,7 +163,7 @@ export interface LinkCommands {
   readonly bridge: readonly CommandText[];
 }
 
-/** Half a forwarding entry has an empty destination. */
+/** A forwarding entry has an empty destination if only the device or only its bridge has it. */
 export interface SeenOverlayEntries {
   readonly neighbours: ReadonlyMap<IpAddress, string>;
   readonly forwards: ReadonlyMap<MacAddress, IpAddress | "">;
@@ -181,7 +184,7 @@ export function diffEntries(plan: OverlayPlan, old: SeenOverlayEntries): LinkCom
     if (old.forwards.get(mac) === peer) continue;
     bridge.push(cmd`fdb replace ${mac} dev ${vxlan} dst ${peer} self permanent`);
     if ((old.forwards.get(mac) ?? "") === "") {
-      // Sticky: a container that forges a hardware address doesn't attract its frames.
+      // The entry is sticky, so a container that forges the address doesn't attract its frames.
       bridge.push(cmd`fdb replace ${mac} dev ${vxlan} master static sticky`);
     }
   }
@@ -219,7 +222,7 @@ export function rightBridge({ bridge, mac, subnets }: OverlayPlan): readonly Com
  */
 export const SOURCE_PORTS = { low: 860, high: 1023 } as const;
 
-/** Tells the device that peers' addresses are IPv6. */
+/** This placeholder tells the VXLAN device that its peers have IPv6 addresses. */
 const PLACEHOLDER_REMOTE = cmd` remote fd00::`;
 
 export function addVxlan(plan: OverlayPlan, host: CommandText): CommandText {

@@ -27,7 +27,7 @@ export function toldBy(line: string): MonitorEvent {
   if (neighbour !== null) {
     const [, text = "", device = "", hardware = ""] = neighbour;
     if (!line.startsWith("Deleted ") || !device.startsWith("sk")) return "nothing";
-    // Bridge entries have no address.
+    // A VXLAN device's forwarding entries are keyed by hardware address, not by IP address.
     if (isVxlan(device)) {
       const mac = parseMac(hardware);
       return mac === undefined ? "nothing" : { kind: "forward", device, mac };
@@ -43,11 +43,14 @@ export function toldBy(line: string): MonitorEvent {
 }
 
 const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp)?\b/;
-/** Foreign rules that our way through the engine's filters depends on. */
+/** Matches changes to the iptables chains that let our packets through the engine's filters. */
 const UNDER_US =
   /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER|SKEP-))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b/;
 
-/** Ignores the rules that an engine changes with every container. */
+/**
+ * Returns "rules" for a change to our nftables tables, and "other" for one that UNDER_US matches.
+ * Ignores the rules that an engine changes with every container.
+ */
 export function touchedBy(line: string): "rules" | "other" | undefined {
   if (OUR_TABLE.test(line)) return "rules";
   return UNDER_US.test(line) ? "other" : undefined;

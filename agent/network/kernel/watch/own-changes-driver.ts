@@ -1,7 +1,7 @@
 /**
- * Tells this agent's changes of the kernel's rules from others', to prevent endless rewriting. `nft
- * monitor` prints pids, which differ in a container, so the agent runs `nft` under a name of its
- * own.
+ * Distinguishes this agent's changes of the kernel's rules from others', to prevent endless
+ * rewriting. `nft monitor` prints the host's pids, which an agent in a container does not know, so
+ * the agent runs `nft` under a name of its own.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -9,12 +9,12 @@ import type { NodeId } from "../../../../shared/ids.ts";
 import { findCommand } from "../../installed-driver.ts";
 import type { NetCommandsOptions } from "../commands/commands-driver.ts";
 
-/** The kernel keeps 15 characters. */
+/** The kernel keeps 15 characters of a process's name, and `sk-` takes three. */
 const ID_PART = 12;
 const REMEMBERED_PIDS = 512;
 
 export class OwnChanges {
-  /** iptables has the same name for every caller. */
+  /** The pids identify our runs of iptables, whose process name is the same for every caller. */
   readonly #pids = new Set<number>();
   readonly #nft: string;
 

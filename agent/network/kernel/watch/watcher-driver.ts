@@ -13,13 +13,13 @@ export interface WatcherOptions {
   readonly isOwn: (pid: number, name: string) => boolean;
   readonly lacks: (removed: Removed) => boolean;
   readonly onPort: (port: BridgePort) => void;
-  /** `rules`: our own tables changed. */
+  /** Called with "rules" if our own nftables tables have changed, and else with "other". */
   readonly onForeign: (what: "rules" | "other") => void;
 }
 
 const AGAIN_MS = 5_000;
 
-/** Ends when `signal` aborts. */
+/** Runs the monitors until `signal` aborts, and restarts one that ends. */
 export async function watchForeign(options: WatcherOptions, signal: AbortSignal): Promise<void> {
   const { commands, clock, lacks, onPort, onForeign } = options;
   const follow = async (
@@ -29,7 +29,7 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
   ): Promise<void> => {
     while (!signal.aborted) {
       await commands.follow(command, args, onLine, signal);
-      // The monitor may have missed events.
+      // The monitor has ended, so it may have missed events.
       onForeign("other");
       await sleep(clock, AGAIN_MS, signal);
     }
@@ -46,7 +46,9 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
   ]);
 }
 
-/** A transaction's lines come first, then its process. */
+/**
+ * Reads `nft monitor`, which prints a transaction's changes and then the process that made them.
+ */
 function ruleReader({ isOwn, onForeign }: WatcherOptions): (line: string) => void {
   let touched: "rules" | "other" | undefined;
   return (line) => {
