@@ -1,4 +1,6 @@
-/** Declares the commands and options of `skep`. The help and docs/reference/skep.md follow from them. */
+/**
+ * Declares the commands and options of `skep`, the source of its help and docs/reference/skep.md.
+ */
 import { Command } from "commander";
 import { SKEP_VERSION } from "../shared/version.ts";
 import { registerBackup } from "./commands/backup.ts";

@@ -35,12 +35,12 @@ export interface AttachmentsOptions {
 }
 
 export interface DesiredAttachment {
-  /** Name or id. */
+  /** The network is given by its name or its id. */
   readonly network: string;
-  /** Empty before the container exists. */
+  /** The id is empty before the container exists. */
   readonly containerId: string;
   readonly containerName: string;
-  /** Without prefix lengths. */
+  /** The addresses have no prefix lengths. */
   readonly addresses: readonly string[];
   readonly aliases: readonly string[];
   readonly resolvers: readonly string[];
@@ -50,26 +50,30 @@ export interface Attached {
   readonly taskId: TaskId;
   readonly place: ContainerNetwork;
   readonly nameServers: readonly string[];
-  /** From now on the address is released if no container has it. */
+  /**
+   * Call this when the engine has answered. The address is then released if no container has it.
+   */
   settle(): void;
 }
 
 /** What this agent knows of an attachment's container. */
 interface Known {
-  /** The engine's request is still running. */
+  /** True while the engine's request to create or connect the container is still running. */
   pending: boolean;
   seen: boolean;
   missingSince: number | undefined;
-  /** The container's id and process whose namespace is ready. */
+  /** Holds the container's id and pid for which the namespace was last set up. */
   startedAs: string;
-  /** As JSON. */
+  /** Holds the container's other networks as they were last reported, in JSON. */
   beside: string;
 }
 
 const ATTACH_MS = 25_000;
 const DETACH_MS = 10_000;
 const LOOK_EVERY_MS = 30_000;
-/** An engine that dies during a request may still create the container. */
+/**
+ * An unused address is kept this long, since an engine that died may still create its container.
+ */
 const MISSING_MS = 5_000;
 const BACKOFF_MS = 1_000;
 const EVENTS = {
@@ -258,7 +262,7 @@ export class Attachments {
     this.#timer = clock.after(nextMs, () => this.look());
   }
 
-  /** @returns when to look again */
+  /** Releases an address that no container has. Returns the milliseconds until the next check. */
   async #missing(taskId: TaskId, signal: AbortSignal): Promise<number> {
     const { network, clock } = this.#options;
     const known = this.#of(taskId);
@@ -280,7 +284,7 @@ export class Attachments {
     this.#options.network.beside?.(taskId, beside);
   }
 
-  /** A restarted container has a new namespace. */
+  /** Sets up the container's namespace once for each start, since a restart creates a new one. */
   async #started(taskId: TaskId, containerId: string, signal: AbortSignal): Promise<void> {
     const { client, network } = this.#options;
     const known = this.#of(taskId);

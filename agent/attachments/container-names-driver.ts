@@ -32,7 +32,7 @@ export class ContainerNames {
   readonly #options: ContainerNamesOptions;
   readonly #reconciler: Reconciler;
   #matches: readonly Match[] = [];
-  /** What the managers last took for each attachment, and the container's state at that time. */
+  /** Holds the names last sent for each attachment, and the container's state at that time. */
   readonly #told = new Map<TaskId, { readonly state: string; readonly names: string }>();
 
   constructor(options: ContainerNamesOptions) {

@@ -8,11 +8,11 @@ import type { ListedContainer } from "./plan-attachments.ts";
 
 export interface NamedEndpoint {
   readonly Aliases?: readonly string[] | null;
-  /** Since API 1.45. */
+  /** The engine reports these names from API 1.45 on. */
   readonly DNSNames?: readonly string[] | null;
 }
 
-/** Container id → network name → names. */
+/** Holds each container's names, by the container's id and then by the network's name. */
 export type KnownNames = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 
 const NAMELESS: ReadonlySet<string> = new Set(["bridge", "host", "none"]);

@@ -11,7 +11,7 @@ export interface EngineEndpoint {
   readonly EndpointID?: string;
   readonly IPAddress?: string;
   readonly GlobalIPv6Address?: string;
-  /** Kept while the container is stopped. */
+  /** Docker keeps these addresses while the container is stopped. */
   readonly IPAMConfig?: {
     readonly IPv4Address?: string;
     readonly IPv6Address?: string;
@@ -30,7 +30,7 @@ export interface ListedContainer {
 export interface Match {
   readonly taskId: TaskId;
   readonly container: ListedContainer | undefined;
-  /** Podman doesn't report a stopped container's address. */
+  /** True if a stopped container may have the address. Podman doesn't report those addresses. */
   readonly possible: boolean;
 }
 

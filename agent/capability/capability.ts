@@ -69,11 +69,13 @@ export interface RunningCapability {
   apply?(change: NetworkChange): void | Promise<void>;
   readonly containers?: Partial<ContainerHooks>;
   readonly tasks?: Partial<TaskHooks>;
-  /** Returns the capability's lines of `skep network doctor`, given what the doctor has measured. */
+  /** Returns the capability's lines of `skep network doctor`, given the doctor's measurements. */
   diagnose?(facts: DoctorFacts): readonly Finding[] | Promise<readonly Finding[]>;
   /** Returns the capability's part of /metrics. */
   metrics?(): readonly MetricFamily[];
-  /** Tasks outlive every reason but "leave", so what they need must then stay in place. */
+  /**
+   * Unless the reason is "leave", the tasks keep running, and what they need must stay in place.
+   */
   stop?(why: StopReason): void | Promise<void>;
 }
 

@@ -2,7 +2,7 @@
 import { type IpNetwork, overlap, parseCidr } from "../../shared/ip.ts";
 
 const DEFAULT_SUBNET_SIZE = 24;
-/** Smaller networks have no room for tasks. */
+/** A network with a longer prefix has no room for tasks. */
 const MAX_SUBNET_SIZE = 29;
 
 export interface PoolProblem {

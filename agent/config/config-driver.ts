@@ -17,7 +17,7 @@ export function readConfigFile(path: string): Uint8Array | undefined {
     return readFileSync(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // A user's skepd may not look into root's /etc/skep.
+    // A skepd without root may be unable to look into /etc/skep. That counts as a missing file.
     const isHidden = code === "EACCES" && !existsSync(path);
     if (code === "ENOENT" || isHidden) return undefined;
     throw error;

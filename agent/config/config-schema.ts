@@ -44,7 +44,7 @@ export interface SkepdConfig {
 export type OptionKey = keyof SkepdConfig;
 export type OptionValue = SkepdConfig[OptionKey];
 
-/** What a string must look like: see config-values.ts. */
+/** Names the form that a string must have. config-values.ts checks each form. */
 export type TextForm =
   | "text"
   | "folder"
@@ -53,7 +53,7 @@ export type TextForm =
   | "pool"
   | "port"
   | "port or 0"
-  /** The next port is used too. */
+  /** The value is one port, and skepd also uses the next one. */
   | "two ports"
   | "listen"
   | "api"
@@ -65,15 +65,15 @@ export interface OptionSchema {
   /** The name has no leading dashes. The environment variable is SKEPD_NAME_IN_CAPITALS. */
   readonly name: string;
   readonly short?: string;
-  /** Key of the configuration file; plural for repeated flags, as in dockerd. */
+  /** This is the key in the configuration file. It is plural for repeated flags, as in dockerd. */
   readonly key: string;
-  /** A duration is written like 1m30s and kept in milliseconds, a size like 64m and kept in bytes. */
+  /** A duration (1m30s) is kept in milliseconds, and a size (64m) in bytes. */
   readonly kind: "string" | "strings" | "boolean" | "duration" | "size";
   /** The default is "text". */
   readonly form?: TextForm;
   readonly placeholder?: string;
   readonly default: OptionValue;
-  /** The default is 1. */
+  /** A duration may be at most this many hours. The default is 1. */
   readonly mostHours?: number;
   readonly choices?: readonly string[];
   readonly help: string;

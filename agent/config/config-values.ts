@@ -68,7 +68,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Also takes one item without a list, labels as an object, and daemon.json's pools. */
+/** Returns a list's items. Also accepts a single item, and labels or pools written as objects. */
 function itemsOf({ form }: OptionSchema, value: unknown): readonly unknown[] {
   const pairs = (object: object): readonly string[] =>
     Object.entries(object).map(([key, one]) => `${key}=${textOf(one) ?? JSON.stringify(one)}`);
@@ -87,11 +87,11 @@ function parseText(schema: OptionSchema, value: unknown, where: string): string 
 
 interface Form {
   readonly expected: string;
-  /** @returns the usual spelling; undefined for an invalid text */
+  /** Returns the text in its usual spelling, or undefined if it is invalid. */
   readonly parse: (text: string) => string | undefined;
 }
 
-/** Ignores spaces around the text. */
+/** Builds a form that ignores spaces around the text. */
 function form(expected: string, isValid: (text: string) => boolean): Form {
   return { expected, parse: (text) => (isValid(text.trim()) ? text.trim() : undefined) };
 }
@@ -132,7 +132,7 @@ function isPort(text: string, lowest: number, highest: number): boolean {
   return /^\d{1,5}$/.test(text) && Number(text) >= lowest && Number(text) <= highest;
 }
 
-/** The host may be empty. */
+/** True for `HOST:PORT`, where the host may be empty. */
 function isHostAndPort(text: string, lowestPort: number): boolean {
   const [, ipv6, host = "", port = ""] =
     /^(?:\[([^%]+)(?:%.+)?\]|([\w.-]*)):(\d+)$/.exec(text) ?? [];

@@ -38,12 +38,12 @@ const KEYS = Object.keys(OPTIONS) as OptionKey[];
 
 interface Source {
   readonly values: Partials;
-  /** Of what skepd can start with, but the writer may not have meant. */
+  /** Warns of settings that skepd can start with, but that the operator may not have meant. */
   readonly warnings: readonly string[];
 }
 
 const PREFIX = "SKEPD_";
-/** An address without a port gets dockerd's. */
+/** An address without a port gets dockerd's default port. */
 const API_PORTS = { plain: 2375, tls: 2376 };
 
 export function environmentName(option: OptionSchema): string {
@@ -152,7 +152,7 @@ function shown(schema: OptionSchema): string {
   return schema.kind === "boolean" || text === "" ? "" : ` (default "${text}")`;
 }
 
-/** The option that a key or a variable's name misspells. */
+/** Returns the option whose name is closest to a misspelled key or variable, if one is close. */
 function optionMeantBy(name: string): OptionSchema | undefined {
   const spellings = Object.values(OPTIONS).flatMap((option) =>
     [option.key, option.name].map((one) => ({ option, name: lettersOf(one) })),
@@ -177,7 +177,7 @@ function parseEnvironment(env: ConfigSources["env"]): Source {
   return { values, warnings };
 }
 
-/** A pool has a comma of its own. */
+/** Splits a variable's value at commas, but keeps the comma inside each `base=…,size=…`. */
 function splitList({ form }: OptionSchema, text: string): readonly string[] {
   const parts = form === "pool" ? (text.match(/[^,]+(,[^,]+)?/g) ?? [text]) : text.split(",");
   return parts.map((part) => part.trim());

@@ -68,7 +68,7 @@ interface Core extends Networks {
 }
 
 const DESCRIBE_TIMEOUT_MS = 10_000;
-/** The removal of the tasks gets this long, and then that of their networks. */
+/** Removing the tasks may take this long, and removing their networks as long again. */
 const REMOVE_TIMEOUT_MS = 30_000;
 
 export async function startAgent(

@@ -8,7 +8,7 @@ import type { Images } from "../images/images-driver.ts";
 import { nameServer } from "../name-server/capability.ts";
 import { usage } from "../stats/capability.ts";
 
-/** The arguments are what skepd has outside a cluster too. */
+/** The arguments are parts of skepd that also exist while the node is in no cluster. */
 export function listCapabilities(createApi: () => Server, images: Images): readonly Capability[] {
   return [nameServer, taskSockets(createApi), imageExchange(images), usage, containerAttachments];
 }

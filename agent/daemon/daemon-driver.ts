@@ -261,7 +261,7 @@ function createLifecycle(machine: Machine, start: StartAgent): NodeLifecycle {
   });
 }
 
-/** Does not block, so that skepd can stop while it waits. */
+/** Tells systemd when the node is ready. It does not block, so that skepd can stop meanwhile. */
 function tellWhenReady(life: NodeLifecycle, logger: Logger): void {
   life
     .resumed()

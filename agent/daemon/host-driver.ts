@@ -1,4 +1,4 @@
-/** skepd's calls to its host, and the sockets that it listens on. */
+/** Holds skepd's calls to its host, and opens the sockets that skepd listens on. */
 import { execFile } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
@@ -23,7 +23,7 @@ const ROUTE_TIMEOUT_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_000;
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const NOTIFY_TIMEOUT_MS = 10_000;
-/** From one address. */
+/** One client address may have this many TLS handshakes under way. */
 const MAX_HANDSHAKES = 64;
 
 export function hostFacts(config: SkepdConfig): HostInfo {
@@ -76,7 +76,7 @@ export async function notifyReady(env: NodeJS.ProcessEnv): Promise<void> {
   await promisify(execFile)("systemd-notify", ["--ready"], { env, timeout: NOTIFY_TIMEOUT_MS });
 }
 
-/** Replaces the file of a dead skepd. */
+/** Writes the file, unless a live process owns it. Returns a function that removes the file. */
 export function writePidFile(path: string): () => void {
   if (path === "") return () => {};
   const other = existsSync(path) ? Number(readFileSync(path, "utf8")) : 0;
@@ -91,7 +91,7 @@ export function writePidFile(path: string): () => void {
   return () => rmSync(path, { force: true });
 }
 
-/** Opens every `-H`. TCP may be wrapped in TLS. */
+/** Listens on every address of `-H`. TCP addresses use TLS if that is configured. */
 export async function listenAll(
   config: SkepdConfig,
   make: () => Server,
@@ -125,7 +125,7 @@ async function listenUnix(config: SkepdConfig, path: string, server: Server): Pr
   return server;
 }
 
-/** A socket file outlives its process, but then refuses connections. */
+/** True if a process listens on the socket. A leftover socket file refuses connections. */
 function answers(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path, timeout: PROBE_TIMEOUT_MS });

@@ -23,12 +23,15 @@ import type { NodeLife } from "../membership/lifecycle.ts";
 import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 
 export interface MetricsServiceOptions {
-  /** host:port; the host may be empty or in brackets. */
+  /** The address has the form host:port. The host may be empty or in brackets. */
   readonly addr: string;
   readonly text: () => Promise<string>;
   readonly life: Pick<NodeLife, "status" | "apiSocket">;
   readonly logger: Logger;
-  /** An address that no device has is awaited: a node must start in order to report the loss. */
+  /**
+   * If true, the server waits for an address that no device has, instead of failing. A node must be
+   * able to start in order to report that its address is gone.
+   */
   readonly awaitsAddress?: boolean;
 }
 
@@ -51,7 +54,7 @@ const PATHS: ReadonlySet<string> = new Set([
 ]);
 const LISTEN_AGAIN_MS = 5_000;
 const SHARED_MS = 500;
-/** From one address. */
+/** One client address may hold this many connections. */
 const MAX_CONNECTIONS = 64;
 const LIMITS: ServerOptions = {
   headersTimeout: 10_000,

@@ -24,7 +24,7 @@ export class EngineError extends ClusterError {
   }
 }
 
-/** The system's code for a failed connection, such as ENOENT. */
+/** Returns the system's code for a failed connection, such as ENOENT. */
 export function connectionErrorOf(error: unknown): string | undefined {
   const cause = error instanceof ClusterError ? error.cause : undefined;
   return (cause as NodeJS.ErrnoException | undefined)?.code;
@@ -34,7 +34,7 @@ export interface EngineRequest {
   readonly query?: Query;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The longest silence. With 0, there is no limit. */
+  /** The request fails if the engine is silent for this long. With 0, there is no limit. */
   readonly timeoutMs?: number;
   /** Statuses for which `call` returns undefined instead of throwing. */
   readonly expected?: readonly number[];
@@ -72,7 +72,7 @@ export class EngineClient {
     return (await this.#api(signal)).docker;
   }
 
-  /** Podman's own paths begin with `/libpod/`. */
+  /** True if the engine is Podman, which also serves paths that begin with `/libpod/`. */
   async isPodman(signal: AbortSignal): Promise<boolean> {
     return (await this.#api(signal)).libpod !== "";
   }
@@ -98,7 +98,7 @@ export class EngineClient {
     };
   }
 
-  /** Returns undefined for an empty answer. */
+  /** Returns the answer's parsed JSON, or undefined if the answer is empty. */
   async call<T>(
     method: string,
     path: string,
@@ -115,7 +115,7 @@ export class EngineClient {
     return (answer.trim() === "" ? undefined : JSON.parse(answer)) as T;
   }
 
-  /** The signal ends the stream. */
+  /** Returns the answer as a stream on its own connection. Aborting the signal ends the stream. */
   async stream(
     method: string,
     path: string,
@@ -176,7 +176,7 @@ export class EngineClient {
   }
 }
 
-/** X-Registry-Auth: the engine expects padded base64 with the URL alphabet. */
+/** Encodes X-Registry-Auth as the engine expects it: padded base64 with the URL alphabet. */
 export function encodeAuth(auth: Uint8Array): string {
   return Buffer.from(auth).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
 }

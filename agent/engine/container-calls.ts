@@ -13,7 +13,7 @@ const ACTIONS: ReadonlySet<string> = new Set([
 const CONTAINER = /^\/containers\/([^/]+)\/([a-z]+)(?:\/ws)?\/*$/;
 const EXEC = /^\/exec\/([^/.]+)(?:\.([^/]*))?\/(json|resize|start)\/*$/;
 
-/** @param path without version and query */
+/** @param path has no API version and no query */
 export function containerCallOf(path: string): ContainerCall | undefined {
   const [, name = "", action = ""] = CONTAINER.exec(path) ?? [];
   if (ACTIONS.has(action)) return { kind: "container", name: decoded(name), action };
@@ -34,7 +34,7 @@ export function execIdOf(id: string, task: string): string {
   return `${id}.${task}`;
 }
 
-/** A task's name has a dot, and Docker shortens ids to 12 characters. */
+/** Matches a task's name, which has a dot, or an id, which Docker shortens to 12 characters. */
 const TASK_OR_ID = /\.|^[0-9a-z-]{12,}$/;
 
 /** @returns undefined when only this node's engine can know the container */

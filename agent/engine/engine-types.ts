@@ -56,7 +56,7 @@ export interface EngineInfo {
   readonly ServerVersion?: string;
   readonly Labels?: readonly string[] | null;
   readonly Plugins?: Readonly<Record<string, readonly string[] | null>>;
-  /** Such as `name=seccomp,profile=builtin`. */
+  /** Each option is a text such as `name=seccomp,profile=builtin`. */
   readonly SecurityOptions?: readonly string[] | null;
   readonly DockerRootDir?: string;
   /** The engine lists only pools that the operator configured. */

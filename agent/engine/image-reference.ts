@@ -22,12 +22,12 @@ export function isImageId(image: string): boolean {
   return /^sha256:[0-9a-f]{64}$/.test(image);
 }
 
-/** The digest wins over the tag. */
+/** Returns the query of a pull. It asks for the digest if there is one, and else for the tag. */
 export function pullQuery(reference: ImageReference): { fromImage: string; tag: string } {
   return { fromImage: reference.name, tag: reference.digest ?? reference.tag ?? "latest" };
 }
 
-/** An engine that has the image finds it by this name. */
+/** Returns the name by which an engine that has the image finds it. */
 export function localName(image: string): string {
   const { name, tag, digest } = parseImageReference(image);
   if (digest !== null) return `${name}@${digest}`;

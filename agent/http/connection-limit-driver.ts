@@ -2,10 +2,10 @@
 import type { Server, Socket } from "node:net";
 import { formatIp, networkOf, parseIp } from "../../shared/ip.ts";
 
-/** A client usually owns a whole /64. */
+/** IPv6 clients are counted by prefix, because one client usually owns a whole /64. */
 const IPV6_SITE_BITS = 64;
 
-/** @returns stops counting a connection, such as after its handshake */
+/** Returns a function that stops counting a connection, for example after its handshake. */
 export function limitConnections(
   server: Pick<Server, "prependListener">,
   perAddress: number,
@@ -16,7 +16,7 @@ export function limitConnections(
     peers?.delete(peer);
     if (peers?.size === 0) held.delete(origin);
   };
-  // Runs first, so that the server's own listeners ignore a refused connection.
+  // This listener runs first, so that the server's own listeners ignore a refused connection.
   server.prependListener("connection", (socket: Socket) => {
     const { remoteAddress = "", remotePort } = socket;
     const origin = originOf(remoteAddress);

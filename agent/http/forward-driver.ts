@@ -4,7 +4,7 @@ import { pipeline } from "node:stream/promises";
 import { hasBody, isRead, readBody } from "./messages-driver.ts";
 import type { Upstream } from "./upstream-driver.ts";
 
-/** See RFC 9110, 7.6.1. */
+/** A proxy must not pass these headers on (RFC 9110, 7.6.1). */
 const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "connection",
   // Node has already answered this header.
@@ -18,7 +18,8 @@ const HOP_BY_HOP: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Copies the headers. Repeated ones stay separate, because BuildKit does not split them at commas.
+ * Copies all headers but the hop-by-hop ones. Repeated headers stay separate, because BuildKit does
+ * not split them at commas.
  */
 export function endToEnd({ headersDistinct }: IncomingMessage): OutgoingHttpHeaders {
   const options = (headersDistinct["connection"] ?? []).join(",").toLowerCase().split(",");

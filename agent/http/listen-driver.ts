@@ -2,7 +2,7 @@
 import type { Server } from "node:http";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 
-/** No host means all addresses. */
+/** Splits `host:port`. A result without a host means all addresses. */
 export function parseAddr(addr: string): { readonly host?: string; readonly port: number } {
   const colon = addr.lastIndexOf(":");
   const host = addr.slice(0, Math.max(0, colon)).replace(/^\[(.*)\]$/, "$1");

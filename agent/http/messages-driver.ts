@@ -22,7 +22,7 @@ export function hasBody({ headers }: IncomingMessage): boolean {
   return Number(headers["content-length"] ?? 0) > 0 || headers["transfer-encoding"] !== undefined;
 }
 
-/** Returns undefined for an empty body. */
+/** Returns the body's bytes and its parsed JSON. `document` is undefined for an empty body. */
 export async function readDocument(
   incoming: IncomingMessage,
 ): Promise<{ readonly bytes: Uint8Array; readonly document: unknown }> {

@@ -8,7 +8,7 @@ import { ClusterError } from "../../shared/errors.ts";
 import { BodySplitter, type Framing, type SplitBody } from "./body-framing.ts";
 import { BODY_TIMEOUT_MS, hasBody, MAX_DOCUMENT_BYTES, readBody } from "./messages-driver.ts";
 
-/** Older versions leave the body's bytes on the socket. */
+/** Before version 26, Node leaves the body's bytes on the socket. */
 const NODE_READS_THE_BODY = Number.parseInt(process.versions.node, 10) >= 26;
 
 /** Call this before anything reads from the socket, or Node discards the body. */

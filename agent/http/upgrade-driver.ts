@@ -44,7 +44,7 @@ function join(client: Duplex, engine: Duplex, fromClient: Buffer): void {
   engine.once("error", drop);
   engine.once("close", () => {
     client.end();
-    // Without a reader, the client's end would never be seen.
+    // The socket must be read, or Node would never notice that the client has closed it.
     client.resume();
   });
   client.once("close", drop);

@@ -15,9 +15,9 @@ export interface LocalNodeStatus {
   readonly clusterId: string;
   /** The address has no port. */
   readonly nodeAddr: string;
-  /** The local manager answers on `apiSocket`. */
+  /** True if the local manager answers on `apiSocket`. */
   readonly controlAvailable: boolean;
-  /** The certificate is a manager's, even if the manager process is down. */
+  /** True if the node has a manager's certificate, even if the manager process is down. */
   readonly isManager: boolean;
   readonly error: string;
   readonly remoteManagers: readonly ManagerAddr[];
@@ -26,7 +26,7 @@ export interface LocalNodeStatus {
   readonly addressProblem?: string;
 }
 
-/** The value of /_ping's `Swarm` header. */
+/** Returns the value of /_ping's `Swarm` header. */
 export function swarmHeader(status: LocalNodeStatus): string {
   if (status.state !== "active") return status.state;
   return status.controlAvailable ? "active/manager" : "active/worker";
@@ -56,7 +56,7 @@ export interface SwarmJoinRequest extends AddressRequest {
 
 export type RestoreRequest = AddressRequest;
 
-/** Empty fields stay as they are. */
+/** An empty field leaves the node's present setting as it is. */
 export interface ReconnectRequest extends AddressRequest {
   readonly remoteAddrs: readonly string[];
 }
@@ -73,7 +73,7 @@ export interface NodeLife {
   /** Changes this node's addresses, or where it looks for managers. Its tasks go on. */
   reconnect(request: ReconnectRequest): Promise<void>;
   leave(force: boolean): Promise<void>;
-  /** @param key `SWMKEY-1-…` */
+  /** @param key has the form `SWMKEY-1-…` */
   unlock(key: string): Promise<void>;
 }
 
@@ -97,7 +97,7 @@ export interface JoinedNode {
   managers(): readonly ManagerAddr[];
   /** The session calls this for every Welcome, ClusterView and Redirect. */
   learn(update: Partial<ClusterUpdate>): void;
-  /** The managers removed this node, or its certificate expired. */
+  /** The session calls this if the managers have removed this node, or its certificate expired. */
   refused(reason: string): void;
 }
 
@@ -119,7 +119,7 @@ export interface NodeInCluster extends JoinedNode {
 export interface RunningAgent {
   /** Resolves when the agent's first session has begun. */
   readonly welcomed: Promise<void>;
-  /** The node's addresses have changed, or those of its managers. */
+  /** Called when the node's addresses have changed, or those of its managers. */
   readdress(): void;
   stop(why: StopReason): Promise<void>;
 }

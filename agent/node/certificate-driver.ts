@@ -106,7 +106,7 @@ export class MemberCertificate {
     this.#store("certificate");
   }
 
-  /** After the manager's removal from Raft, only a renewal tells the node's role. */
+  /** Asks for a renewal after the manager's removal from Raft, to learn the node's new role. */
   doubtRole(): void {
     this.#roleInDoubt = true;
     // The leader changes the role just after the removal. Until then the CA returns the old one.
@@ -141,8 +141,8 @@ export class MemberCertificate {
     const knownRoot = this.identity.rootPem ?? "";
     const issued = await issueCertificate(addresses, credentials, knownRoot, undefined, signal);
     if (issued.role === "manager") {
-      // With autolock the key must never be on disk unsealed, so this comes first. A running
-      // manager has already sent the newest key.
+      // The unlock key is fetched first, because with autolock the private key must never be on
+      // disk unsealed. A running manager has already sent the newest unlock key.
       if (manager.state.phase !== "up") {
         this.#unlockKey = await fetchUnlockKey(addresses, issued, signal);
       }
@@ -185,7 +185,7 @@ export class MemberCertificate {
     return !isIssuedBy(pair.certPem, newest);
   }
 
-  /** Reads the certificates only when it writes, since they may change first. */
+  /** Queues a write. It reads the certificates when its turn comes, since they may change first. */
   #store(what: string, afterwards: () => void = () => {}): void {
     this.#options.writes.inBackground(what, async () => {
       const { rootPem, pair } = this.identity;

@@ -1,4 +1,4 @@
-/** What a session needs of a connection to a manager. grpc-driver.ts and the simulator provide it. */
+/** Defines a session's connection to a manager. grpc-driver.ts and the simulator provide it. */
 import type { skep } from "../../proto/messages.ts";
 import type { MessageStream } from "../../shared/node/grpc/stream.ts";
 import type { Probe } from "./path-watch.ts";

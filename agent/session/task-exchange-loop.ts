@@ -84,7 +84,7 @@ export class TaskExchange {
     this.flushSoon();
   }
 
-  /** Even without a delay, the statuses of one turn of the event loop go together. */
+  /** Schedules a report. Even without a delay, it batches the statuses of one event loop turn. */
   flushSoon(): void {
     const { delayMs } = this.#reporter;
     if (delayMs === undefined || this.#currentStream()?.isWelcomed !== true) return;

@@ -1,4 +1,4 @@
-/** Finds and ends children that an earlier skepd left running, and to which this one has no handle. */
+/** Finds and ends children that an earlier skepd left running, for which this one has no handle. */
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 
@@ -10,7 +10,7 @@ export interface EndStep {
   readonly withinMs: number;
 }
 
-/** Returns no words for a process that has ended. */
+/** Returns the words of a process's command line, or an empty list if the process has ended. */
 export function commandLineOf(pid: number): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");

@@ -9,7 +9,9 @@ export interface TaskHooks {
   start(id: TaskId, start: () => Promise<Observed>): Promise<Observed>;
   /** Called when the task's container is gone. */
   remove(id: TaskId): void;
-  /** Called once the node knows all its tasks, to drop what an earlier skepd left of others. */
+  /**
+   * Called once the node knows all its tasks, to drop what an earlier skepd left of other tasks.
+   */
   keepOnly(isKnown: (id: TaskId) => boolean): void;
 }
 

@@ -68,7 +68,9 @@ export async function readCgroupUsage(
   };
 }
 
-/** A disabled controller has no file and counts as 0. */
+/**
+ * Returns "" for a file that cannot be read. A disabled controller has no file, and counts as 0.
+ */
 async function readOptional(path: string): Promise<string> {
   try {
     return await readFile(path, "utf8");

@@ -9,7 +9,7 @@ export interface CgroupPaths {
   readonly v2: string | null;
 }
 
-/** `/proc/PID/cgroup`: lines `id:controllers:path`; version 2 is `0::path`. */
+/** Parses `/proc/PID/cgroup`. Its lines are `id:controllers:path`, or `0::path` in version 2. */
 export function parseProcCgroup(text: string): CgroupPaths {
   const v1 = new Map<string, string>();
   let v2: string | null = null;
@@ -63,32 +63,34 @@ export function usageFiles(root: string, paths: CgroupPaths): UsageFiles | null 
   return Object.fromEntries(files) as UsageFiles;
 }
 
-/** `cpu.stat` has microseconds, `cpuacct.usage` nanoseconds. */
+/** Parses `cpu.stat`, which counts microseconds, or `cpuacct.usage`, which counts nanoseconds. */
 export function parseCpuSeconds(text: string): number {
   const micros = field(text, "usage_usec");
   return micros === undefined ? number(text) / 1e9 : micros / 1e6;
 }
 
-/** Excludes reclaimable memory, as the docker CLI does. */
+/** Returns the memory in use without the reclaimable part, as the docker CLI does. */
 export function parseMemoryBytes(usage: string, stat: string): number {
   const inactive = field(stat, "total_inactive_file") ?? field(stat, "inactive_file") ?? 0;
   return Math.max(0, number(usage) - inactive);
 }
 
-/** 0: no limit. Version 1 writes a number beyond any machine's memory. */
+/**
+ * Returns 0 if there is no limit, which version 1 writes as a number beyond any machine's memory.
+ */
 export function parseMemoryLimit(text: string): number {
   const limit = number(text);
   return limit > 2 ** 60 ? 0 : limit;
 }
 
-/** Version 2: `8:0 rbytes=1 wbytes=2 …`; version 1: `8:0 Read 1`. */
+/** Adds up lines like `8:0 rbytes=1 wbytes=2 …` (version 2) or `8:0 Read 1` (version 1). */
 export function parseIo(text: string): { readonly read: number; readonly write: number } {
   const sum = (pattern: RegExp): number =>
     [...text.matchAll(pattern)].reduce((bytes, [, more]) => bytes + Number(more), 0);
   return { read: sum(/ (?:rbytes=|Read )(\d+)/g), write: sum(/ (?:wbytes=|Write )(\d+)/g) };
 }
 
-/** Excludes the loopback. */
+/** Adds up the bytes of all devices in `/proc/PID/net/dev`, except the loopback device. */
 export function parseNetworkBytes(text: string): { readonly rx: number; readonly tx: number } {
   let [rx, tx] = [0, 0];
   for (const [, name, columns = ""] of text.matchAll(/^ *([^:\s]+): *(.*)$/gm)) {

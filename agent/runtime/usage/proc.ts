@@ -6,7 +6,7 @@ export interface CpuTicks {
   readonly cpus: number;
 }
 
-/** Adds all cores since the boot. I/O wait counts as idle. */
+/** Returns the ticks of all cores together since the boot. I/O wait counts as idle. */
 export function parseCpuTicks(stat: string): CpuTicks {
   const lines = stat.split("\n");
   const fields = (lines[0] ?? "").trim().split(/\s+/).slice(1, 9).map(Number);

@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { UsageSample } from "../runtime.ts";
 
-/** The kernel's value on all architectures of Node.js. */
+/** The kernel uses this tick rate on all architectures that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
 const PAGE_BYTES = 4096;
 
@@ -15,11 +15,11 @@ export async function readSessionUsage(
   let [pids, ticks, pages] = [0, 0, 0];
   for (const entry of entries) {
     const stat = await readFile(`/proc/${entry}/stat`, "utf8").catch(() => "");
-    // Starts at the third field: the second may hold spaces and brackets.
+    // The list starts at the third field, because the second may hold spaces and brackets.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     if (fields[3] !== String(session)) continue;
     pids++;
-    // Includes children that have ended.
+    // The last two fields count the time of children that have ended.
     for (const index of [11, 12, 13, 14]) ticks += Number(fields[index] ?? 0);
     pages += Number(fields[21] ?? 0);
   }

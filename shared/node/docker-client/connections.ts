@@ -87,7 +87,9 @@ class ProxyAgent extends Agent {
     return connectHalfOpen(this.#address);
   }
 
-  /** The types say void, but Node reads a boolean. */
+  /**
+   * Returns false, so that Node closes the socket. The types say void, but Node reads a boolean.
+   */
   override keepSocketAlive(): boolean {
     return false;
   }

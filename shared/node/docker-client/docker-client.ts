@@ -25,7 +25,7 @@ export interface ApiRequest {
   readonly body?: Uint8Array | Readable | undefined;
   /** The signal ends the request and its answer, but not a connection that is upgraded. */
   readonly signal?: AbortSignal | undefined;
-  /** The longest silence, also while connecting. With 0 or none, there is no limit. */
+  /** The request fails after this much silence, also while connecting. 0 or none means no limit. */
   readonly timeoutMs?: number | undefined;
   /** If true, a client with kept connections opens one for this request alone. */
   readonly newConnection?: boolean | undefined;
@@ -68,7 +68,7 @@ export class DockerClient {
     this.#failure = options.failure ?? ((error) => error);
   }
 
-  /** Resolves with the head of any answer, also a refusal. The caller reads or destroys its body. */
+  /** Resolves with the head of any answer, also a refusal. The caller must consume its body. */
   send(request: ApiRequest): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       this.#start(request, reject, (outgoing) => outgoing.once("response", resolve));
