@@ -1,4 +1,4 @@
-/** Makes one pass over the data plane: the engine's networks, the host, tunnels, then containers. */
+/** Makes one pass over the data plane: the engine's networks, the host, tunnels and containers. */
 import type { Clock } from "../../../shared/clock.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import type { TaskId } from "../../../shared/ids.ts";
@@ -28,7 +28,7 @@ export interface PassOptions {
   readonly tunnels: Tunnels;
   readonly containers: ContainerPlane;
   readonly troubles: Troubles;
-  /** Starts the election of the owner, and the monitors. The first pass with an overlay calls it. */
+  /** Starts the owner's election and the monitors. The first pass with an overlay calls it. */
   readonly begin: () => Pick<Ownership, "owned">;
   /** A pass calls this when it has applied its plans. */
   readonly onApplied: () => void;
