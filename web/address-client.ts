@@ -1,9 +1,12 @@
-/** The address that the browser shows, as signals, and how to change it. */
+/** Exposes the browser's address as signals, and changes it. */
 import { computed, type ReadonlySignal, signal } from "@preact/signals";
 import type { Instant } from "../shared/clock.ts";
 import { type Address, formatAddress, momentOf, parseAddress, withParams } from "./address.ts";
 
-/** Browsers refuse more than a few changes of the address a second, as a drag would make. */
+/**
+ * Delays writes to the address bar. Browsers refuse more than a few changes a second, and a drag
+ * over the timeline would make more.
+ */
 const SETTLE_MS = 200;
 
 const current = signal<Address>(read());
@@ -12,16 +15,16 @@ let writing: ReturnType<typeof setTimeout> | undefined;
 export const address: ReadonlySignal<Address> = current;
 /** The moment of the past that the page shows, undefined while it is live. */
 export const moment: ReadonlySignal<Instant | undefined> = computed(() => momentOf(current.value));
-/** The filter of the view: `?q=`. */
+/** The text that filters the view, from `?q=`. */
 export const query: ReadonlySignal<string> = computed(() => current.value.params["q"] ?? "");
 
-/** The address of a view, at the moment that the page shows. */
+/** Returns the address of a view, and keeps the moment (`?at=`) that the page shows. */
 export function link(path: string, params: Readonly<Record<string, string>> = {}): string {
   const at = current.value.params["at"];
   return formatAddress(withParams({ path, params }, { at }));
 }
 
-/** The address of what is shown now, with other parameters. */
+/** Returns the current address with some parameters changed. */
 export function here(changes: Readonly<Record<string, string | undefined>>): string {
   return formatAddress(withParams(current.value, changes));
 }
@@ -32,7 +35,7 @@ export function go(to: string): void {
   current.value = read();
 }
 
-/** Changes parameters of this view's address, which makes no history. */
+/** Changes parameters of the current address without adding to the browser's history. */
 export function setParams(changes: Readonly<Record<string, string | undefined>>): void {
   current.value = withParams(current.peek(), changes);
   clearTimeout(writing);

@@ -6,7 +6,7 @@ export interface Address {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** The first part of a path names the view, the second what it shows. */
+/** The first part of a path names the view. The rest names the object that the view shows. */
 export interface ViewRoute {
   readonly view: string;
   readonly name: string;
@@ -26,13 +26,13 @@ export function routeOf({ path }: Address): ViewRoute {
   return { view, name: decode(name.join("/")) };
 }
 
-/** Undefined while the page shows the cluster as it is. */
+/** Returns the moment in `?at=`, or undefined if the address asks for the live cluster. */
 export function momentOf({ params }: Address): Instant | undefined {
   const moment = Number(params["at"]);
   return Number.isSafeInteger(moment) && moment > 0 ? moment : undefined;
 }
 
-/** An undefined value removes the parameter. */
+/** Returns the address with these parameters set. An undefined or empty value removes one. */
 export function withParams(
   address: Address,
   changes: Readonly<Record<string, string | undefined>>,
@@ -47,6 +47,6 @@ function decode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // a "%" typed by hand
+    return text; // The user may have typed a "%" that starts no valid escape.
   }
 }

@@ -1,4 +1,4 @@
-/** The page server: login, requests to the API, and streams that connect again. */
+/** Talks to the page server: logs in, calls the API, and opens streams that reconnect. */
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { type Backoff, backoffMs } from "../shared/backoff.ts";
 import type { Instant } from "../shared/clock.ts";
@@ -10,7 +10,7 @@ export interface Session {
   readonly expiresMs: Instant;
 }
 
-/** An answer other than success, in the API's own words. */
+/** The API answered with an error status. The message is the API's own. */
 export class ApiError extends Error {
   override readonly name = "ApiError";
   readonly status: number;
@@ -35,7 +35,7 @@ export async function login(token: string): Promise<void> {
   current.value = opened;
 }
 
-/** Why the page asks for a token again. */
+/** The reason why the session ended. The login form shows it. */
 export const endedBecause: Signal<string | undefined> = signal(undefined);
 
 export function logout(reason?: string): void {
@@ -79,7 +79,7 @@ export async function api<T>(
   return (text === "" ? undefined : JSON.parse(text)) as T;
 }
 
-/** A WebSocket of the page server, with the session. */
+/** Opens a WebSocket to the page server, and sends the session as a subprotocol. */
 export function openSocket(path: string): WebSocket {
   const scheme = location.protocol === "https:" ? "wss:" : "ws:";
   const url = `${scheme}//${location.host}${path}`;
@@ -91,9 +91,9 @@ export function openSocket(path: string): WebSocket {
 export interface StreamReader {
   readonly opened?: () => void;
   readonly chunk: (bytes: Uint8Array) => void;
-  /** The connection ended. Unless the API refused, it is opened again after a while. */
+  /** Called when the connection ends. Unless the API refused, the stream reconnects later. */
   readonly lost: (reason: string, refused: boolean) => void;
-  /** A connection that is silent for longer is dead. */
+  /** A connection counts as lost when it has been silent for this long. */
   readonly silenceMs?: number;
 }
 
@@ -103,8 +103,8 @@ const rng = rngFrom(() => Math.floor(Math.random() * 2 ** 32));
 const REFUSED = 4000;
 
 /**
- * Reads a GET that streams, such as logs, until the signal aborts. The path is asked for before
- * each connection, so that it can resume after what was read.
+ * Reads a streaming GET, such as logs, until the signal aborts. It calls `path` before each
+ * connection, so that the caller can resume after what it has read.
  */
 export function openStream(path: () => string, reader: StreamReader, until: AbortSignal): void {
   let failures = 0;
@@ -121,7 +121,7 @@ export function openStream(path: () => string, reader: StreamReader, until: Abor
         until.removeEventListener("abort", end);
         reader.lost(reason, refused);
         if (refused) return;
-        // Spread, so that the pages of a restarted manager don't all return at once.
+        // The delay is random, so that pages don't all reconnect at once to a restarted manager.
         setTimeout(connect, backoffMs(RECONNECT, ++failures, rng));
       },
     });
@@ -139,7 +139,7 @@ function readSocket(socket: WebSocket, until: AbortSignal, reader: StreamReader)
   };
   const watch = (): void => {
     clearTimeout(silence);
-    // The browser may wait long for the other side's goodbye: it counts as lost at once.
+    // Reports the loss at once, because the browser may wait long for the closing handshake.
     if (reader.silenceMs !== undefined)
       silence = setTimeout(() => lost("the connection went silent", false), reader.silenceMs);
   };
@@ -156,7 +156,7 @@ function readSocket(socket: WebSocket, until: AbortSignal, reader: StreamReader)
   };
   socket.onclose = ({ code, reason }) => {
     if (code === REFUSED + 401) logout(reason);
-    // What the API can't answer now (5xx), it may answer soon.
+    // A 5xx status is not a refusal, because a later attempt may succeed.
     lost(reason || "the connection was lost", code >= REFUSED && code < REFUSED + 500);
   };
   until.addEventListener("abort", finish, { once: true });
@@ -167,7 +167,7 @@ async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promis
   const timeout = AbortSignal.timeout(waitMs);
   const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
   const response = await fetch(path, { ...init, signal }).catch((error: unknown) => {
-    // What browsers say of a lost connection names neither side.
+    // The browser's own message for a failed connection does not say which server failed.
     throw error instanceof TypeError ? new Error("the page's server does not answer") : error;
   });
   if (response.ok) return response;

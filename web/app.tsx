@@ -1,4 +1,4 @@
-/** The frame around every view: navigation, the view that the address names, the timeline's strip. */
+/** Draws the frame of the page: the navigation, the current view and the timeline strip. */
 import type { ComponentType, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { routeOf } from "./address.ts";
@@ -12,14 +12,14 @@ import { overview } from "./views/map/map-signals.ts";
 import { MapView } from "./views/map.tsx";
 import { TimelineStrip } from "./views/timeline-strip.tsx";
 
-/** Of a view; the name is "" where the address has none. */
+/** The properties of every view. `name` is the rest of the path, or "" if there is none. */
 interface ViewProps {
   readonly name: string;
 }
 
 interface View {
   readonly title: string;
-  /** In the navigation; others are reached from what they are about. */
+  /** True if the navigation lists the view. Links in other views lead to the unlisted ones. */
   readonly listed: boolean;
   /** A view is fetched when it is first opened. */
   readonly load: () => Promise<ComponentType<ViewProps>>;

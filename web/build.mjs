@@ -9,7 +9,7 @@ import { terminalStyles } from "./terminal-styles.mjs";
 
 const here = new URL(".", import.meta.url).pathname;
 const outdir = new URL("../dist/web/", import.meta.url).pathname;
-/** What a browser loads before it shows the map. */
+/** Limits the gzipped size of the files that a browser loads before it shows the map. */
 const MOST_FIRST_BYTES = 60_000;
 
 await rm(outdir, { recursive: true, force: true });
@@ -51,7 +51,7 @@ if (total > MOST_FIRST_BYTES) {
   );
 }
 
-/** Not what is imported later, with `import()`. */
+/** Adds a file and its static imports to `first`. It skips files that `import()` loads later. */
 function addWithImports(file) {
   if (first.has(basename(file))) return;
   first.add(basename(file));

@@ -21,22 +21,22 @@ export const nodes: LiveTable<LiveNode> = new LiveTable();
 export const services: LiveTable<LiveService> = new LiveTable(["name"]);
 export const tasks: LiveTable<LiveTask> = new LiveTable(["node", "service"]);
 
-/** Moves every second. */
+/** The current time by the manager's clock. It is updated every second. */
 export const now: Signal<Instant> = signal(0);
-/** The time of what is shown, for ages: `now` while the page is live. */
+/** The time of the shown state, from which ages count. It follows `now` while the page is live. */
 export const shownAt: Signal<Instant> = signal(0);
-/** The newest events that the stream told, oldest first. */
+/** The newest events from the live stream, oldest first. */
 export const recentEvents: Signal<readonly TimelineEvent[]> = signal([]);
 export const hasLeader: Signal<boolean> = signal(true);
 
 export type Connection =
-  /** Nothing was shown yet. */
+  /** The live stream has not delivered anything yet. */
   | { readonly kind: "loading" }
   | { readonly kind: "open" }
   | { readonly kind: "lost"; readonly sinceMs: Instant; readonly reason: string };
 export const connection: Signal<Connection> = signal({ kind: "loading" });
 
-/** Whether the moment that the address names is shown already. */
+/** Tells whether the page has loaded the past moment that the address names. */
 export type PastState =
   | { readonly kind: "fetching" }
   | { readonly kind: "shown" }
@@ -49,7 +49,7 @@ const usage: Readonly<Record<Measured, Map<string, Signal<Usage | undefined>>>> 
   services: new Map(),
 };
 
-/** Undefined where it was not measured. */
+/** Returns the usage of a node or service, or undefined if it was not measured. */
 export function usageOf(kind: Measured, id: string): Usage | undefined {
   return usageSignal(kind, id).value;
 }
@@ -58,14 +58,14 @@ export function serviceNamed(name: string): LiveService | undefined {
   return services.with("name", name)[0];
 }
 
-/** As `skep why` names it: `web.1`, or `web.HOSTNAME` for a global service. */
+/** Names a task as `skep why` does: `web.1`, or `web.HOSTNAME` for a global service. */
 export function taskName({ service, slot, node, id }: LiveTask): string {
   const name = services.get(service)?.name ?? service;
   const place = nodes.get(node)?.name ?? node;
   return `${name}.${slot > 0 ? slot : place || id}`;
 }
 
-/** Shows exactly these objects. */
+/** Shows these objects and removes all others. */
 export function showAll(from: LiveMaps): void {
   const ids = <T>(map: ReadonlyMap<string, T>, shown: readonly string[]) =>
     new Set([...shown, ...map.keys()]);

@@ -1,4 +1,4 @@
-/** Ages, sizes and amounts in the words that every view uses. */
+/** Formats ages, sizes and amounts in the same way for every view. */
 import type { Instant } from "../shared/clock.ts";
 
 const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit" } as const;
@@ -13,13 +13,13 @@ const UNITS: readonly (readonly [ms: number, name: string])[] = [
   [1000, "s"],
 ];
 
-/** "45 s", "3 min", "2 h", "5 d". */
+/** Formats a duration in its largest whole unit: "45 s", "3 min", "2 h", "5 d". */
 export function formatDuration(ms: number): string {
   const [size, name] = UNITS.find(([size]) => ms >= size) ?? [1000, "s"];
   return `${Math.max(0, Math.floor(ms / size))} ${name}`;
 }
 
-/** "512 MiB", "1.5 GiB". */
+/** Formats a size in binary units: "512 MiB", "1.5 GiB". */
 export function formatBytes(bytes: number): string {
   const names = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
   const power = bytes < 1024 ? 0 : Math.floor(Math.log2(bytes) / 10);
@@ -27,12 +27,12 @@ export function formatBytes(bytes: number): string {
   return `${formatNumber(bytes / 1024 ** index)} ${names[index]}`;
 }
 
-/** "0.25", "3.5", "12": as many digits as one can tell apart. */
+/** Formats a number of cores, with fewer decimals for larger numbers: "0.25", "3.5", "12". */
 export function formatCores(cores: number): string {
   return cores > 0 && cores < 1 ? String(Number(cores.toFixed(2))) : formatNumber(cores);
 }
 
-/** "1 task", "3 tasks". */
+/** Formats a count with its noun: "1 task", "3 tasks". */
 export function formatCount(count: number, one: string, many: string = `${one}s`): string {
   return `${count.toLocaleString("en")} ${count === 1 ? one : many}`;
 }
@@ -41,12 +41,12 @@ function formatNumber(value: number): string {
   return String(value < 10 ? Number(value.toFixed(1)) : Math.round(value));
 }
 
-/** "24 Dec, 03:12:07", in the reader's time zone. */
+/** Formats a time like "24 Dec, 03:12:07", in the browser's time zone. */
 export function formatMoment(at: Instant): string {
   return MOMENT.format(at);
 }
 
-/** Below a long axis of time, "Thu 24"; below a short one, "03:12". */
+/** Formats a label for a time axis: "Thu 24" if `byDay` is true, otherwise "03:12". */
 export function formatTick(at: Instant, byDay: boolean): string {
   return (byDay ? DAY : MINUTE).format(at);
 }

@@ -1,4 +1,4 @@
-/** Lists the keys. */
+/** The help dialog lists the keyboard shortcuts and lets the user log out. */
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { logout, session } from "./api-client.ts";

@@ -1,9 +1,9 @@
-/** Keys that work in every view. */
+/** Handles the keyboard shortcuts that work in every view. */
 import { type Signal, signal } from "@preact/signals";
 import { address, go, link, moment, setParams } from "./address-client.ts";
 import { stepToEvent } from "./views/timeline/timeline-client.ts";
 
-/** After "g". */
+/** Pressing "g" and then one of these keys opens the view. */
 export const VIEW_KEYS: Readonly<Record<string, readonly [path: string, name: string]>> = {
   m: ["/", "map"],
   s: ["/services", "services"],
@@ -32,7 +32,10 @@ export function followKeys(): void {
   });
 }
 
-/** Closes what is open first; then the past. */
+/**
+ * Handles Escape. Each press does the first of these that applies: it closes the help, leaves the
+ * focused field, closes the details, or returns from the past to the live view.
+ */
 function leave(): void {
   const { task, node } = address.peek().params;
   if (helpOpen.peek()) helpOpen.value = false;
@@ -48,7 +51,7 @@ function focusSearch(event: KeyboardEvent): void {
   search.select();
 }
 
-/** Also in a terminal, which has a hidden text area. */
+/** Returns true if the target is a form field. That includes a terminal's hidden text area. */
 function isTyping(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest("input, textarea, select") !== null;
 }

@@ -1,4 +1,4 @@
-/** Puts the chunks of a stream of JSON lines together again. */
+/** Parses a stream of JSON lines from chunks that may end in the middle of a line. */
 export class LineReader<T> {
   readonly #decoder = new TextDecoder();
   #rest = "";

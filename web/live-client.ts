@@ -1,4 +1,4 @@
-/** Keeps cluster.ts at the cluster's state: live, or that of a moment of the past. */
+/** Fills the signals of cluster.ts with the cluster's live state, or its state at a past moment. */
 import { computed, effect, type ReadonlySignal } from "@preact/signals";
 import type { Instant } from "../shared/clock.ts";
 import type { LiveLine, UsageTotals } from "../shared/live/protocol.ts";
@@ -22,14 +22,14 @@ const MOST_EVENTS = 200;
 /** The manager sends something at least every 10 s. */
 const SILENCE_MS = 25_000;
 const REFUSED_MS = 10_000;
-/** Waits until a drag over the timeline rests, before it asks for the state there. */
+/** The page fetches a past state only after a drag over the timeline has rested this long. */
 const SETTLE_MS = 120;
 
 const NOT_MEASURED: UsageTotals = { nodes: {}, services: {} };
 
 type UsageLine = Extract<LiveLine, { kind: "usage" }>;
 
-/** Followed while the past is shown, too: so the way back to now takes no time. */
+/** The live state is updated even while the page shows the past, so that returning is instant. */
 const live = new LiveObjects();
 let index: number | undefined;
 let usage: UsageLine | undefined;
@@ -37,10 +37,13 @@ let shownUsage: UsageLine | undefined;
 /** How far the manager's clock is ahead of this machine's. */
 let aheadMs = 0;
 let frame: number | undefined;
-/** A whole state came, and what is counted once a second should not wait for it. */
+/**
+ * True if a full state has arrived. `draw` then moves `shownAt` at once, so that the counts that
+ * follow `shownAt` need not wait for the next tick.
+ */
 let isWhole = false;
 
-/** False for read-only sessions, and while the page shows the past. */
+/** True if the user may change the cluster: the user is an operator, and the page is live. */
 export const canAct: ReadonlySignal<boolean> = computed(
   () => session.value?.role === "operator" && moment.value === undefined,
 );
@@ -135,7 +138,7 @@ function showLive(): void {
   tick();
 }
 
-/** Returns how to stop it. */
+/** Starts to fetch and show the state at a past moment. Returns a function that cancels this. */
 function showPast(at: Instant): () => void {
   const until = new AbortController();
   past.value = { kind: "fetching" };

@@ -1,4 +1,4 @@
-/** The state that a stream of `LiveLine`s has told so far, and which of its objects changed. */
+/** Builds the cluster's state from a stream of `LiveLine`s, and tracks which objects changed. */
 import {
   applyChanges,
   emptyMaps,
@@ -8,7 +8,7 @@ import {
 } from "../shared/live/live-tables.ts";
 import type { LiveChanges, LiveState, LiveTables } from "../shared/live/protocol.ts";
 
-/** Ids that were set or removed. */
+/** The ids of the objects that were set or removed, for each table. */
 export type ChangedIds = { readonly [T in keyof LiveTables]: Set<string> };
 
 export class LiveObjects {
@@ -19,7 +19,7 @@ export class LiveObjects {
     return this.#tables;
   }
 
-  /** What changed since it was last taken. */
+  /** Returns the ids that changed since the last call. */
   takeChanged(): ChangedIds {
     const changed = this.#changed;
     this.#changed = none();

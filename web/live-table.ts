@@ -1,4 +1,4 @@
-/** A table of the cluster as signals: a change wakes only what shows the changed object. */
+/** Holds a table of the cluster as signals, so that a change redraws only the object's readers. */
 import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 
 type Identified = { readonly id: string };
@@ -13,10 +13,10 @@ export class LiveTable<T extends Identified> {
   /** A removed object's signal becomes undefined, for those that still read it. */
   readonly #objects = new Map<string, Signal<T | undefined>>();
   readonly #groups: ReadonlyMap<keyof T, Map<unknown, Group>>;
-  /** Counts the objects that came or went. */
+  /** Increases whenever objects are added or removed. */
   readonly #membership = signal(0);
   readonly #changes = signal(0);
-  /** All objects by id; changes with any of them, at most once a frame. */
+  /** Lists all objects. The signal changes whenever any object does, once for each `change`. */
   readonly all: ReadonlySignal<readonly T[]> = computed(() => {
     this.#changes.value;
     return this.peekAll();
@@ -32,7 +32,7 @@ export class LiveTable<T extends Identified> {
 
   get(id: string): T | undefined {
     const found = this.#objects.get(id);
-    if (found === undefined) this.#membership.value; // wakes the caller when it appears
+    if (found === undefined) this.#membership.value; // Notifies the caller if the id appears.
     return found?.value;
   }
 
@@ -46,19 +46,22 @@ export class LiveTable<T extends Identified> {
     );
   }
 
-  /** Ids of the objects with that value, such as all tasks with `node: "…"`. */
+  /** Returns the ids of the objects whose `key` has this value, such as the tasks of a node. */
   idsWith(key: keyof T, value: unknown): readonly string[] {
     return this.#group(key, value).ids.value;
   }
 
-  /** The objects with that value; changes with any of them. */
+  /** Returns the objects whose `key` has this value, and subscribes the caller to each of them. */
   with(key: keyof T, value: unknown): readonly T[] {
     return this.idsWith(key, value)
       .map((id) => this.get(id))
       .filter((object) => object !== undefined);
   }
 
-  /** An undefined object is removed. Reads no signal, so that an effect may call it. */
+  /**
+   * Sets the given objects, and removes those whose value is undefined. It subscribes to no signal,
+   * so that an effect may call it.
+   */
   change(changes: ReadonlyMap<string, T | undefined>): void {
     if (changes.size === 0) return;
     const touched = new Set<Group>();
@@ -68,7 +71,7 @@ export class LiveTable<T extends Identified> {
       for (const [id, next] of changes) {
         const shown = this.#objects.get(id);
         const before = shown?.peek();
-        // A whole state repeats objects that are shown already.
+        // A full state repeats objects that the table already has.
         if (sameValue(before, next)) continue;
         this.#regroup(id, before, next, touched);
         if (shown === undefined) this.#objects.set(id, signal(next));

@@ -1,4 +1,4 @@
-/** Asks for a token where the address brought none, or the session expired. */
+/** Asks for a token if the address contained none, or if the session has ended. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX, TargetedEvent } from "preact";
 import { endedBecause, login } from "./api-client.ts";

@@ -1,4 +1,4 @@
-/** What changes the meaning of everything below it: a lost connection, no leader, the past. */
+/** Warns above the view if the connection is lost, there is no leader, or the past is shown. */
 import type { JSX } from "preact";
 import { moment, setParams } from "./address-client.ts";
 import { connection, hasLeader, now, past } from "./cluster.ts";
@@ -22,7 +22,7 @@ export function Notices(): JSX.Element {
   );
 }
 
-/** For screen readers: without the ages, which would be read out every second. */
+/** Returns the notice for screen readers. It omits ages, which would be read out every second. */
 function spoken(): string {
   if (moment.value !== undefined) return past.value.kind === "shown" ? "Showing the past" : "";
   if (connection.value.kind === "lost") return "The connection is lost";

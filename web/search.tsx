@@ -1,4 +1,4 @@
-/** The field that filters a view, kept in the address. The key "/" goes there. */
+/** The search field filters a view and keeps its text in `?q=`. The key "/" focuses it. */
 import type { JSX } from "preact";
 import { query, setParams } from "./address-client.ts";
 

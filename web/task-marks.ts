@@ -1,11 +1,14 @@
-/** The few kinds of task states that people tell apart at a glance; also names of classes. */
+/** Groups task states into a few marks that are easy to tell apart. Each is also a CSS class. */
 import { isTerminal, isWanted } from "../shared/domain/task-state.ts";
 import type { LiveNode, LiveTask } from "../shared/live/protocol.ts";
 
 export const MARKS = ["running", "starting", "waiting", "failed", "ended"] as const;
 export type Mark = (typeof MARKS)[number];
 
-/** The managers keep a task whose node is down, but do not know whether it runs. */
+/**
+ * Marks a task as out of touch if it should run but its node is down. The managers keep such a
+ * task, but do not know whether it runs.
+ */
 export function onItsNode(task: LiveTask, node: LiveNode | undefined): LiveTask {
   const isWaitedFor = !isTerminal(task.state) && isWanted({ desiredState: task.desired });
   if (node?.state !== "down" || !isWaitedFor) return task;

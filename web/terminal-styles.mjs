@@ -1,5 +1,6 @@
 // xterm.js writes style elements and attributes, which the page's Content-Security-Policy refuses.
-// This has it use the CSSOM instead, which the policy allows. See views/console/adopted-style-client.ts.
+// This plugin patches xterm.js to use the CSSOM instead, which the policy allows. See
+// views/console/adopted-style-client.ts.
 import { readFile } from "node:fs/promises";
 
 const CHANGES = [
@@ -18,7 +19,7 @@ export const terminalStyles = {
       let contents = await readFile(path, "utf8");
       for (const { from, to, count } of CHANGES) {
         const found = contents.match(from)?.length ?? 0;
-        // Another version of xterm.js: see what it does.
+        // If the count differs, xterm.js has changed. Check how the new version writes styles.
         if (found !== count) throw new Error(`${path}: ${from}: ${found} times, not ${count}`);
         contents = contents.replaceAll(from, to);
       }

@@ -1,4 +1,4 @@
-/** Objects of the live state for tests; a test names only what it is about. */
+/** Builds objects of the live state for tests. A test gives only the fields that matter to it. */
 import type { LiveNode, LiveService, LiveTask } from "../shared/live/protocol.ts";
 
 export function liveNode(fields: Partial<LiveNode> = {}): LiveNode {

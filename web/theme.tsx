@@ -1,4 +1,4 @@
-/** Dark, light, or as the system has it. */
+/** Lets the user choose the dark theme, the light theme or the system's. */
 import { effect, type Signal, signal } from "@preact/signals";
 import type { JSX } from "preact";
 
