@@ -1,9 +1,12 @@
+import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { seededRng } from "../../../shared/rng.ts";
 import { NO_MEMBERS } from "../membership.ts";
 import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";
+import { NodeDisk } from "./adapters/node-disk.ts";
 import type { Ciphers } from "./cipher.ts";
 import { SnapshotStore } from "./snapshot-store.ts";
 
@@ -97,4 +100,22 @@ test("leaves no file and needs no key after a snapshot that found no space", asy
   disk.setFreeBytes(0);
   await expect(write(store, 5, [])).rejects.toThrow("ENOSPC");
   expect([await disk.list("snap"), [...(await store.keyIds())]]).toEqual([[], []]);
+});
+
+test("closing the store closes the snapshots that are being written and read", async () => {
+  const folder = mkdtempSync(`${tmpdir()}/skep-snapshots-`);
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const openFiles = () =>
+    readdirSync("/proc/self/fd")
+      .map((fd) => `/proc/self/fd/${fd}`)
+      .filter((link) => existsSync(link) && readlinkSync(link).startsWith(folder));
+  const disk = new NodeDisk(folder);
+  const store = await SnapshotStore.open({ disk, dir: "snap", ciphers, rng: seededRng(1) });
+  await write(store, 5, [new Uint8Array(10)]);
+  await store.read({ index: 5, term: 2 });
+  await store.create({ index: 9, term: 2, confState, membership: NO_MEMBERS });
+  expect(openFiles()).toHaveLength(2);
+  await store.close();
+  await expect(write(store, 10, [])).rejects.toMatchObject({ code: "UNAVAILABLE" });
+  expect(openFiles()).toEqual([]);
 });

@@ -43,6 +43,8 @@ export class SnapshotStore {
   readonly #keyIds = new Map<string, number>();
   /** An unfinished snapshot's key must not be deleted. */
   readonly #writers = new Set<SnapshotWriter>();
+  readonly #files = new Set<DiskFile>();
+  #isClosed = false;
   #temporaries = 0;
   #newestBytes = 0;
 
@@ -63,6 +65,27 @@ export class SnapshotStore {
     return this.#newestBytes;
   }
 
+  /**
+   * Closes the snapshots that are still being written or read. Node 26 ends the thread if it
+   * collects an open file. The next `open` removes unfinished snapshots.
+   */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const files = [...this.#files];
+    this.#files.clear();
+    await Promise.all(files.map((file) => file.close()));
+  }
+
+  async #open(path: string, how: "create" | "existing"): Promise<DiskFile> {
+    const file = await this.#options.disk.open(path, how);
+    if (this.#isClosed) {
+      await file.close();
+      throw new ClusterError("UNAVAILABLE", "this manager is stopping");
+    }
+    this.#files.add(file);
+    return file;
+  }
+
   /** Newest first. */
   async list(): Promise<readonly SnapshotMark[]> {
     const names = await this.#options.disk.list(this.#options.dir);
@@ -73,9 +96,10 @@ export class SnapshotStore {
   async create(meta: SnapshotMeta): Promise<SnapshotWriter> {
     const { disk, dir, ciphers, rng } = this.#options;
     const path = join(dir, `${nameOf(meta)}.${this.#temporaries++}${TEMPORARY}`);
-    const file = await disk.open(path, "create");
+    const file = await this.#open(path, "create");
     const salt = Uint8Array.from({ length: SALT_BYTES }, () => rng.below(256));
     const publish = async (): Promise<void> => {
+      this.#files.delete(file);
       await disk.rename(path, join(dir, nameOf(meta)));
       await disk.syncDir(dir);
       this.#keyIds.set(nameOf(meta), writer.keyId);
@@ -83,6 +107,7 @@ export class SnapshotStore {
       this.#writers.delete(writer);
     };
     const discard = (): Promise<void> => {
+      this.#files.delete(file);
       this.#writers.delete(writer);
       return disk.remove(path);
     };
@@ -100,15 +125,16 @@ export class SnapshotStore {
 
   /** Throws DATA_LOSS if the file is missing or its beginning is damaged. */
   async read(mark: SnapshotMark): Promise<SnapshotReader> {
-    const { disk, dir, ciphers } = this.#options;
+    const { dir, ciphers } = this.#options;
     const name = nameOf(mark);
     const path = join(dir, name);
-    const file = await disk.open(path, "existing").catch((cause: unknown) => {
+    const file = await this.#open(path, "existing").catch((cause: unknown) => {
       throw isMissing(cause) ? damaged(path, "it is missing", cause) : cause;
     });
     this.#pins.set(name, (this.#pins.get(name) ?? 0) + 1);
     const release = async (): Promise<void> => {
       this.#pins.set(name, (this.#pins.get(name) ?? 1) - 1);
+      this.#files.delete(file);
       await file.close();
     };
     try {

@@ -151,7 +151,9 @@ export class SnapshotTaker {
   }
 
   #retryLater(error: unknown): void {
-    const { clock, logger } = this.#loop;
+    const { clock, logger, signal } = this.#loop;
+    // A manager that stops has closed the snapshot's file.
+    if (signal.aborted) return;
     logger.warn({ error }, "no snapshot could be written, trying later");
     this.#wanted = true;
     this.#giveUp(clock.now() + RETRY_MS);

@@ -339,11 +339,12 @@ export class RaftLoop {
     this.#loseLead();
     this.#reads.refuseAll();
     this.#sendQueue.flush();
-    const { wal, transport, storage, emit } = this.#loop;
+    const { wal, snapshots, transport, storage, emit } = this.#loop;
     await transport.stop();
     // `close` waits for this record, but not for space on a full disk.
     if (cause !== "failed") this.#writer.finish(storage.lastIndex()).catch(() => {});
     await wal.close();
+    await snapshots.close();
     this.#members.report();
     emit({ kind: "stopped", cause, ...(error === undefined ? {} : { error: toWireError(error) }) });
   }
