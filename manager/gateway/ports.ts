@@ -9,8 +9,9 @@ import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import type { ManagerFeature } from "../feature.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
-import type { EventTable, Store } from "../store/types.ts";
+import type { Store } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
+import type { SwarmEvent } from "../telemetry/swarm-event.ts";
 import type { IssuerInfo } from "./render-swarm.ts";
 
 export interface LogSelector {
@@ -36,16 +37,6 @@ export interface LogReader {
     options: LogOptions,
     signal: AbortSignal,
   ): AsyncIterable<{ readonly lines: readonly LogLine[]; readonly warning?: string }>;
-}
-
-export interface SwarmEvent {
-  readonly type: EventTable | "volume";
-  readonly action: "create" | "update" | "remove";
-  readonly id: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly timeMs: Instant;
-  /** Below the millisecond. */
-  readonly timeNanos: number;
 }
 
 export interface EventSource {

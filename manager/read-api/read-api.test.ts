@@ -5,8 +5,9 @@ import type { ClusterError } from "../../shared/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../shared/ids.ts";
 import { HandClock, settle } from "../../test/lib/hand-clock.ts";
 import { META, node, revision, service, task } from "../../test/lib/objects.ts";
-import type { EventSource, SwarmEvent } from "../gateway/ports.ts";
+import type { EventSource } from "../gateway/ports.ts";
 import { gatewayForTest } from "../gateway/testing/gateway.ts";
+import type { SwarmEvent } from "../telemetry/swarm-event.ts";
 import { MAX_CALLS, ReadApi } from "./read-api-server.ts";
 
 const HIDDEN = "hunter2";

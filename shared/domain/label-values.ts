@@ -17,14 +17,9 @@ const ABSENT: Reading = {};
 /** Each label of a spec is parsed once, because the orchestrator asks again for every task. */
 const readings: WeakMap<ServiceSpec, Map<Label, Reading>> = new WeakMap();
 
-/** Returns undefined if the service lacks the label, or if `labelProblem` finds a problem. */
+/** Returns undefined if the service lacks the label, or if `labelProblems` names it. */
 export function labelOf<Value>(spec: ServiceSpec, label: Label<Value>): Value | undefined {
   return readingOf(spec, label).value as Value | undefined;
-}
-
-/** Says why the service's label is invalid. Returns undefined if it is valid or absent. */
-export function labelProblem(spec: ServiceSpec, label: Label): string | undefined {
-  return readingOf(spec, label).problem;
 }
 
 /** Returns the problem of each known label that is invalid, by name and in the spec's order. */
@@ -35,7 +30,7 @@ export function labelProblems(
   const problems = new Map<string, string>();
   for (const name of Object.keys(spec.Labels ?? {})) {
     const label = known.find((one) => one.name === name);
-    const problem = label && labelProblem(spec, label);
+    const problem = label && readingOf(spec, label).problem;
     if (problem !== undefined) problems.set(name, problem);
   }
   return problems;

@@ -16,8 +16,9 @@ import { NO_DETAILS } from "../../raft/node/loop-counters.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
+import type { SwarmEvent } from "../../telemetry/swarm-event.ts";
 import { createGateway } from "../gateway-server.ts";
-import type { GatewayPorts, SwarmEvent } from "../ports.ts";
+import type { GatewayPorts } from "../ports.ts";
 
 export const NODE_ID: NodeId = "node0000000000000000000m1" as NodeId;
 export const CLUSTER_ID: ClusterId = "cluster000000000000000001" as ClusterId;
