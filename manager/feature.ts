@@ -60,6 +60,8 @@ export interface ServiceWrite {
   readonly stored: Service | undefined;
   /** True if the client asked for the previous spec. */
   readonly isRollback: boolean;
+  /** Set if this transaction gives a whole stack its specs, so that no later call belongs to it. */
+  readonly stack?: "deploy" | "rollback";
 }
 
 export interface DutyPorts extends DutyOptions {

@@ -1,0 +1,18 @@
+/** What a deploy has to say about one place in a Compose file. */
+
+/**
+ * - `refused`: no command deploys the file.
+ * - `lost`: the application would not be the same. `skep up` and `--strict` refuse the file;
+ *   `skep stack deploy` deploys it with a notice, because scripts rely on that.
+ * - `no-effect`: the field means nothing in a cluster, and the application stays the same.
+ * - `notice`: the field is applied, in a way that the user should know.
+ */
+export type Verdict = "refused" | "lost" | "no-effect" | "notice";
+
+export interface Remark {
+  readonly verdict: Verdict;
+  /** The way to the field, such as `["services", "web", "ports", 0]`. */
+  readonly path: readonly (string | number)[];
+  /** Says why, and for `refused` and `lost` what to write instead. */
+  readonly message: string;
+}

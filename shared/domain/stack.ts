@@ -1,0 +1,49 @@
+/** A whole stack as one request, and the manager's answer: `POST /skep/v1/stacks/NAME/deploy`. */
+import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "./spec.ts";
+
+/**
+ * Every object has its full name and the stack's label, as `docker stack deploy` gives them.
+ * Services name their networks, secrets and configs, and the manager fills in the ids. What the file
+ * calls `external` is named by services and is not listed here.
+ */
+export interface StackSpec {
+  readonly Networks: readonly NetworkSpec[];
+  readonly Secrets: readonly SecretSpec[];
+  readonly Configs: readonly ConfigSpec[];
+  /** A replicated service without `Replicas`, and each service's `ForceUpdate`, keep their values. */
+  readonly Services: readonly ServiceSpec[];
+}
+
+export interface StackDeploy {
+  readonly Spec: StackSpec;
+  /** Removes the stack's services that `Spec` lacks. */
+  readonly Prune?: boolean;
+  /** Values of the header `X-Registry-Auth`, by the service's name. Others keep what they have. */
+  readonly RegistryAuth?: Readonly<Record<string, string>>;
+  /** Answers as a deploy would, and changes nothing. */
+  readonly Check?: boolean;
+}
+
+export type StackObjectKind = "network" | "secret" | "config" | "service";
+
+export interface StackChange {
+  readonly Kind: StackObjectKind;
+  readonly ID: string;
+  readonly Name: string;
+  readonly Action: "create" | "update" | "remove" | "none";
+}
+
+export interface StackRemark {
+  readonly Kind: StackObjectKind;
+  readonly Name: string;
+  readonly Message: string;
+}
+
+export interface StackResult {
+  /** The stack's version after the deploy. Managers that keep no versions yet give none. */
+  readonly Version?: number;
+  readonly Changes: readonly StackChange[];
+  readonly Warnings: readonly StackRemark[];
+  /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */
+  readonly Refusals: readonly StackRemark[];
+}
