@@ -6,12 +6,12 @@ import { changeOf } from "../api/event.ts";
 import type { ManagerFeature, ServiceWrite } from "../feature.ts";
 import { isSame } from "../is-same.ts";
 import type { ReadTx } from "../store/types.ts";
-import { AFTER_LABEL } from "./labels.ts";
+import { AFTER_LABEL, AFTER_UPDATES_LABEL } from "./labels.ts";
 import { dependenciesOf, findCircle, reasonToWait } from "./start-order.ts";
 import { releaseWaitingServices } from "./start-order-loop.ts";
 
 export const START_ORDER: ManagerFeature = {
-  labels: [AFTER_LABEL],
+  labels: [AFTER_LABEL, AFTER_UPDATES_LABEL],
   admit,
   duty: releaseWaitingServices,
   serviceEvent: (before, after) => changeOf("waitsfor", before.waitsFor, after.waitsFor),

@@ -1,5 +1,5 @@
-/** The label that makes a service's first start wait for other services. */
-import type { Label } from "../../shared/domain/service-labels.ts";
+/** The labels that make a service's first start, and its updates, wait for other services. */
+import { type Label, oneOf } from "../../shared/domain/service-labels.ts";
 import { CONDITIONS, type Dependency, parseAfter } from "../../shared/domain/start-condition.ts";
 
 export const AFTER_LABEL: Label<readonly Dependency[]> = {
@@ -9,4 +9,12 @@ export const AFTER_LABEL: Label<readonly Dependency[]> = {
   examples: ["db:healthy", "db:started,migrate:completed"],
   parse: parseAfter,
   about: "The service starts only after [these services](../order-and-balance.md#start-in-order).",
+};
+
+/** The label is valid without `skep.after`, so that `--label-rm skep.after` releases a service. */
+export const AFTER_UPDATES_LABEL: Label<"on" | "off"> = {
+  name: "skep.after.updates",
+  level: 3,
+  ...oneOf("on", "off"),
+  about: "[Updates wait too](../order-and-balance.md#start-in-order) for what `skep.after` names.",
 };

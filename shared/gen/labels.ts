@@ -3,6 +3,7 @@
 /** The labels of services, for the programs that cannot import a manager's features. */
 export const LABELS = {
   after: { name: "skep.after", otherWords: ["dependson"] },
+  afterUpdates: { name: "skep.after.updates" },
   api: { name: "skep.api" },
   cron: { name: "skep.cron", otherWords: ["schedule","crontab"] },
   cronOverlap: { name: "skep.cron.overlap" },
