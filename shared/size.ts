@@ -1,15 +1,14 @@
-const UNITS = new Map([
-  ["", 1],
-  ["b", 1],
-  ["k", 2 ** 10],
-  ["m", 2 ** 20],
-  ["g", 2 ** 30],
-  ["t", 2 ** 40],
-]);
+const PREFIXES = "bkmgtp";
+const SIZE = /^(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\s?(?:([kmgtp])i?|b)?b?$/i;
 
-/** Parses Docker's "64m" into bytes; units are powers of 1024. Undefined for anything else. */
+/**
+ * Parses Docker's `64m`, `512 MB` or `1.5GiB` into bytes. As in Docker, all units are powers of
+ * 1024. Returns undefined for anything else.
+ */
 export function parseSize(text: string): number | undefined {
-  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([bkmgt]?)b?$/i.exec(text) ?? [];
+  const [, number, exponent = "", prefix = "b"] = SIZE.exec(text) ?? [];
   if (number === undefined) return undefined;
-  return Math.round(Number(number) * (UNITS.get(unit.toLowerCase()) ?? 1));
+  const unit = 1024 ** PREFIXES.indexOf(prefix.toLowerCase());
+  const bytes = Math.trunc(Number(number + exponent) * unit);
+  return Number.isFinite(bytes) ? bytes : undefined;
 }

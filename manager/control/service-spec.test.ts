@@ -148,7 +148,11 @@ const REFUSED: readonly (readonly [name: string, document: unknown, refusal: Reg
     withTask({ Networks: [{ Target: "n", Aliases: ["a b"] }] }),
     /Networks\[0\].Aliases\[0\]: "a b": expected a host name/,
   ],
-  ["on/off label", withSpec({ Labels: { "skep.lb.sticky": "yes" } }), /"yes": expected on or off/],
+  [
+    "on/off label",
+    withSpec({ Labels: { "skep.lb.sticky": "maybe" } }),
+    /"maybe": expected on or off/,
+  ],
   [
     "unknown skep label",
     withSpec({ Labels: { "skep.lb.stiky": "on" } }),

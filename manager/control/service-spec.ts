@@ -22,6 +22,7 @@ import { TemplateError } from "../../shared/domain/template.ts";
 import { checkContainer } from "./container-rules.ts";
 import { checkServiceLabels } from "./label-rules.ts";
 import { checkDnsName } from "./name-rules.ts";
+import { respellLabels } from "./respell-labels.ts";
 
 const MIN_NANO_CPUS = 1_000_000;
 const MIN_MEMORY = 4 * 1024 * 1024;
@@ -43,9 +44,10 @@ export function parseServiceSpec(
   labels: readonly Label[],
   stored: ServiceSpec = {},
 ): ServiceSpec {
-  const spec = conform(document, SERVICE_SPEC, "");
-  checkDnsName(spec.Name);
-  checkLabels(spec.Labels, "Labels");
+  const typed = conform(document, SERVICE_SPEC, "");
+  checkDnsName(typed.Name);
+  checkLabels(typed.Labels, "Labels");
+  const spec = respellLabels(typed, labels, stored);
   checkServiceLabels(spec, labels, stored);
   checkTask(spec.TaskTemplate);
   checkSwap(spec.TaskTemplate?.Resources ?? {}, stored.TaskTemplate?.Resources ?? {});

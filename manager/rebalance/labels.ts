@@ -1,8 +1,8 @@
 /** The label that lets a service's tasks move by themselves. */
-import { type Label, oneOf } from "../../shared/domain/service-labels.ts";
+import { type Label, switchOf } from "../../shared/domain/service-labels.ts";
 
 export const REBALANCE_LABEL: Label<"auto" | "off"> = {
   name: "skep.rebalance",
-  ...oneOf("auto", "off"),
+  ...switchOf("auto", "off"),
   about: "With `auto`, tasks spread [to new nodes](../order-and-balance.md#spread-to-new-nodes).",
 };

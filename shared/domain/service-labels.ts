@@ -3,6 +3,9 @@
  * stack file. label-values.ts reads such labels, and unknown-labels.ts judges all others.
  */
 import { parseDuration } from "../duration.ts";
+import { parseSize } from "../size.ts";
+import { respellDuration } from "../typed-duration.ts";
+import { parseSwitch, type Unclear } from "../typed-text.ts";
 import type { ServiceSpec } from "./spec.ts";
 
 export const LABEL_PREFIX = "skep.";
@@ -16,8 +19,17 @@ export interface LabelValues<Value> {
   readonly expected: string;
   /** Valid values, for the reference of labels. */
   readonly examples: readonly string[];
-  /** Returns undefined for an invalid text. */
+  /**
+   * Reads a stored value, and returns undefined for an invalid one. Once a release has the label,
+   * this function must not accept more: put other spellings into `respell`.
+   */
   readonly parse: (text: string) => Value | undefined;
+  /**
+   * Rewrites a value that a request sets, such as `True` to `on`, before it is parsed and stored.
+   * It gets the text without surrounding spaces and quotes. It returns the text itself if `parse`
+   * reads that correctly, or if it can't make sense of it.
+   */
+  readonly respell?: (text: string) => string | Unclear;
 }
 
 export interface Label<Value = unknown> extends LabelValues<Value> {
@@ -37,8 +49,34 @@ export function oneOf<const Word extends string>(...words: readonly Word[]): Lab
     expected: words.join(" or "),
     examples: words,
     parse: (text) => words.find((word) => word === text),
+    respell: (text) => words.find((word) => word === text.toLowerCase()) ?? text,
   };
 }
+
+/** Two words, for which people also type `true` and `false`, `yes` and `no`, or `1` and `0`. */
+export function switchOf<const Word extends string>(on: Word, off: Word): LabelValues<Word> {
+  const words = oneOf(on, off);
+  return {
+    ...words,
+    respell: (text) => {
+      const isOn = parseSwitch(text);
+      return isOn === undefined ? (words.parse(text.toLowerCase()) ?? text) : isOn ? on : off;
+    },
+  };
+}
+
+export const SWITCH: LabelValues<"on" | "off"> = switchOf("on", "off");
+
+/** The value is a number of bytes. */
+export const SIZE: LabelValues<number> = {
+  expected: "a size, like 256m or 1g",
+  examples: ["256m"],
+  parse: parseSize,
+  respell: (text) => {
+    const size = text.replace(/^(\d+),(?=\d\d?\s*[a-z])/i, "$1.").replace(/\s+(?=[a-z]+$)/i, "");
+    return parseSize(text) === undefined && parseSize(size) !== undefined ? size : text;
+  },
+};
 
 /** The value is a number of milliseconds. */
 export const DURATION: LabelValues<number> = {
@@ -48,6 +86,7 @@ export const DURATION: LabelValues<number> = {
     const ms = parseDuration(text);
     return ms !== undefined && ms >= 1_000 ? ms : undefined;
   },
+  respell: respellDuration,
 };
 
 /** For `misplaced`, if a label has a meaning only beside the label `other`. */

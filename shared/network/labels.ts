@@ -1,16 +1,16 @@
 /** The labels of a service that managers send to each node on the service's networks. */
-import { type Label, oneOf } from "../domain/service-labels.ts";
+import { type Label, SWITCH } from "../domain/service-labels.ts";
 import { parseIp } from "../ip.ts";
 
 export const STICKY_LABEL: Label = {
   name: "skep.lb.sticky",
-  ...oneOf("on", "off"),
+  ...SWITCH,
   about: "With `on`, a client reaches the same task each time.",
 };
 
 export const CLIENT_IP_LABEL: Label = {
   name: "skep.ingress.client-ip",
-  ...oneOf("on", "off"),
+  ...SWITCH,
   about: "With `off`, tasks see a node's address instead of the client's.",
 };
 
