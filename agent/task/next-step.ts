@@ -20,6 +20,8 @@ export interface TaskView {
   readonly observed: Observed | undefined | "unasked";
   /** Permanent, because a stopped container loses its health. */
   readonly unhealthy: boolean;
+  /** The service gives a new task time to become healthy, and that time has not passed. */
+  readonly mayBeSlow: boolean;
   /** The manager removed the task, so nothing of it may stay. */
   readonly gone: boolean;
   readonly networking: Networking;
@@ -53,6 +55,8 @@ export type TaskStep =
   | EngineStep
   /** Waits until something changes. */
   | { readonly kind: "wait" }
+  /** Waits until something changes, or the time for a slow start has passed. */
+  | { readonly kind: "await-health" }
   | { readonly kind: "become"; readonly verdict: Verdict }
   /** Tells the managers that the task is about to stop. */
   | { readonly kind: "announce" }
@@ -120,9 +124,10 @@ function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskSte
     const err = exitError(view, observed);
     return err === undefined ? become("running", "started") : failed(view, observed, err);
   }
-  if (observed.health === "unhealthy" || view.unhealthy)
-    return { kind: "stop", because: "unhealthy" };
+  const fails = observed.health === "unhealthy";
+  if (view.unhealthy || (fails && !view.mayBeSlow)) return { kind: "stop", because: "unhealthy" };
   if (view.networking === "attached") return { kind: "connect" };
+  if (fails) return { kind: "await-health" };
   return observed.health === "starting" ? WAIT : become("running", "started");
 }
 

@@ -1,7 +1,9 @@
 /** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
 import { type Backoff, backoffMs } from "../../shared/backoff.ts";
-import type { Timer } from "../../shared/clock.ts";
+import type { Instant, Timer } from "../../shared/clock.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
+import { NOT_HEALTHY_YET, START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
 import {
   compareTaskStates,
   type DesiredState,
@@ -67,7 +69,7 @@ export class TaskLoop {
   #status: TaskStatus;
   #desired: DesiredState;
   #observed: Observed | undefined | "unasked" = "unasked";
-  #unhealthy = false;
+  #unhealthy: boolean;
   #gone = false;
   #stale = false;
   #failures = 0;
@@ -80,12 +82,15 @@ export class TaskLoop {
   /** For all steps that only the agent's stop ends, since a new signal costs more than a step. */
   readonly #untilClosed = new AbortController();
   #retry: Timer | undefined;
+  #slowStart: Timer | undefined;
 
   constructor(host: TaskHost, id: TaskId, status: TaskStatus, desired: DesiredState) {
     this.#host = host;
     this.id = id;
     this.#status = status;
     this.#desired = desired;
+    // An earlier agent may have begun to stop the task. Its exit with 0 is no success then.
+    this.#unhealthy = status.withdrawn === true;
     // An earlier agent may have attached it. Releasing twice does no harm.
     this.#networking = host.network === undefined ? "unmanaged" : "attached";
   }
@@ -170,6 +175,7 @@ export class TaskLoop {
   }
 
   pump(): void {
+    this.#slowStart?.cancel();
     while (
       this.#operation === undefined &&
       this.#retry === undefined &&
@@ -184,11 +190,16 @@ export class TaskLoop {
         desired: this.#desired,
         observed: this.#observed,
         unhealthy: this.#unhealthy,
+        mayBeSlow: this.#host.clock.now() < this.#healthyBy,
         gone: this.#gone,
         networking: this.#networking,
         withdrawn: this.#status.withdrawn === true || !this.#hasNetworks,
       });
       if (step.kind === "wait") return;
+      if (step.kind === "await-health") {
+        this.#awaitHealth();
+        return;
+      }
       if (step.kind === "forget") {
         this.#host.onForgotten(this.id);
         return;
@@ -197,6 +208,21 @@ export class TaskLoop {
       else if (step.kind === "announce") this.#announce();
       else this.#operate(step);
     }
+  }
+
+  /** The time counts from the container's start, so that a restart of the agent adds none. */
+  get #healthyBy(): Instant {
+    const startedMs = this.#status.state === "starting" ? this.observed?.startedMs : undefined;
+    if (startedMs === undefined || startedMs === null) return 0;
+    const timeoutMs = labelOf(this.#host.attachable(this.id)?.spec ?? {}, START_TIMEOUT_LABEL);
+    return timeoutMs === undefined ? 0 : startedMs + timeoutMs;
+  }
+
+  #awaitHealth(): void {
+    const { clock } = this.#host;
+    this.#slowStart = clock.after(Math.max(0, this.#healthyBy - clock.now()), () => this.pump());
+    if (this.#status.err === NOT_HEALTHY_YET) return;
+    this.#become({ state: "starting", message: "starting", err: NOT_HEALTHY_YET });
   }
 
   #become(verdict: Verdict): void {
@@ -386,6 +412,7 @@ export class TaskLoop {
 
   /** Keeps the container. */
   close(): void {
+    this.#slowStart?.cancel();
     this.#cancelRetry();
     this.#operation?.abort.abort(this.#host.stopped.reason);
   }

@@ -1,6 +1,7 @@
 /** The labels that change how the orchestrator updates and replaces a service's tasks. */
 import { DURATION, type Label, lacks } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
 
 export type CanarySize = { readonly tasks: number } | { readonly percent: number };
 
@@ -51,4 +52,5 @@ export const ORCHESTRATOR_LABELS: readonly Label[] = [
   CANARY_WAIT_LABEL,
   UPDATE_TIMEOUT_LABEL,
   FAILOVER_LABEL,
+  START_TIMEOUT_LABEL,
 ];

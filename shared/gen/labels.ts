@@ -14,6 +14,7 @@ export const LABELS = {
   lbSticky: { name: "skep.lb.sticky" },
   publishAddress: { name: "skep.publish.address" },
   rebalance: { name: "skep.rebalance" },
+  startTimeout: { name: "skep.start.timeout", otherWords: ["startperiod","starttime","healthtimeout"] },
   updateCanary: { name: "skep.update.canary" },
   updateCanaryWait: { name: "skep.update.canary.wait" },
   updateTimeout: { name: "skep.update.timeout" },

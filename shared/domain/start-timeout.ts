@@ -1,0 +1,13 @@
+/** The label that gives a slow task time to become healthy. The task's agent reads it. */
+import { DURATION, type Label } from "./service-labels.ts";
+
+export const START_TIMEOUT_LABEL: Label<number> = {
+  name: "skep.start.timeout",
+  level: 3,
+  ...DURATION,
+  otherWords: ["startperiod", "starttime", "healthtimeout"],
+  about: "A new task has that long to [become healthy](../updates.md#slow-starts).",
+};
+
+/** The error of a starting task that has time left, because `docker service ps` shows no other text. */
+export const NOT_HEALTHY_YET: string = `the health check fails; the task has until ${START_TIMEOUT_LABEL.name} to pass it`;
