@@ -4,6 +4,7 @@
  */
 import type { Label } from "../shared/domain/service-labels.ts";
 import { NETWORK_LABELS } from "../shared/network/labels.ts";
+import { ADDRESSES } from "./addresses/feature.ts";
 import { CRON } from "./cron/feature.ts";
 import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
@@ -19,6 +20,7 @@ const CORE: ManagerFeature = { labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABEL
 /** Checks run, and warnings appear, in this order. */
 export const FEATURES: readonly ManagerFeature[] = [
   CORE,
+  ADDRESSES,
   READ_API,
   CRON,
   REBALANCE,

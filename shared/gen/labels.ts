@@ -2,6 +2,7 @@
 
 /** The labels of services, for the programs that cannot import a manager's features. */
 export const LABELS = {
+  address: { name: "skep.address" },
   after: { name: "skep.after", otherWords: ["dependson"] },
   afterUpdates: { name: "skep.after.updates" },
   api: { name: "skep.api" },
@@ -13,6 +14,7 @@ export const LABELS = {
   ingressClientIp: { name: "skep.ingress.client-ip" },
   lbSticky: { name: "skep.lb.sticky" },
   publishAddress: { name: "skep.publish.address" },
+  publishBind: { name: "skep.publish.bind" },
   rebalance: { name: "skep.rebalance" },
   startTimeout: { name: "skep.start.timeout", otherWords: ["startperiod","starttime","healthtimeout"] },
   updateCanary: { name: "skep.update.canary" },

@@ -1,0 +1,8 @@
+/** Lets a service choose the addresses of its published ports, and the address of its task. */
+import { FIXED_ADDRESS_LABEL } from "../../shared/network/fixed-addresses.ts";
+import { BIND_LABEL } from "../../shared/network/port-bindings.ts";
+import type { ManagerFeature } from "../feature.ts";
+
+export const ADDRESSES: ManagerFeature = {
+  labels: [BIND_LABEL, FIXED_ADDRESS_LABEL],
+};
