@@ -18,6 +18,11 @@ import type { UsageReader } from "./telemetry/recent-usage.ts";
 export interface ManagerFeature {
   /** The manager validates these labels, and the feature reads them with `labelOf`. */
   readonly labels?: readonly Label[];
+  /**
+   * Gets a client's spec before the checks, and returns the spec to store. An earlier spec of the
+   * service comes back as it is. `stored` is the service's spec before the request.
+   */
+  readonly complete?: (spec: ServiceSpec, stored: ServiceSpec | undefined) => ServiceSpec;
   /** Runs for every request that gives a service a spec, also for an earlier one of its specs. */
   readonly check?: ServiceCheck;
   /**
@@ -78,4 +83,13 @@ export interface FeatureMetrics {
 
 export function labelsOf(features: readonly ManagerFeature[]): readonly Label[] {
   return features.flatMap(({ labels = [] }) => labels);
+}
+
+/** Returns the spec to store for a client's spec. Compare only such specs with stored ones. */
+export function completeSpec(
+  features: readonly ManagerFeature[],
+  spec: ServiceSpec,
+  stored: ServiceSpec | undefined,
+): ServiceSpec {
+  return features.reduce((next, { complete }) => complete?.(next, stored) ?? next, spec);
 }

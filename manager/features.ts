@@ -6,6 +6,7 @@ import type { Label } from "../shared/domain/service-labels.ts";
 import { NETWORK_LABELS } from "../shared/network/labels.ts";
 import { ADDRESSES } from "./addresses/feature.ts";
 import { CRON } from "./cron/feature.ts";
+import { DEVICES } from "./devices/feature.ts";
 import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
 import { READ_API } from "./read-api/feature.ts";
@@ -22,6 +23,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   CORE,
   ADDRESSES,
   READ_API,
+  DEVICES,
   CRON,
   REBALANCE,
   START_ORDER,

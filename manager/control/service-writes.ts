@@ -6,7 +6,7 @@ import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
-import type { ManagerFeature, ServiceWrite } from "../feature.ts";
+import { completeSpec, type ManagerFeature, type ServiceWrite } from "../feature.ts";
 import { keepRevision } from "../orchestrator/history.ts";
 import {
   changedService,
@@ -39,7 +39,7 @@ export function createService(
   { now, features }: WriteContext,
 ): readonly string[] {
   checkNameIsFree(tx, given.Name ?? "");
-  const spec = resolveNetworks(tx, given);
+  const spec = resolveNetworks(tx, completeSpec(features, given, undefined));
   const warnings = checkService(tx, spec, undefined, features);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
   const asked = { service: write.service, stored: undefined, isRollback: false };
@@ -65,7 +65,9 @@ export function updateService(
   // Only a rollout of secrets or configs lets a client that read an earlier spec continue.
   const isOlder = request.versionIndex < (revision?.meta.versionIndex ?? 0);
   const given = isOlder ? keepVersions(tx, service.spec, spec) : spec;
-  const asked = rollback ? (service.previousSpec ?? spec) : given;
+  const asked = rollback
+    ? (service.previousSpec ?? spec)
+    : completeSpec(features, given, service.spec);
   if (asked.Name !== service.spec.Name) {
     refuse("", "renaming services is not supported", "UNIMPLEMENTED");
   }

@@ -52,7 +52,8 @@ export function renderServiceSpec(spec: ServiceSpec): object {
 
 /** Clients expect ContainerSpec to exist. */
 export function renderTaskSpec(task: TaskSpec): object {
-  const container = task.ContainerSpec ?? {};
+  // Clients see the labels from which managers write this field.
+  const { FromLabels: _, ...container } = task.ContainerSpec ?? {};
   return {
     ...task,
     ContainerSpec: { Image: "", Isolation: "default", ...container },

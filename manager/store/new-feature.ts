@@ -18,8 +18,9 @@ function featuresOfKind(table: TableName, labels: readonly Label[]): readonly Fe
   return [
     { name: noun, level, path: [] },
     ...(FIELD_FEATURES[table] ?? []),
-    ...(spec === undefined ? [] : featuresOfShape(spec, ["spec"])),
+    // A refusal names the first feature, and users know a label better than a field made from it.
     ...ofLabels,
+    ...(spec === undefined ? [] : featuresOfShape(spec, ["spec"])),
   ].filter((feature) => feature.level > BASE_LEVEL);
 }
 

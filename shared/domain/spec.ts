@@ -6,6 +6,7 @@
  */
 import {
   anything,
+  atLevel,
   base64,
   boolean,
   choice,
@@ -91,6 +92,18 @@ const PRIVILEGES = object({
 
 const ULIMIT = object({ Name: string, Hard: int64, Soft: int64 });
 
+/** Managers write this from the service's labels, and the API hides it. See manager/devices. */
+const FROM_LABELS = object({
+  Privileged: boolean,
+  ShmSize: int64,
+  /** Each is `ON_HOST:IN_CONTAINER:PERMISSIONS` or a CDI name. */
+  Devices: list(string),
+  /** Either `all` alone, or indexes and UUIDs. */
+  Gpus: list(string),
+  /** This is JSON text, so that a comparison of specs tells an option of 0 from an absent one. */
+  EngineOptions: string,
+});
+
 const CONTAINER = object({
   Image: string,
   Labels: LABELS,
@@ -120,6 +133,7 @@ const CONTAINER = object({
   CapabilityDrop: since("1.41", list(string)),
   Ulimits: since("1.41", list(ULIMIT)),
   OomScoreAdj: since("1.46", integer(-1000, 1000)),
+  FromLabels: atLevel(3, FROM_LABELS),
 });
 
 const GENERIC_RESOURCE = object({
@@ -294,6 +308,7 @@ export type SecretReference = TypeOf<typeof SECRET_REFERENCE>;
 export type ConfigReference = TypeOf<typeof CONFIG_REFERENCE>;
 export type Privileges = TypeOf<typeof PRIVILEGES>;
 export type Ulimit = TypeOf<typeof ULIMIT>;
+export type FromLabels = TypeOf<typeof FROM_LABELS>;
 export type ContainerSpec = TypeOf<typeof CONTAINER>;
 export type ResourceRequirements = TypeOf<typeof RESOURCES>;
 export type NetworkAttachmentConfig = TypeOf<typeof NETWORK_ATTACHMENT>;

@@ -14,6 +14,7 @@ import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-l
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
+import { labelOptions } from "./label-options.ts";
 import { securityOptions } from "./security-options.ts";
 
 type Document = Readonly<Record<string, unknown>>;
@@ -73,11 +74,13 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
   // Ingress ports reach the container over its network.
   const ports = onHost ? [] : task.endpointPorts.filter((port) => port.publishMode === "host");
   const { body, host } = translate(spec, apiVersion);
+  const ofLabels = labelOptions(spec);
   return {
     name: taskName(task),
     connect: networks.slice(created.length),
     body: {
       ...body,
+      ...ofLabels.body,
       Image: context.image ?? spec.Image,
       Env: [...(spec.Env ?? []), ...genericResourceEnv(task), ...(runnable.networking?.env ?? [])],
       Labels: containerLabels(task, spec),
@@ -86,6 +89,7 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
       HostConfig: {
         ...host,
         ...hostConfig(runnable, host, ports, context),
+        ...ofLabels.host,
         NetworkMode: first?.network ?? "default",
       },
       ...(first !== undefined &&
@@ -150,6 +154,7 @@ const FIELDS: Translations = {
   CapabilityDrop: (CapDrop) => ({ host: { CapDrop } }),
   Ulimits: (Ulimits) => ({ host: { Ulimits } }),
   OomScoreAdj: (OomScoreAdj) => ({ host: { OomScoreAdj } }),
+  FromLabels: merged,
 };
 
 function translate(spec: ContainerSpec, apiVersion: string): Required<Translated> {

@@ -73,6 +73,7 @@ const CONTAINER: Rules<ContainerSpec> = {
   CapabilityDrop: (value, how) => (how.taskIsRoot ? refused("--cap-drop")(value, how) : undefined),
   Ulimits: applied,
   OomScoreAdj: appliedIfPossible,
+  FromLabels: refused("a label for containers"),
 };
 
 /** Only disabling these is possible. */

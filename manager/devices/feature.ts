@@ -1,0 +1,8 @@
+/** Gives containers devices, GPUs, privileges and other options that a Swarm's spec can't say. */
+import type { ManagerFeature } from "../feature.ts";
+import { DEVICE_LABELS, withFromLabels } from "./from-labels.ts";
+
+export const DEVICES: ManagerFeature = {
+  labels: DEVICE_LABELS,
+  complete: withFromLabels,
+};
