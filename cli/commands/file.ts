@@ -21,6 +21,8 @@ interface FileVersion {
   readonly Version: number;
   readonly CreatedAt: string;
   readonly Services: readonly string[];
+  /** Absent from a manager of 0.2.0. */
+  readonly Tasks?: readonly string[];
 }
 
 const KINDS = {
@@ -35,6 +37,7 @@ const VERSION_COLUMNS = {
   ID: "ID",
   CreatedAt: "CREATED",
   Services: "USED BY",
+  Tasks: "TASKS",
 };
 
 export function registerFiles(program: Command, context: CliContext): void {
@@ -91,16 +94,17 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
       context.write(`${(await api.call<ApiFile>(at)).ID}\n`);
     });
   withOutput(file.command("history"))
-    .description(`List the versions of a ${kind}, and the services that use each`)
+    .description(`List the versions of a ${kind}, and the services and tasks that use each`)
     .argument("<name>")
     .action(async (name: string, options: OutputOptions) => {
       const at = `/skep/v1${path}/${encodeURIComponent(name)}/history`;
       const versions = await context.api().call<readonly FileVersion[]>(at);
-      const rows = versions.map(({ ID, Version, CreatedAt, Services }) => ({
+      const rows = versions.map(({ ID, Version, CreatedAt, Services, Tasks }) => ({
         ID,
         Version,
         CreatedAt: age(CreatedAt),
         Services: Services.join(", "),
+        Tasks: Tasks?.length ?? "",
       }));
       context.write(renderRows(rows, VERSION_COLUMNS, versions, options));
     });

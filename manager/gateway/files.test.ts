@@ -1,12 +1,15 @@
 /** Tests /secrets and /configs over HTTP. */
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { gatewayForTest } from "./testing/gateway.ts";
+import { task } from "../../test/lib/objects.ts";
+import { type GatewayForTest, gatewayForTest } from "./testing/gateway.ts";
 import { listen, type TestClient } from "./testing/http-client.ts";
 
 let client: TestClient;
+let gateway: GatewayForTest;
 
 beforeEach(async () => {
-  client = await listen((await gatewayForTest()).listener);
+  gateway = await gatewayForTest();
+  client = await listen(gateway.listener);
 });
 afterEach(() => client.close());
 
@@ -70,6 +73,41 @@ describe("secrets and configs", () => {
     expect((await client.ask("GET", "/skep/v1/configs/s/history")).json).toMatchObject([
       { ID: newest.ID, Version: 2, Newest: true, Services: [] },
       { ID, Version: 1, Newest: false, Services: [] },
+    ]);
+  });
+
+  it.each(["Secret", "Config"])("count the tasks that read each %s's version", async (Kind) => {
+    const path = `/${Kind.toLowerCase()}s`;
+    const web = (id: string) => {
+      const files = [{ [`${Kind}ID`]: id, [`${Kind}Name`]: "s", File: { Name: "s" } }];
+      const ContainerSpec = { Image: "nginx", [`${Kind}s`]: files };
+      return { Name: "web", TaskTemplate: { ContainerSpec } };
+    };
+    const update = async (at: string, prefix: string, body: object) => {
+      const { Version } = (await client.ask("GET", at)).json;
+      await client.ask("POST", `${prefix}${at}/update?version=${Version.Index}`, body);
+      return (await client.ask("GET", at)).json;
+    };
+    const { ID: old } = (await client.ask("POST", `${path}/create`, spec)).json;
+    const { ID: id } = (await client.ask("POST", "/services/create", web(old))).json;
+    const { ID: newest } = await update(`${path}/s`, "/skep/v1", { ...spec, Data: "eQ==" });
+    await update("/services/web", "", web(newest));
+    const tasks = [
+      [1, 1, "shutdown"],
+      [1, 2, "running"],
+      [2, 1, "running"],
+      [3, 1, "running"],
+      [4, 2, "pending"],
+    ] as const;
+    await gateway.store.update((tx) => {
+      for (const [slot, specVersion, state] of tasks) {
+        const one = task(`t${slot}${specVersion}`, id, { slot, state });
+        tx.create("task", { ...one, specVersion, serviceName: "web" });
+      }
+    });
+    expect((await client.ask("GET", `/skep/v1${path}/s/history`)).json).toMatchObject([
+      { ID: newest, Services: ["web"], Tasks: ["web.1"] },
+      { ID: old, Services: ["web"], Tasks: ["web.2", "web.3"] },
     ]);
   });
 
