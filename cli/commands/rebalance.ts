@@ -8,9 +8,12 @@ import { table } from "../output.ts";
 interface Plan {
   readonly Moves: readonly {
     readonly Task: string;
+    readonly TaskID: string;
     readonly ServiceID: string;
     readonly From: string;
     readonly To: string;
+    /** Absent from a manager of 0.2.0. */
+    readonly ToID?: string;
   }[];
   readonly Services: readonly {
     readonly ID: string;
@@ -25,6 +28,8 @@ interface Plan {
   }[];
 }
 
+type Move = Plan["Moves"][number];
+
 interface Options {
   readonly dryRun?: boolean;
   readonly detach?: boolean;
@@ -33,6 +38,8 @@ interface Options {
 
 const COLUMNS = { Task: "TASK", From: "FROM", To: "TO" };
 const POLL_MS = 500;
+/** So many moves of one service fit into a request. */
+const MAX_CHOSEN = 500;
 
 export function registerRebalance(program: Command, context: CliContext): void {
   program
@@ -69,7 +76,7 @@ function ask(context: CliContext, names: readonly string[]): Promise<Plan> {
   return context.api().call<Plan>(`/skep/v1/rebalance?${query}`);
 }
 
-/** Asks again at the end, because the moves of one service may make room for others. */
+/** Asks again at the end, because the moves may make room for others. It prints these too. */
 async function move(
   context: CliContext,
   names: readonly string[],
@@ -77,13 +84,35 @@ async function move(
   detach: boolean,
 ): Promise<void> {
   let moved = 0;
-  for (let plan = first; plan.Moves.length > 0; plan = await ask(context, names)) {
-    const ids = new Set(plan.Moves.map(({ ServiceID }) => ServiceID));
-    for (const id of ids) await act(context, id, {});
+  const printed = new Set<string>();
+  const slotOf = ({ ServiceID, Task }: Move): string => `${ServiceID} ${Task}`;
+  for (let moves = first.Moves; moves.length > 0; ) {
+    const ids = new Set(moves.map(({ ServiceID }) => ServiceID));
+    for (const id of ids) await act(context, id, chosenOf(context, id, moves));
     if (detach) return;
-    moved += await untilDone(context, names, ids, moved);
+    const count = await untilDone(context, names, ids, moves.length);
+    if (count < moves.length) {
+      context.note(`${moves.length - count} of the tasks stayed, because the cluster changed.\n`);
+    }
+    moved += count;
+    for (const one of moves) printed.add(slotOf(one));
+    ({ Moves: moves } = await ask(context, names));
+    if (moves.some((one) => printed.has(slotOf(one)))) {
+      context.note("More tasks could move. `skep rebalance --dry-run` lists them.\n");
+      break;
+    }
+    if (moves.length > 0) context.write(`That made room for more:\n${table(moves, COLUMNS)}`);
   }
   if (moved > 0) context.write(`Moved ${moved} ${moved === 1 ? "task" : "tasks"}.\n`);
+}
+
+/** Returns the arguments that start a service's moves. */
+function chosenOf(context: CliContext, id: string, moves: readonly Move[]): object {
+  const own = moves.filter(({ ServiceID }) => ServiceID === id);
+  if (own.some(({ ToID }) => ToID === undefined)) return {};
+  if (own.length <= MAX_CHOSEN) return { Moves: own.map(({ TaskID, ToID }) => ({ TaskID, ToID })) };
+  context.note(`A service has over ${MAX_CHOSEN} moves, so the leader chooses them as it goes.\n`);
+  return {};
 }
 
 /** Returns how many tasks moved. */
@@ -91,18 +120,17 @@ async function untilDone(
   context: CliContext,
   names: readonly string[],
   ids: ReadonlySet<string>,
-  before: number,
+  total: number,
 ): Promise<number> {
   let last = "";
   for (;;) {
     const askedAt = context.now();
-    const { Moves: left, Services } = await ask(context, names);
+    const { Services } = await ask(context, names);
     const states = Services.flatMap(({ ID, Name, Rebalance }) =>
       Rebalance === undefined || !ids.has(ID) ? [] : [{ Name, ...Rebalance }],
     );
     const moved = states.reduce((sum, { Moved }) => sum + Moved, 0);
-    const begun = before + moved;
-    const line = `overall progress: ${begun} out of ${begun + left.length} tasks\n`;
+    const line = `overall progress: ${moved} out of ${Math.max(moved, total)} tasks\n`;
     if (line !== last) context.note(line);
     last = line;
     if (!states.some(({ State }) => State === "moving")) {
@@ -123,6 +151,6 @@ async function untilDone(
   }
 }
 
-function act(context: CliContext, id: string, body: { readonly Stop?: true }): Promise<unknown> {
+function act(context: CliContext, id: string, body: object): Promise<unknown> {
   return context.api().call(`/skep/v1/services/${id}/rebalance`, { method: "POST", body });
 }

@@ -119,6 +119,9 @@ describe("services", () => {
     const reason = "only replicated services can be rebalanced";
     const refused = await client.ask("POST", "/skep/v1/services/agent/rebalance", {});
     expect([refused.status, refused.json.message]).toEqual([400, expect.stringContaining(reason)]);
+    const twice = { Moves: ["a", "b"].map((ToID) => ({ TaskID: "t", ToID })) };
+    const { json: said } = await client.ask("POST", "/skep/v1/services/web/rebalance", twice);
+    expect(said.message).toContain('Moves[1].TaskID: "t": expected the id of a task of web');
     expect((await client.ask("POST", "/skep/v1/services/web/rebalance", {})).status).toBe(204);
     const { json } = await client.ask("GET", "/skep/v1/rebalance?service=web&service=agent");
     expect(json).toMatchObject({

@@ -10,13 +10,15 @@ import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import {
-  beginMoves,
+  beginMove,
   endRebalance,
   isAutomatic,
   newRebalance,
+  nextMoves,
   obstacleOf,
   openMoves,
   planRebalance,
+  takesTasks,
 } from "./rebalance-plan.ts";
 
 /** The limit is for the whole cluster, because all images come over one network. */
@@ -125,7 +127,7 @@ export class RebalanceLoop {
     const open = openMoves(tx).length;
     const services = [...this.#moving].flatMap((id) => tx.get("service", id) ?? []);
     const free = services.filter((service) => obstacleOf(tx, service) === undefined);
-    const moves = open < MOVES_AT_ONCE ? planRebalance(tx, free, MOVES_AT_ONCE - open, now) : [];
+    const moves = open < MOVES_AT_ONCE ? nextMoves(tx, free, MOVES_AT_ONCE - open, now) : [];
     const plannedAt = clock.now();
     this.#restsUntil = plannedAt + REST_PER_PLAN * (plannedAt - now);
     const isOver = open === 0 && moves.length === 0;
@@ -135,9 +137,9 @@ export class RebalanceLoop {
   async #execute(plan: RebalancePlan, signal: AbortSignal): Promise<Instant | null> {
     const { store, rng, logger } = this.#options;
     const { now, settled, starting, moves, ending } = plan;
-    await updateInParts(store, moves, signal, (tx, move) => beginMoves(tx, [move], { now, rng }));
+    await updateInParts(store, moves, signal, (tx, move) => beginMove(tx, move, { now, rng }));
     await updateInParts(store, ending, signal, (tx, one) =>
-      endRebalance(tx, one.id, obstacleOf(tx, one) ?? ""),
+      endRebalance(tx, one, obstacleOf(tx, one) ?? ""),
     );
     await updateInParts(store, starting, signal, (tx, { id }) => {
       const service = tx.get("service", id);
@@ -162,8 +164,4 @@ function automaticStarts(tx: ReadTx, now: Instant): readonly Service[] {
   if (services.length === 0) return [];
   const moves = planRebalance(tx, services, Number.POSITIVE_INFINITY, now);
   return [...new Set(moves.map(({ service }) => service))];
-}
-
-function takesTasks(node: Node | undefined): boolean {
-  return node?.status.state === "ready" && (node.spec.Availability ?? "active") === "active";
 }

@@ -3,11 +3,10 @@
 import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
-import type { Rebalance, Service } from "../../shared/domain/objects.ts";
+import type { ChosenMove, Node, Rebalance, Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import type { ServiceId, TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
-import { tally } from "../../shared/tally.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
 import { newTask } from "../orchestrator/new-task.ts";
 import { modeOf, restartRulesOf } from "../orchestrator/policy.ts";
@@ -20,8 +19,17 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { clusterWaits, staysAtHome } from "../volumes/policy.ts";
 import { REBALANCE_LABEL } from "./labels.ts";
 
-export function newRebalance(now: Instant): Rebalance {
-  return { state: "moving", startedMs: now, moved: 0, message: "" };
+/** The leader plans this many moves to choose the next few, so that these are no detour. */
+const LOOK_AHEAD = 200;
+
+/** @param moves Without them, the leader chooses the moves as it goes. */
+export function newRebalance(now: Instant, moves?: readonly ChosenMove[]): Rebalance {
+  const chosen = moves && { chosen: { moves } };
+  return { state: "moving", startedMs: now, moved: 0, message: "", ...chosen };
+}
+
+export function takesTasks(node: Node | undefined): boolean {
+  return node?.status.state === "ready" && (node.spec.Availability ?? "active") === "active";
 }
 
 export function isAutomatic({ spec }: Service): boolean {
@@ -61,6 +69,7 @@ export function planRebalance(
   services: Iterable<Service>,
   limit: number,
   now: Instant,
+  stays: (service: Service, task: Task) => boolean = () => false,
 ): readonly Move[] {
   const view = SchedulerView.of(tx, now);
   const busy = new Set<TaskId>();
@@ -74,44 +83,81 @@ export function planRebalance(
     }
   }
   const movable = [...services].map((service): Movable => {
-    const all = tx.by("task", "service", service.id);
-    const away = all.filter((task) => isOutOfTouch(task, tx.get("node", task.nodeId)));
-    const inGap = new Set(away.map(({ slot }) => slot));
-    const tasks = all.filter((task) => {
-      const runs = task.status.state === "running" && isWanted(task);
-      return runs && !busy.has(task.id) && !inGap.has(task.slot) && isUpToDate(tx, service, task);
-    });
-    return { service, tasks };
+    const tasks = runningTasks(tx, service);
+    return { service, tasks: tasks.filter((task) => !busy.has(task.id) && !stays(service, task)) };
   });
   return planMoves(view, movable, limit, now);
 }
 
-/** Leaves out tasks that have changed since the decision; the next plan has them again. */
-export function beginMoves(
-  tx: WriteTx,
-  moves: readonly Move[],
-  context: { readonly now: Instant; readonly rng: Rng },
-): void {
-  const begun = new Map<ServiceId, number>();
-  for (const { service: decidedOn, task, to } of moves) {
-    const service = tx.get("service", decidedOn.id);
-    if (service?.rebalance?.state !== "moving" || tx.get("task", task.id) !== task) continue;
-    if (service.specVersion !== decidedOn.specVersion) continue;
-    const next = newTask(service, { slot: task.slot, nodeId: to.id }, "running", context);
-    tx.create("task", { ...next, replaces: task.id });
-    tally(begun, service.id, 1);
-  }
-  for (const [id, count] of begun) {
-    const service = tx.get("service", id);
-    if (service?.rebalance === undefined) continue;
-    const moved = service.rebalance.moved + count;
-    tx.update("service", { ...service, rebalance: { ...service.rebalance, moved } });
-  }
+/** Returns the next moves of services that are being rebalanced: first those that clients chose. */
+export function nextMoves(
+  tx: ReadTx,
+  services: readonly Service[],
+  limit: number,
+  now: Instant,
+): readonly Move[] {
+  const chosen = services.flatMap((service) => chosenMoves(tx, service)).slice(0, limit);
+  const others = services.filter(({ rebalance }) => rebalance?.chosen === undefined);
+  if (chosen.length > 0 || others.length === 0) return chosen;
+  return planRebalance(tx, others, LOOK_AHEAD, now, hasMoved).slice(0, limit);
 }
 
-export function endRebalance(tx: WriteTx, id: ServiceId, message: string): void {
-  const service = tx.get("service", id);
+/** Leaves out a move whose task has been replaced, or whose node takes no tasks. */
+function chosenMoves(tx: ReadTx, service: Service): readonly Move[] {
+  const moves = service.rebalance?.chosen?.moves ?? [];
+  if (moves.length === 0) return [];
+  const tasks = new Map(runningTasks(tx, service).map((task) => [task.id, task]));
+  const wanted = tx.by("task", "service", service.id).filter(isWanted);
+  const busySlots = new Set(
+    wanted.flatMap(({ replaces, slot }) => (replaces && tasks.has(replaces) ? [slot] : [])),
+  );
+  return moves.flatMap(({ taskId, nodeId }): Move[] => {
+    const [task, to] = [tasks.get(taskId), tx.get("node", nodeId)];
+    if (task === undefined || busySlots.has(task.slot)) return [];
+    return to !== undefined && takesTasks(to) ? [{ service, task, to }] : [];
+  });
+}
+
+/** True if the service's current rebalance has made the task. */
+function hasMoved({ rebalance }: Service, { replaces, meta }: Task): boolean {
+  return replaces !== undefined && rebalance !== undefined && meta.createdMs >= rebalance.startedMs;
+}
+
+/** Returns the tasks that run the service's spec, in slots whose nodes are all in touch. */
+function runningTasks(tx: ReadTx, service: Service): readonly Task[] {
+  const all = tx.by("task", "service", service.id);
+  const away = all.filter((task) => isOutOfTouch(task, tx.get("node", task.nodeId)));
+  const inGap = new Set(away.map(({ slot }) => slot));
+  return all.filter((task) => {
+    const runs = task.status.state === "running" && isWanted(task);
+    return runs && !inGap.has(task.slot) && isUpToDate(tx, service, task);
+  });
+}
+
+/** Does nothing if the task has changed since the decision; the next plan has it again. */
+export function beginMove(
+  tx: WriteTx,
+  { service: decidedOn, task, to }: Move,
+  context: { readonly now: Instant; readonly rng: Rng },
+): void {
+  const service = tx.get("service", decidedOn.id);
+  if (service?.rebalance?.state !== "moving" || tx.get("task", task.id) !== task) return;
+  const { rebalance, specVersion } = service;
+  if (specVersion !== decidedOn.specVersion) return;
+  if (rebalance.startedMs !== decidedOn.rebalance?.startedMs) return;
+  const next = newTask(service, { slot: task.slot, nodeId: to.id }, "running", context);
+  tx.create("task", { ...next, replaces: task.id });
+  const moves = rebalance.chosen?.moves.filter(({ taskId }) => taskId !== task.id);
+  const after = { ...rebalance, moved: rebalance.moved + 1, ...(moves && { chosen: { moves } }) };
+  tx.update("service", { ...service, rebalance: after });
+}
+
+/** @param decidedOn A rebalance that has begun since then goes on. */
+export function endRebalance(tx: WriteTx, decidedOn: Service, message: string): void {
+  const service = tx.get("service", decidedOn.id);
   if (service?.rebalance?.state !== "moving") return;
+  const { chosen: _, ...rebalance } = service.rebalance;
+  if (rebalance.startedMs !== decidedOn.rebalance?.startedMs) return;
   const state = message === "" ? "done" : "stopped";
-  tx.update("service", { ...service, rebalance: { ...service.rebalance, state, message } });
+  tx.update("service", { ...service, rebalance: { ...rebalance, state, message } });
 }

@@ -4,7 +4,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { SETTLE_MS } from "./rebalance-loop.ts";
-import { newRebalance } from "./rebalance-plan.ts";
+import { newRebalance, planRebalance } from "./rebalance-plan.ts";
 
 const spec = (replicas: number, extra: ServiceSpec = {}): ServiceSpec => ({
   Name: "web",
@@ -99,6 +99,79 @@ describe("a rebalance", () => {
     await model.run(10);
     expect(runningOn(model, "n2").map(({ slot }) => slot)).toEqual([2]);
     expect(model.tasks("s")).toHaveLength(3);
+  });
+});
+
+describe("the moves of several services", () => {
+  const IDS = ["s", "t", "u"];
+
+  /** The services' tasks are on n1 and n2, and three nodes have just joined. */
+  async function crowded(): Promise<ModelCluster> {
+    const model = new ModelCluster();
+    for (const id of ["n1", "n2"]) await model.addNode(id);
+    await model.start();
+    for (const [at, id] of IDS.entries()) {
+      await model.createService(id, spec(4 + 3 * at, { Name: id }));
+    }
+    await model.run(6);
+    for (const id of ["n3", "n4", "n5"]) await model.addNode(id);
+    return model;
+  }
+
+  const dryRun = (model: ModelCluster) =>
+    model.store.view((tx) => planRebalance(tx, tx.all("service"), 100, model.clock.now()));
+
+  /** Starts the services one after the other, as the CLI does. */
+  async function start(model: ModelCluster, moves?: ReturnType<typeof dryRun>): Promise<void> {
+    for (const id of IDS.toReversed()) {
+      const chosen = moves
+        ?.filter(({ service }) => service.id === id)
+        .map(({ task, to }) => ({ taskId: task.id, nodeId: to.id }));
+      const rebalance = newRebalance(model.clock.now(), chosen);
+      await model.store.update((tx) => tx.update("service", { ...model.service(id), rebalance }));
+      await model.step();
+    }
+  }
+
+  const successors = (model: ModelCluster): readonly Task[] =>
+    IDS.flatMap((id) => model.tasks(id)).filter(({ replaces }) => replaces !== undefined);
+  const made = (model: ModelCluster): string[] =>
+    successors(model).map(({ replaces, nodeId }) => `${replaces} ${nodeId}`);
+  const shown = (moves: ReturnType<typeof dryRun>): string[] =>
+    moves.map(({ task, to }) => `${task.id} ${to.id}`);
+
+  test("are those of the dry run, also under new leaders", async () => {
+    const model = await crowded();
+    const moves = dryRun(model);
+    await start(model, moves);
+    for (let round = 0; round < 10; round++) {
+      await model.failOver();
+      await model.run(5);
+    }
+    expect(made(model).sort()).toEqual(shown(moves).sort());
+    expect(dryRun(model)).toEqual([]);
+    for (const id of IDS) expect(model.service(id).rebalance?.state).toBe("done");
+  });
+
+  test("leave out a node that was paused after the dry run", async () => {
+    const model = await crowded();
+    const moves = dryRun(model);
+    await model.changeNode("n5", () => ({ spec: { Availability: "pause" } }));
+    await start(model, moves);
+    await model.run(50);
+    expect(made(model).sort()).toEqual(shown(moves.filter(({ to }) => to.id !== "n5")).sort());
+    for (const id of IDS) expect(model.service(id).rebalance?.state).toBe("done");
+  });
+
+  test("move no task twice if the leader chooses them", async () => {
+    const model = await crowded();
+    await start(model);
+    await model.run(8);
+    await model.addNode("n6");
+    await model.run(80);
+    const slots = successors(model).map(({ serviceId, slot }) => `${serviceId}.${slot}`);
+    expect(slots.length).toBeGreaterThan(10);
+    expect(new Set(slots).size).toBe(slots.length);
   });
 });
 

@@ -30,6 +30,7 @@ const planMoves: Handler = (request, ports) =>
         ServiceID: service.id,
         From: nodeName(tx, task.nodeId),
         To: nodeName(tx, to.id),
+        ToID: to.id,
       })),
       Services: services.map((service) => renderService(service, reasons.get(service))),
     });

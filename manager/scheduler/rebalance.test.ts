@@ -150,32 +150,53 @@ describe("a rebalance", () => {
   });
 });
 
+const REPLICAS = fc.array(fc.array(fc.nat({ max: 5 }), { maxLength: 8 }), { maxLength: 6 });
+const ZONES = fc.array(fc.constantFrom("1", "2", "3"), { minLength: 6, maxLength: 6 });
+
+/** @param placed for each service, the node of each replica */
+function worldOf(placed: number[][], zoneOf: string[], nanoCpus: number): World {
+  const nodes = zoneOf.map((zone, at) => node(`n${at}`, { labels: { zone }, nanoCpus }));
+  const Preferences = [{ Spread: { SpreadDescriptor: "node.labels.zone" } }];
+  const services = placed.map((_, at) =>
+    service(`s${at}`, {
+      TaskTemplate: {
+        Resources: { Reservations: { NanoCPUs: at * 1e9 } },
+        Placement: at % 2 === 0 ? {} : { Preferences },
+      },
+    }),
+  );
+  const tasks = placed.flatMap((places, at) =>
+    places.map((place, slot) =>
+      task(`s${at}t${slot}`, `s${at}`, { slot, nodeId: `n${place}`, state: "running" }),
+    ),
+  );
+  return { nodes, services, tasks };
+}
+
 test("moves settle: a few repetitions move nothing more, whatever the cluster", () => {
-  const replicas = fc.array(fc.array(fc.nat({ max: 5 }), { maxLength: 8 }), { maxLength: 6 });
-  const zones = fc.array(fc.constantFrom("1", "2", "3"), { minLength: 6, maxLength: 6 });
   fc.assert(
-    fc.property(replicas, zones, fc.integer({ min: 1, max: 9 }), (placed, zoneOf, limit) => {
-      const nodes = zoneOf.map((zone, at) => node(`n${at}`, { labels: { zone }, nanoCpus: 9e9 }));
-      const Preferences = [{ Spread: { SpreadDescriptor: "node.labels.zone" } }];
-      const services = placed.map((_, at) =>
-        service(`s${at}`, {
-          TaskTemplate: {
-            Resources: { Reservations: { NanoCPUs: at * 1e9 } },
-            Placement: at % 2 === 0 ? {} : { Preferences },
-          },
-        }),
-      );
-      const tasks = placed.flatMap((places, at) =>
-        places.map((place, slot) =>
-          task(`s${at}t${slot}`, `s${at}`, { slot, nodeId: `n${place}`, state: "running" }),
-        ),
-      );
-      let world: World = { nodes, services, tasks };
+    fc.property(REPLICAS, ZONES, fc.integer({ min: 1, max: 9 }), (placed, zoneOf, limit) => {
+      let world = worldOf(placed, zoneOf, 9e9);
       let rounds = 0;
       for (let moves = plan(world, limit); moves.length > 0; moves = plan(world, limit)) {
         world = moved(world, moves);
         expect(++rounds).toBeLessThan(100);
       }
     }),
+  );
+});
+
+test("one plan is enough where nodes have room, and takes no detour", () => {
+  fc.assert(
+    fc.property(REPLICAS, ZONES, (placed, zoneOf) => {
+      const world = worldOf(placed, zoneOf, 1e12);
+      const moves = plan(world);
+      expect(new Set(moves.map(({ task }) => task.id)).size).toBe(moves.length);
+      const givers = moves.map(({ task }) => `${task.serviceId} ${task.nodeId}`);
+      const takers = moves.map(({ task, to }) => `${task.serviceId} ${to.id}`);
+      expect(givers.filter((giver) => takers.includes(giver))).toEqual([]);
+      expect(shown(plan(moved(world, moves)))).toEqual([]);
+    }),
+    { numRuns: 500 },
   );
 });

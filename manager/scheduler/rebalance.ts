@@ -30,6 +30,7 @@ export interface Move {
   readonly to: Node;
 }
 
+/** Returns at most `limit` moves. No task moves twice, and no node gives and takes of one service. */
 export function planMoves(
   view: SchedulerView,
   movable: readonly Movable[],
@@ -37,33 +38,36 @@ export function planMoves(
   now: Instant,
 ): readonly Move[] {
   const placer = new Placer(view);
-  const moves: Move[] = [];
-  const moved = new Set<TaskId>();
+  const steps: Move[] = [];
+  const running = new Set(movable.flatMap(({ tasks }) => tasks));
+  const services = movable.map(({ service, tasks }) => ({ service, tasks: new Set(tasks) }));
   // A move changes the number of tasks on two nodes, and so what other services would gain.
-  for (let before = -1; before < moves.length; ) {
-    before = moves.length;
-    for (const { service, tasks } of movable) {
-      const left = tasks.filter(({ id }) => !moved.has(id));
+  for (let before = -1; before < steps.length; ) {
+    before = steps.length;
+    for (const { service, tasks } of services) {
       const spread =
-        moves.length < limit ? spreadOf(view, { service, tasks: left }, now) : undefined;
-      while (spread !== undefined && moves.length < limit) {
+        steps.length < limit ? spreadOf(view, { service, tasks: [...tasks] }, now) : undefined;
+      while (spread !== undefined && steps.length < limit) {
         const best = bestMove(spread);
         const task = best?.from.tasks.pop();
         if (best === undefined || task === undefined) break;
         for (const count of best.from.counts) count.tasks--;
         for (const count of best.to.counts) count.tasks++;
-        const move = { service, task, to: best.to.node.node };
-        carryOut(view, placer, move, now);
-        moved.add(task.id);
-        moves.push(move);
+        const step = { service, task, to: best.to.node.node };
+        // A move is start-first: a running task keeps its room on its node, but no longer counts.
+        if (running.has(task)) view.putTask({ ...task, desiredState: "shutdown" }, now);
+        else view.removeTask(task.id);
+        tasks.delete(task);
+        tasks.add(placeSuccessor(view, placer, step, now));
+        steps.push(step);
       }
     }
   }
-  return moves;
+  return withoutDetours(steps, running);
 }
 
-/** Start-first: the old task keeps its room on its node for now, but no longer counts. */
-function carryOut(view: SchedulerView, placer: Placer, move: Move, now: Instant): void {
+/** Returns the task that exists only in the view. */
+function placeSuccessor(view: SchedulerView, placer: Placer, move: Move, now: Instant): Task {
   const { service, task, to } = move;
   const next: Task = {
     ...task,
@@ -73,9 +77,34 @@ function carryOut(view: SchedulerView, placer: Placer, move: Move, now: Instant)
     status: { state: "pending", timestampMs: now, message: "" },
     assignedGeneric: [],
   };
-  view.putTask({ ...task, desiredState: "shutdown" }, now);
   view.putTask(next, now);
   placer.confirm(next, now);
+  return next;
+}
+
+/** Returns the fewest moves of running tasks that end where the steps end. */
+function withoutDetours(steps: readonly Move[], running: ReadonlySet<Task>): readonly Move[] {
+  const gains = new Map<string, number>();
+  const keyOf = ({ id }: Service, node: NodeId): string => `${id} ${node}`;
+  const add = (key: string, count: number): void => void gains.set(key, gainAt(key) + count);
+  const gainAt = (key: string): number => gains.get(key) ?? 0;
+  for (const { service, task, to } of steps) {
+    add(keyOf(service, task.nodeId), -1);
+    add(keyOf(service, to.id), 1);
+  }
+  const takers = new Map<Service, Node[]>(steps.map(({ service }) => [service, []]));
+  for (const { service, to } of steps) {
+    if (gainAt(keyOf(service, to.id)) <= 0) continue;
+    add(keyOf(service, to.id), -1);
+    takers.get(service)?.push(to);
+  }
+  return steps.flatMap(({ service, task }): Move[] => {
+    const giver = keyOf(service, task.nodeId);
+    const to = running.has(task) && gainAt(giver) < 0 ? takers.get(service)?.shift() : undefined;
+    if (to === undefined) return [];
+    add(giver, 1);
+    return [{ service, task, to }];
+  });
 }
 
 /** The service's tasks in a branch, which its nodes share, or on a node. */

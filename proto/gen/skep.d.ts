@@ -1093,6 +1093,8 @@ export namespace skep {
 
             message: string;
 
+            chosen?: (skep.v1.ChosenMoves.$Properties|null);
+
             static create(properties: skep.v1.Rebalance.$Shape): skep.v1.Rebalance & skep.v1.Rebalance.$Shape;
             static create(properties?: skep.v1.Rebalance.$Properties): skep.v1.Rebalance;
 
@@ -1117,10 +1119,86 @@ export namespace skep {
 
                 message?: (string|null);
 
+                chosen?: (skep.v1.ChosenMoves.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Rebalance.$Properties;
+        }
+
+        interface IChosenMoves extends skep.v1.ChosenMoves.$Properties {
+        }
+
+        class ChosenMoves {
+
+            constructor(properties?: skep.v1.ChosenMoves.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            moves: skep.v1.ChosenMove.$Properties[];
+
+            static create(properties: skep.v1.ChosenMoves.$Shape): skep.v1.ChosenMoves & skep.v1.ChosenMoves.$Shape;
+            static create(properties?: skep.v1.ChosenMoves.$Properties): skep.v1.ChosenMoves;
+
+            static encode(message: skep.v1.ChosenMoves.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChosenMoves & skep.v1.ChosenMoves.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ChosenMoves {
+
+            interface $Properties {
+
+                moves?: (skep.v1.ChosenMove.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ChosenMoves.$Properties;
+        }
+
+        interface IChosenMove extends skep.v1.ChosenMove.$Properties {
+        }
+
+        class ChosenMove {
+
+            constructor(properties?: skep.v1.ChosenMove.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            taskId: string;
+
+            nodeId: string;
+
+            static create(properties: skep.v1.ChosenMove.$Shape): skep.v1.ChosenMove & skep.v1.ChosenMove.$Shape;
+            static create(properties?: skep.v1.ChosenMove.$Properties): skep.v1.ChosenMove;
+
+            static encode(message: skep.v1.ChosenMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChosenMove & skep.v1.ChosenMove.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ChosenMove {
+
+            interface $Properties {
+
+                taskId?: (string|null);
+
+                nodeId?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ChosenMove.$Properties;
         }
 
         interface ICanary extends skep.v1.Canary.$Properties {

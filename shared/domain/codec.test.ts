@@ -92,7 +92,13 @@ test("a service keeps unknown spec fields and job iteration 0", () => {
     registryAuth: Uint8Array.of(1, 2),
     history: [1, 3],
     canary: { phase: "waiting", healthySinceMs: 8 },
-    rebalance: { state: "failed", startedMs: 6, moved: 2, message: "m" },
+    rebalance: {
+      state: "failed",
+      startedMs: 6,
+      moved: 2,
+      message: "m",
+      chosen: { moves: [{ taskId: "t", nodeId: "n" }] },
+    },
     waitsFor: "waits for db: healthy",
   } as unknown as Service;
   const bytes = skep.v1.Service.encode(encodeService(service)).finish();

@@ -8,6 +8,7 @@ import type { Protocol } from "../network/values.ts";
 
 export type {
   Canary,
+  ChosenMove,
   Cluster,
   Config,
   ContainerStatus,

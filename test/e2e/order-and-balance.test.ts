@@ -46,6 +46,9 @@ describe.skipIf(unavailable("docker"))("order and balance", () => {
       expect(counts.reduce((sum, count) => sum + count)).toBeGreaterThanOrEqual(12);
       return counts.join() === "4,4,4";
     });
+    const moved = await tasks("web", "{{.Name}} {{.Node}}");
+    const printed = planned.split("\n").map((line) => line.replace(/ +\S+ +/, " "));
+    expect(moved.filter((line) => line.endsWith(away.name))).toEqual(printed.slice(1).sort());
     await eventually("nothing is left to move", 10_000, async () => {
       const said = await (await cluster.leader()).skepOk("rebalance", "web");
       return said === "Nothing to move.";

@@ -3,6 +3,9 @@ import type { Feature } from "../../feature-level.ts";
 
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
+  service: [
+    {"name":"the field Rebalance.chosen","level":3,"path":["rebalance","chosen"]},
+  ],
   task: [
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},
     {"name":"the field Task.volumes","level":3,"path":["volumes"]},

@@ -885,6 +885,8 @@ export interface Rebalance {
   readonly moved: number;
   /** why it failed */
   readonly message: string;
+  /** absent if the leader chooses the moves */
+  readonly chosen?: ChosenMoves;
 }
 
 export function encodeRebalance(value: Rebalance): skep.v1.Rebalance.$Properties {
@@ -894,6 +896,7 @@ export function encodeRebalance(value: Rebalance): skep.v1.Rebalance.$Properties
     moved: value.moved,
     message: value.message,
   };
+  if (value.chosen !== undefined) wire.chosen = encodeChosenMoves(value.chosen);
   return wire;
 }
 
@@ -904,6 +907,7 @@ export function decodeRebalance(wire: skep.v1.Rebalance.$Properties): Rebalance 
     moved: wire.moved ?? 0,
     message: wire.message ?? "",
   };
+  if (wire.chosen) value.chosen = decodeChosenMoves(wire.chosen);
   return value;
 }
 
@@ -1313,6 +1317,25 @@ export function decodeJobRun(wire: skep.v1.JobRun.$Properties): JobRun {
   return value;
 }
 
+/** The moves that a client asked for and that have not begun. */
+export interface ChosenMoves {
+  readonly moves: readonly ChosenMove[];
+}
+
+export function encodeChosenMoves(value: ChosenMoves): skep.v1.ChosenMoves.$Properties {
+  const wire: skep.v1.ChosenMoves.$Properties = {
+  };
+  if (value.moves.length > 0) wire.moves = value.moves.map(encodeChosenMove);
+  return wire;
+}
+
+export function decodeChosenMoves(wire: skep.v1.ChosenMoves.$Properties): ChosenMoves {
+  const value: Draft<ChosenMoves> = {
+    moves: decodeList(wire.moves, decodeChosenMove),
+  };
+  return value;
+}
+
 export interface ContainerStatus {
   readonly containerId: string;
   readonly pid: number;
@@ -1359,6 +1382,27 @@ export function decodeFoundVolume(wire: skep.v1.FoundVolume.$Properties): FoundV
     name: wire.name ?? "",
     identity: wire.identity ?? "",
     isNew: wire.isNew ?? false,
+  };
+  return value;
+}
+
+export interface ChosenMove {
+  readonly taskId: TaskId;
+  readonly nodeId: NodeId;
+}
+
+export function encodeChosenMove(value: ChosenMove): skep.v1.ChosenMove.$Properties {
+  const wire: skep.v1.ChosenMove.$Properties = {
+    taskId: value.taskId,
+    nodeId: value.nodeId,
+  };
+  return wire;
+}
+
+export function decodeChosenMove(wire: skep.v1.ChosenMove.$Properties): ChosenMove {
+  const value: Draft<ChosenMove> = {
+    taskId: (wire.taskId ?? "") as TaskId,
+    nodeId: (wire.nodeId ?? "") as NodeId,
   };
   return value;
 }
