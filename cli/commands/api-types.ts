@@ -1,5 +1,5 @@
 /** The API's fields that the commands read. */
-import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { NodeSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
 
 export interface ApiNode {
   readonly ID: string;
@@ -31,6 +31,7 @@ export interface ApiService {
   readonly ID: string;
   readonly Version: { readonly Index: number };
   readonly Spec: ServiceSpec;
+  readonly PreviousSpec?: ServiceSpec;
   readonly Endpoint?: { readonly Ports?: readonly ApiPort[] };
   readonly UpdateStatus?: { readonly State?: string; readonly Message?: string };
   readonly ServiceStatus?: {
@@ -46,12 +47,13 @@ export interface ApiTask {
   readonly ServiceID: string;
   readonly Slot?: number;
   readonly NodeID?: string;
-  readonly Spec?: { readonly ContainerSpec?: { readonly Image?: string } };
+  readonly Spec?: TaskSpec;
   readonly Status: {
     readonly Timestamp?: string;
     readonly State: string;
     readonly Message?: string;
     readonly Err?: string;
+    readonly ContainerStatus?: { readonly ContainerID?: string };
     readonly PortStatus?: { readonly Ports?: readonly ApiPort[] };
   };
   readonly DesiredState: string;

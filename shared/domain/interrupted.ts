@@ -8,7 +8,7 @@ export const KILLED = "killed";
 /** The message of a task that the managers rejected after its node had changed. */
 export const NO_LONGER_FITS = "assigned node no longer meets constraints";
 
-export function isOwnFailure({ state, message }: TaskStatus): boolean {
+export function isOwnFailure({ state, message }: Pick<TaskStatus, "state" | "message">): boolean {
   const isFailure = state === "failed" || state === "rejected";
   return isFailure && message !== INTERRUPTED && message !== KILLED && message !== NO_LONGER_FITS;
 }
