@@ -57,6 +57,7 @@ export type ServiceCheck = (
   tx: ReadTx,
   spec: ServiceSpec,
   stored: Service | undefined,
+  now: Instant,
 ) => readonly string[];
 
 export interface ServiceWrite {

@@ -1,5 +1,5 @@
 const PREFIXES = "bkmgtp";
-const SIZE = /^(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\s?(?:([kmgtp])i?|b)?b?$/i;
+const SIZE = /^(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?\s?(?:([kmgtp])i?|b)?b?$/i;
 
 /**
  * Parses Docker's `64m`, `512 MB` or `1.5GiB` into bytes. As in Docker, all units are powers of

@@ -2,8 +2,10 @@
  * Finds out which image a name means: asks the trusted nodes and the registry, and makes sure that
  * two managers have an image that was made in the cluster.
  */
+
 import type { Clock } from "../../shared/clock.ts";
 import { refuse } from "../../shared/document.ts";
+import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
 import type { Logger } from "../../shared/logger.ts";
@@ -43,8 +45,6 @@ interface Reports {
   readonly silent: readonly string[];
 }
 
-/** Images of workers count only if an operator trusts the node: its images run on all others. */
-const BUILDER_LABEL = "skep.builder";
 const MOST_UNTRUSTED = 100;
 const ASK_TIMEOUT_MS = 5_000;
 /** For a push or a copy of a large image. */

@@ -8,11 +8,11 @@ import {
   nearMissOf,
   unknownLabelWarning,
 } from "../../shared/domain/unknown-labels.ts";
+import { bareText } from "../../shared/typed-text.ts";
+import { cleanValue, fieldOf } from "./respell-labels.ts";
 
 /** A spec may have thousands of labels. */
 const MAX_WARNINGS = 10;
-
-const fieldOf = (label: string): string => `Labels[${show(label)}]`;
 
 /** Accepts what the stored spec has already, because an earlier release may have stored anything. */
 export function checkServiceLabels(
@@ -30,27 +30,68 @@ export function checkServiceLabels(
     const isOld = value === before && storedProblems.has(label);
     if (problem !== undefined && !isOld) refuse(fieldOf(label), problem);
   }
+  const before = stored.TaskTemplate?.ContainerSpec?.Labels;
+  const added = amongContainerLabels(spec, known).find(({ key, value }) => value !== before?.[key]);
+  if (added !== undefined) refuse(added.field, added.problem);
 }
 
-/** Names the unknown labels that the request sets, and the invalid ones that the service keeps. */
+interface MisplacedLabel {
+  readonly key: string;
+  readonly value: string;
+  readonly field: string;
+  readonly problem: string;
+}
+
+/** Finds the labels of services that the container has, unless the service has the same value. */
+function amongContainerLabels(
+  spec: ServiceSpec,
+  known: readonly Label[],
+): readonly MisplacedLabel[] {
+  return Object.entries(spec.TaskTemplate?.ContainerSpec?.Labels ?? {}).flatMap(([key, value]) => {
+    const name = nearMissOf(key, known, value) ?? key;
+    const label = known.find((one) => one.name === name);
+    if (label === undefined || spec.Labels?.[name] === cleanValue(label, value)) return [];
+    const problem =
+      `${show(value)}: expected ${name} among the service's labels, not the container's: ` +
+      "use --label, or deploy.labels in a stack file";
+    return [{ key, value, field: `TaskTemplate.ContainerSpec.${fieldOf(key)}`, problem }];
+  });
+}
+
+/** Names the unknown labels that the request sets, and the useless ones that the service keeps. */
 export function labelWarnings(
   spec: ServiceSpec,
   known: readonly Label[],
   stored: ServiceSpec = {},
 ): readonly string[] {
   const problems = labelProblems(spec, known);
-  const isNewUnknown = (label: string): boolean =>
-    isUnknownLabel(label, known) && spec.Labels?.[label] !== stored.Labels?.[label];
-  const labels = Object.keys(spec.Labels ?? {}).filter(
-    (label) => isNewUnknown(label) || problems.has(label),
-  );
-  const warnings = labels.slice(0, MAX_WARNINGS).map((label) => {
-    const problem = problems.get(label);
-    const words = problem && `${problem}. The service keeps the label, but Skep cannot use it`;
-    return `${fieldOf(label)}: ${words ?? unknownLabelWarning(label, known)}`;
-  });
-  const more = labels.length - warnings.length;
+  const isNamed = ([name, value]: readonly [string, string]): boolean =>
+    problems.has(name) ||
+    (isUnknownLabel(name, known) && value !== stored.Labels?.[name]) ||
+    nearMissOf(name, known, value) !== undefined;
+  const named = Object.entries(spec.Labels ?? {}).filter(isNamed);
+  const misplaced = amongContainerLabels(spec, known);
+  const warnings = [
+    ...named.slice(0, MAX_WARNINGS).map(([name, value]) => {
+      const problem = problems.get(name);
+      if (problem === undefined) return `${fieldOf(name)}: ${unknownLabelWarning(name, known)}`;
+      const kept = `${problem}. The service keeps the label, but Skep cannot use it`;
+      return `${fieldOf(name)}: ${kept}${hintFor(name, value, known)}`;
+    }),
+    ...misplaced.map(({ field, problem }) => `${field}: ${problem}`),
+  ].slice(0, MAX_WARNINGS);
+  const more = named.length + misplaced.length - warnings.length;
   return more === 0
     ? warnings
     : [...warnings, `Labels: Skep cannot use ${more} more skep.* labels`];
+}
+
+/** A stored `true` stays without effect, although a request that sets `true` gets `on`. */
+function hintFor(name: string, value: string, known: readonly Label[]): string {
+  const label = known.find((one) => one.name === name);
+  const clean = label && cleanValue(label, value);
+  const setsOthers = Object.keys(label?.implies?.(bareText(value)) ?? {}).length > 0;
+  return typeof clean === "string" && clean !== value && !setsOthers
+    ? `. Set it to ${show(clean)}`
+    : "";
 }

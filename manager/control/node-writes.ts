@@ -5,8 +5,10 @@ import { checkLabels, conform, refuse } from "../../shared/document.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
+import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { parseSwitch } from "../../shared/typed-text.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
@@ -47,7 +49,18 @@ export function updateNode(
   if (node.spec.Role !== "manager" && spec.Role === "manager") {
     checkMayManage(tx, `node ${hostnameOf(node)}`, node.description?.skepVersion);
   }
-  tx.update("node", { ...node, ...decidedOn(tx, node, versionIndex), spec });
+  tx.update("node", {
+    ...node,
+    ...decidedOn(tx, node, versionIndex),
+    spec: withCleanLabel(spec, node.spec),
+  });
+}
+
+/** Nodes trust a builder only for `on`. A stored `true` must not gain that trust unasked. */
+function withCleanLabel(spec: NodeSpec, stored: NodeSpec): NodeSpec {
+  const typed = spec.Labels?.[BUILDER_LABEL];
+  if (typed === undefined || typed === stored.Labels?.[BUILDER_LABEL]) return spec;
+  return parseSwitch(typed) ? { ...spec, Labels: { ...spec.Labels, [BUILDER_LABEL]: "on" } } : spec;
 }
 
 function checkDemotion(tx: ReadTx, node: Node, raft: RaftGroupView): void {

@@ -5,7 +5,15 @@
 import { refuse, show } from "../../shared/document.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { bareText } from "../../shared/typed-text.ts";
+import { bareLabelName } from "../../shared/domain/unknown-labels.ts";
+import { bareText, type Unclear } from "../../shared/typed-text.ts";
+
+type Labels = Readonly<Record<string, string>>;
+
+/** Nobody types a longer value, and the limit bounds the leader's work. */
+const MAX_CHARACTERS = 10_000;
+
+export const fieldOf = (label: string): string => `Labels[${show(label)}]`;
 
 export function respellLabels(
   spec: ServiceSpec,
@@ -13,23 +21,57 @@ export function respellLabels(
   stored: ServiceSpec = {},
 ): ServiceSpec {
   if (spec.Labels === undefined) return spec;
-  const labels = { ...spec.Labels };
-  for (const label of known) {
-    const typed = labels[label.name];
-    if (typed === undefined || typed === stored.Labels?.[label.name]) continue;
-    labels[label.name] = respell(label, typed);
+  const before = stored.Labels ?? {};
+  const typed = withCleanNames(spec.Labels, known, before);
+  const labels = { ...typed };
+  const changed = known.filter(({ name }) => name in typed && typed[name] !== before[name]);
+  for (const label of changed) labels[label.name] = respell(label, typed[label.name] ?? "");
+  for (const { name, implies } of changed) {
+    for (const [other, text] of Object.entries(implies?.(bareText(typed[name] ?? "")) ?? {})) {
+      const label = known.find((one) => one.name === other);
+      const value = label === undefined ? text : respell(label, text);
+      labels[other] ??= value;
+      if (labels[other].toLowerCase() === value.toLowerCase()) continue;
+      const problem = `it sets ${other} to ${show(value)}, but that label is ${show(labels[other])}`;
+      refuse(fieldOf(name), `${show(typed[name])}: ${problem}: expected only one of them`);
+    }
   }
   return { ...spec, Labels: labels };
 }
 
+/** Renames `Skep.cron` and the like. Such a name stays, without effect, if it is stored already. */
+function withCleanNames(given: Labels, known: readonly Label[], before: Labels): Labels {
+  const labels = { ...given };
+  const setBy = new Map<string, string>();
+  for (const [key, value] of Object.entries(given)) {
+    const name = bareLabelName(key);
+    if (value === before[key] || !known.some((label) => label.name === name)) continue;
+    const rival = setBy.get(name);
+    if (rival !== undefined && given[rival] !== value) {
+      refuse(fieldOf(key), `${show(rival)} is the same label: expected only one of them`);
+    }
+    setBy.set(name, key);
+    if (key === name) continue;
+    delete labels[key];
+    // Quotes around the whole of `NAME=VALUE` leave one half on each side.
+    const pair = bareText(`${key}=${value}`);
+    labels[name] = /^\s*[^\w\s]/.test(key) ? pair.slice(pair.indexOf("=") + 1) : value;
+  }
+  return labels;
+}
+
 /** Returns an invalid value as it was typed, so that its refusal quotes the user's own text. */
-function respell(label: Label, typed: string): string {
+export function cleanValue(label: Label, typed: string): string | Unclear {
+  if (typed.length > MAX_CHARACTERS) return typed;
   const bare = bareText(typed);
   const clean = label.respell?.(bare) ?? bare;
-  if (typeof clean !== "string") {
-    const problem = `${show(typed)}: expected ${label.expected}; ${clean.problem}`;
-    refuse(`Labels[${show(label.name)}]`, problem);
-  }
+  if (typeof clean !== "string") return clean;
   const isReadAsTyped = clean === typed.trim() && label.parse(typed) !== undefined;
   return isReadAsTyped || label.parse(clean) === undefined ? typed : clean;
+}
+
+function respell(label: Label, typed: string): string {
+  const clean = cleanValue(label, typed);
+  if (typeof clean === "string") return clean;
+  refuse(fieldOf(label.name), `${show(typed)}: expected ${label.expected}; ${clean.problem}`);
 }

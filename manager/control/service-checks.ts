@@ -1,4 +1,5 @@
 /** The checks of a service against the cluster's state, for every request that gives it a spec. */
+import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { labelsOf, type ManagerFeature } from "../feature.ts";
@@ -15,9 +16,10 @@ export function checkService(
   spec: ServiceSpec,
   stored: Service | undefined,
   features: readonly ManagerFeature[],
+  now: Instant,
 ): readonly string[] {
   checkReferences(tx, spec);
-  const ofFeatures = features.flatMap(({ check }) => check?.(tx, spec, stored) ?? []);
+  const ofFeatures = features.flatMap(({ check }) => check?.(tx, spec, stored, now) ?? []);
   checkPorts(tx, spec, stored?.id);
   return [
     ...labelWarnings(spec, labelsOf(features), stored?.spec),

@@ -178,8 +178,8 @@ const REFUSED: readonly (readonly [name: string, document: unknown, refusal: Reg
   ["cron", withCron({ "skep.cron": "3 o'clock" }), /cron"\]: "3 o'clock": expected a cron expr/],
   [
     "timezone",
-    withCron({ "skep.cron": "@daily", "skep.cron.timezone": "Berlin" }),
-    /timezone"\]: "Berlin": expected a name like Europe\/Berlin/,
+    withCron({ "skep.cron": "@daily", "skep.cron.timezone": "Mars" }),
+    /timezone"\]: "Mars": expected a name like Europe\/Berlin/,
   ],
   ["window", withCron({ "skep.cron": "@daily", "skep.cron.window": "0s" }), /at least 1s/],
   [

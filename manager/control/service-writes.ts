@@ -40,7 +40,7 @@ export function createService(
 ): readonly string[] {
   checkNameIsFree(tx, given.Name ?? "");
   const spec = resolveNetworks(tx, completeSpec(features, given, undefined));
-  const warnings = checkService(tx, spec, undefined, features);
+  const warnings = checkService(tx, spec, undefined, features, now);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
   const asked = { service: write.service, stored: undefined, isRollback: false };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
@@ -75,7 +75,7 @@ export function updateService(
     refuse("", "service mode change is not allowed", "UNIMPLEMENTED");
   }
   const wanted = resolveNetworks(tx, asked);
-  const warnings = checkService(tx, wanted, service, features);
+  const warnings = checkService(tx, wanted, service, features, now);
   const write = rollback
     ? rolledBackService(service, auth, now)
     : changedService(service, wanted, auth, now);

@@ -58,7 +58,7 @@ export function abortUpdate(tx: WriteTx, service: Service, context: ActionContex
     returnToVersion(tx, service, context, { To: before });
     return;
   }
-  checkService(tx, service.previousSpec, service, features);
+  checkService(tx, service.previousSpec, service, features, now);
   writeSpec(tx, rolledBackService(service, service.previousRegistryAuth, now), client);
 }
 
@@ -80,7 +80,7 @@ export function returnToVersion(
     refuse("To", `${version ?? "nothing"}: ${expected}`);
   }
   const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
-  checkService(tx, spec, service, features);
+  checkService(tx, spec, service, features, now);
   const message = `manually requested rollback to version ${version}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);

@@ -8,9 +8,11 @@ import { CRON_LABEL, OVERLAP_LABEL, TIMEZONE_LABEL, WINDOW_LABEL } from "./label
 import { ScheduleMetrics } from "./metrics.ts";
 import { SCHEDULE_ROUTES } from "./routes.ts";
 import { changedRuns, hasSameTimes } from "./schedule.ts";
+import { scheduleWarnings } from "./schedule-warnings.ts";
 
 export const CRON: ManagerFeature = {
   labels: [CRON_LABEL, TIMEZONE_LABEL, OVERLAP_LABEL, WINDOW_LABEL],
+  check: (_tx, spec, stored, now) => scheduleWarnings(spec, stored, now),
   admit: (_tx, write) => requireNextRun(write),
   routes: SCHEDULE_ROUTES,
   serviceActions: SCHEDULE_ACTIONS,

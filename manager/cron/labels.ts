@@ -1,8 +1,16 @@
 /** The labels that give a job a schedule. */
 import { labelOf } from "../../shared/domain/label-values.ts";
-import { DURATION, type Label, lacks, oneOf } from "../../shared/domain/service-labels.ts";
+import {
+  DURATION,
+  type Label,
+  lacks,
+  oneOf,
+  withSynonyms,
+} from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTimezone, parseCron } from "./cron-times.ts";
+import { respellCron, zoneIn } from "./respell-cron.ts";
+import { respellZone } from "./time-zones.ts";
 
 /** What happens to a tick while the run before still goes on. */
 export type Overlap = "skip" | "queue" | "replace";
@@ -21,6 +29,11 @@ export const CRON_LABEL: Label<string> = {
   expected: "a cron expression, like 0 3 * * *",
   examples: ["0 3 * * *", "@daily"],
   parse: (text) => (parseCron(text) === undefined ? undefined : text),
+  respell: respellCron,
+  implies: (text) => {
+    const zone = zoneIn(text);
+    return zone === undefined ? {} : { [TIMEZONE_LABEL.name]: zone };
+  },
   misplaced: needsScheduledJob,
   about: "The job runs [at these times](../jobs.md).",
 };
@@ -31,13 +44,17 @@ export const TIMEZONE_LABEL: Label<string> = {
   expected: "a name like Europe/Berlin",
   examples: ["Europe/Berlin"],
   parse: (text) => (isTimezone(text) ? text : undefined),
+  respell: respellZone,
   misplaced: needsScheduledJob,
   about: "The schedule's times are in this time zone. The default is UTC.",
 };
 
 export const OVERLAP_LABEL: Label<Overlap> = {
   name: "skep.cron.overlap",
-  ...oneOf("skip", "queue", "replace"),
+  ...withSynonyms(oneOf("skip", "queue", "replace"), {
+    forbid: "skip",
+    allow: { problem: "two runs of a job never overlap: with queue, the second one waits" },
+  }),
   misplaced: needsScheduledJob,
   about: "This happens when a run is due while the previous one is active. The default is `skip`.",
 };

@@ -2,6 +2,8 @@
 import { DURATION, type Label, lacks } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
+import { respellDuration } from "../../shared/typed-duration.ts";
+import type { Unclear } from "../../shared/typed-text.ts";
 
 export type CanarySize = { readonly tasks: number } | { readonly percent: number };
 
@@ -15,11 +17,26 @@ function parseCanarySize(text: string): CanarySize | undefined {
   return /^([1-9]\d?|100)%$/.test(text) ? { percent: Number.parseInt(text, 10) } : undefined;
 }
 
+function respellCanarySize(text: string): string | Unclear {
+  const [, digits, percent] = /^(\d*[.,]?\d+)\s*(%|percent)?$/i.exec(text) ?? [];
+  if (digits === undefined) return text;
+  const count = Number(digits.replace(",", "."));
+  if (count === 0) return { problem: "remove the label for updates without a canary" };
+  if (percent !== undefined) {
+    if (Number.isInteger(count)) return `${count}%`;
+    return { problem: `a part is a whole percentage, like ${Math.ceil(count)}%` };
+  }
+  if (/^\d+$/.test(digits)) return String(count);
+  const part = count > 1 ? Math.ceil(count) : Math.ceil(Number((count * 100).toFixed(6)));
+  return { problem: `write ${Math.ceil(count)} for tasks, or ${part}% for a part` };
+}
+
 export const CANARY_LABEL: Label<CanarySize> = {
   name: "skep.update.canary",
   expected: "a number of tasks from 1, or a part from 1% to 100%",
   examples: ["1", "10%"],
   parse: parseCanarySize,
+  respell: respellCanarySize,
   misplaced: needsUpdates,
   about: "An update replaces [so many tasks first](../updates.md), and waits.",
 };
@@ -44,6 +61,7 @@ export const FAILOVER_LABEL: Label<number | "never"> = {
   expected: `never, or ${DURATION.expected}`,
   examples: ["3s", "5m", "never"],
   parse: (text) => (text === "never" ? text : DURATION.parse(text)),
+  respell: (text) => (/^(?:never|off|false|no)$/i.test(text) ? "never" : respellDuration(text)),
   about: "The tasks [wait for a lost node](../failover.md#choosing-the-wait) for that long.",
 };
 

@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
+import { API_LABEL } from "../../shared/domain/api-access.ts";
 import type { ContainerSpec, Labels, ServiceSpec } from "../../shared/domain/spec.ts";
+import { checkServiceLabels } from "../control/label-rules.ts";
 import { checkApiAccess } from "./service-check.ts";
+
+function check(spec: ServiceSpec, stored?: ServiceSpec): void {
+  checkServiceLabels(spec, [API_LABEL], stored);
+  checkApiAccess(spec, stored);
+}
 
 const READ = { "skep.api": "read" };
 const specOf = (Labels: Labels, ContainerSpec: ContainerSpec): ServiceSpec => ({
@@ -17,13 +24,13 @@ test.each<[ServiceSpec, string]>([
   [specOf(READ, mounting("/var/run/")), "would show /var/run/docker.sock"],
   [specOf(READ, mounting("/run/skep")), "would show /run/skep/skep.sock"],
 ])("%j is refused, unless it is stored already", (spec, message) => {
-  expect(() => checkApiAccess(spec)).toThrow(message);
-  expect(() => checkApiAccess(spec, spec)).not.toThrow();
+  expect(() => check(spec)).toThrow(message);
+  expect(() => check(spec, spec)).not.toThrow();
 });
 
 test("the label is refused for a running service that mounts the socket's folder", () => {
   const run = mounting("/run");
-  expect(() => checkApiAccess(specOf(READ, run), specOf({}, run))).toThrow("would show");
+  expect(() => check(specOf(READ, run), specOf({}, run))).toThrow("would show");
 });
 
 test.each([
@@ -33,5 +40,5 @@ test.each([
   specOf(READ, mounting("/run/user")),
   specOf({}, mounting("/")),
 ])("%j is accepted", (spec) => {
-  expect(() => checkApiAccess(spec)).not.toThrow();
+  expect(() => check(spec)).not.toThrow();
 });

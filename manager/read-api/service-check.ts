@@ -1,7 +1,6 @@
 /** Refuses a service whose label `skep.api` would not protect what it seems to protect. */
-import { refuse, show } from "../../shared/document.ts";
+import { refuse } from "../../shared/document.ts";
 import {
-  API_LABEL,
   apiAccessOf,
   exposesSocket,
   hostPathOf,
@@ -9,22 +8,11 @@ import {
   USUAL_SOCKETS,
 } from "../../shared/domain/api-access.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { nearMissOf } from "../../shared/domain/unknown-labels.ts";
 
 const CONTAINER = "TaskTemplate.ContainerSpec";
 
 /** The check accepts what the stored spec has already. */
 export function checkApiAccess(spec: ServiceSpec, stored: ServiceSpec = {}): void {
-  const storedLabels = stored.TaskTemplate?.ContainerSpec?.Labels;
-  for (const [label, value] of Object.entries(spec.TaskTemplate?.ContainerSpec?.Labels ?? {})) {
-    if (label !== API_LABEL.name && nearMissOf(label, [API_LABEL], value) === undefined) continue;
-    if (value === storedLabels?.[label] || value === spec.Labels?.[API_LABEL.name]) continue;
-    refuse(
-      `${CONTAINER}.Labels[${show(label)}]`,
-      `${show(value)}: expected ${API_LABEL.name} among the service's labels, not the container's: ` +
-        "use --label, or deploy.labels in a stack file",
-    );
-  }
   const known = new Set(exposures(stored).map(({ path }) => path));
   const added = exposures(spec).find(({ path }) => !known.has(path));
   if (added === undefined) return;

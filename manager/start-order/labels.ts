@@ -1,6 +1,11 @@
 /** The labels that make a service's first start, and its updates, wait for other services. */
 import { type Label, oneOf } from "../../shared/domain/service-labels.ts";
-import { CONDITIONS, type Dependency, parseAfter } from "../../shared/domain/start-condition.ts";
+import {
+  CONDITIONS,
+  type Dependency,
+  parseAfter,
+  respellAfter,
+} from "../../shared/domain/start-condition.ts";
 
 export const AFTER_LABEL: Label<readonly Dependency[]> = {
   name: "skep.after",
@@ -8,6 +13,7 @@ export const AFTER_LABEL: Label<readonly Dependency[]> = {
   expected: `SERVICE:CONDITION,… with the conditions ${CONDITIONS.join(", ")}`,
   examples: ["db:healthy", "db:started,migrate:completed"],
   parse: parseAfter,
+  respell: respellAfter,
   about: "The service starts only after [these services](../order-and-balance.md#start-in-order).",
 };
 

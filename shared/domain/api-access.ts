@@ -1,7 +1,7 @@
 /** Reads which Docker API a service's tasks get, and recognizes the usual paths of its sockets. */
 import { ClusterError } from "../errors.ts";
 import { labelOf } from "./label-values.ts";
-import { type Label, oneOf } from "./service-labels.ts";
+import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";
 
 /** "full" is skepd's own API, which a service without the label gets. */
@@ -10,7 +10,7 @@ export type ApiAccess = "full" | "engine" | "read";
 export const API_LABEL: Label<"read" | "engine"> = {
   name: "skep.api",
   level: 3,
-  ...oneOf("read", "engine"),
+  ...withSynonyms(oneOf("read", "engine"), { readonly: "read", ro: "read" }),
   about: "The tasks get this API at [`/var/run/docker.sock`](../docker-socket.md).",
 };
 

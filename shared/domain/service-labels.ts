@@ -4,6 +4,7 @@
  */
 import { parseDuration } from "../duration.ts";
 import { parseSize } from "../size.ts";
+import { lettersOf } from "../spelling.ts";
 import { respellDuration } from "../typed-duration.ts";
 import { parseSwitch, type Unclear } from "../typed-text.ts";
 import type { ServiceSpec } from "./spec.ts";
@@ -12,6 +13,9 @@ export const LABEL_PREFIX = "skep.";
 
 /** `docker stack deploy` sets it on all that it creates, and puts its value before their names. */
 export const STACK_LABEL = "com.docker.stack.namespace";
+
+/** A label of nodes. A worker's images count only with `on`, because they run on all others. */
+export const BUILDER_LABEL = "skep.builder";
 
 /** The values that a label takes. */
 export interface LabelValues<Value> {
@@ -40,8 +44,22 @@ export interface Label<Value = unknown> extends LabelValues<Value> {
   readonly level?: number;
   /** Says why this service can't have the label, such as its mode. Returns undefined if it can. */
   readonly misplaced?: (spec: ServiceSpec) => string | undefined;
+  /** Returns the other labels that a typed value sets, as `CRON_TZ=` sets the time zone. */
+  readonly implies?: (text: string) => Readonly<Record<string, string>>;
   /** What people type after `skep.` when they don't remember the name, in letters only. */
   readonly otherWords?: readonly string[];
+}
+
+/** Also accepts other words for the values, such as Kubernetes' `Forbid` for `skip`. */
+export function withSynonyms<Value>(
+  values: LabelValues<Value>,
+  synonyms: Readonly<Record<string, string | Unclear>>,
+): LabelValues<Value> {
+  const meanings = new Map(Object.entries(synonyms));
+  return {
+    ...values,
+    respell: (text) => meanings.get(lettersOf(text)) ?? values.respell?.(text) ?? text,
+  };
 }
 
 export function oneOf<const Word extends string>(...words: readonly Word[]): LabelValues<Word> {

@@ -1,4 +1,6 @@
 /** Parses the label `skep.after`: `db:healthy,migrate:completed`. */
+import { bareText, type Unclear } from "../typed-text.ts";
+
 export const CONDITIONS = ["started", "healthy", "completed"] as const;
 export type StartCondition = (typeof CONDITIONS)[number];
 
@@ -16,4 +18,37 @@ export function parseAfter(text: string): readonly Dependency[] | undefined {
     return isValid ? [{ service, condition }] : [];
   });
   return dependencies.length === text.split(",").length ? dependencies : undefined;
+}
+
+/** Rewrites `db: Healthy; migrate:service_completed_successfully` and the like. */
+export function respellAfter(text: string): string | Unclear {
+  const items = text
+    .replace(/^\[(.*)\]$/s, "$1")
+    .replace(/\s+/g, " ")
+    .replace(/ ?[:=] ?/g, ":")
+    .split(/[,; ]/)
+    .filter((item) => item !== "")
+    .map((item) => bareText(item).split(":").map(bareText));
+  const [alone] = items.find((parts) => parts.length === 1) ?? [];
+  if (alone !== undefined && /^[\w.-]{1,100}$/.test(alone)) {
+    return { problem: `${alone} has no condition: write ${alone}:started or ${alone}:healthy` };
+  }
+  const clean = items
+    .map(([service, ...words]) => [service, ...words.map(conditionOf)].join(":"))
+    .join(",");
+  // `parseAfter` would keep a space or a quote as a part of the service's name.
+  if (!/^[\w.,:-]+$/.test(clean)) return { problem: "this is no list of services" };
+  return clean ===
+    text
+      .split(",")
+      .map((item) => item.trim())
+      .join(",")
+    ? text
+    : clean;
+}
+
+/** Compose's `depends_on` has longer names for the conditions. */
+function conditionOf(word: string): string {
+  const short = word.toLowerCase().replace(/^service[_-]|[_-]successfully$/g, "");
+  return short === "complete" ? "completed" : short;
 }

@@ -12,6 +12,11 @@ const PREFIX = /^(?:skep|ksep|sekp|skpe)/;
 
 const nameOf = (label: string): string => lettersOf(label).replace(PREFIX, "");
 
+/** Returns a label's name in lower case, and without spaces, quotes and invisible characters. */
+export function bareLabelName(label: string): string {
+  return label.replace(/[\s\p{Cf}\p{Pi}\p{Pf}"'`„‚]/gu, "").toLowerCase();
+}
+
 function isKnown(label: string, known: readonly KnownLabel[]): boolean {
   return known.some(({ name }) => name === label);
 }

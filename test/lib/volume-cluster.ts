@@ -149,7 +149,7 @@ export class VolumeCluster {
     const spec = { ...given, Name };
     const write = newService(newId<ServiceId>(this.#rng), spec, undefined, this.clock.now());
     return this.store.update((tx) => {
-      const warnings = checkService(tx, spec, undefined, FEATURES);
+      const warnings = checkService(tx, spec, undefined, FEATURES, this.clock.now());
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
       return warnings;
@@ -166,7 +166,7 @@ export class VolumeCluster {
       const write = changedService(service, spec, undefined, this.clock.now());
       tx.update("service", write.service);
       tx.create("specRevision", write.revision);
-      return checkService(tx, spec, service, FEATURES);
+      return checkService(tx, spec, service, FEATURES, this.clock.now());
     });
   }
 
