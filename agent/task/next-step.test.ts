@@ -34,6 +34,7 @@ function view(more: Partial<TaskView>): TaskView {
     desired: "running",
     observed: undefined,
     unhealthy: false,
+    mayBeSlow: false,
     gone: false,
     networking: "unmanaged",
     withdrawn: false,

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
 import type { Secret, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
+import { NOT_HEALTHY_YET } from "../../shared/domain/start-timeout.ts";
 import { compareTaskStates, type DesiredState } from "../../shared/domain/task-state.ts";
 import type { NodeId, SecretId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
@@ -130,7 +131,9 @@ function bench(): Bench {
     });
     worker.onStatus((id, status) => {
       const earlier = before.get(id);
-      if (earlier) expect(compareTaskStates(status.state, earlier.state)).toBeGreaterThan(0);
+      const isRemark = status.err === NOT_HEALTHY_YET;
+      if (earlier && !isRemark)
+        expect(compareTaskStates(status.state, earlier.state)).toBeGreaterThan(0);
       before.set(id, status);
       last.set(id, status);
       log.push(`${id} ${status.state}`);
@@ -342,5 +345,53 @@ describe("after a restart", () => {
     expect(text).toContain('"state":"running"');
     expect(text).not.toContain(JSON.stringify([...secret.data]).slice(1, 12));
     expect(text).not.toContain("registryAuth");
+  });
+});
+
+describe("a task with skep.start.timeout", () => {
+  const id = "t1" as TaskId;
+
+  /** The task's check has been failing for most of 30 s. */
+  async function slow(Labels: Record<string, string> = { "skep.start.timeout": "1m" }) {
+    const b = bench();
+    const dir = await newDir();
+    const { worker, kill } = await b.worker(dir);
+    const Healthcheck = { Test: ["CMD", "x"], Interval: 3_600e9 };
+    const { id: revision, spec } = specOf({ Healthcheck });
+    const specs = [{ id: revision, spec: { ...spec, Labels } }];
+    worker.apply(change([task(id)], { complete: true, specs }));
+    await b.clock.advance(5_000);
+    b.runtime.setHealth(id, "unhealthy");
+    await b.clock.advance(25_000);
+    return { ...b, dir, kill };
+  }
+
+  test("keeps starting while its check fails, and ends for a failure after its first success", async () => {
+    const { clock, runtime, last } = await slow();
+    expect(last.get(id)).toMatchObject({ state: "starting", err: NOT_HEALTHY_YET });
+    runtime.setHealth(id, "healthy");
+    await clock.advance(1_000);
+    expect(last.get(id)?.state).toBe("running");
+    expect(last.get(id)?.err).toBeUndefined();
+    runtime.setHealth(id, "unhealthy");
+    await clock.advance(15_000);
+    expect(last.get(id)?.state).toBe("failed");
+  });
+
+  test("ends when the time since its start has passed, also with a new agent", async () => {
+    const { clock, last, dir, kill, worker: start } = await slow();
+    await kill();
+    await start(dir);
+    await clock.advance(25_000);
+    expect(last.get(id)?.state).toBe("starting");
+    await clock.advance(25_000);
+    expect(last.get(id)).toMatchObject({
+      state: "failed",
+      err: expect.stringContaining("unhealthy container"),
+    });
+  });
+
+  test("ends at once without the label", async () => {
+    expect((await slow({})).last.get(id)?.state).toBe("failed");
   });
 });

@@ -1,6 +1,5 @@
 /** Orphans the tasks of removed nodes, because no agent will report on them. */
 import type { Instant } from "../../shared/clock.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
@@ -9,11 +8,14 @@ import type { WriteTx } from "../store/types.ts";
 /** More than a machine runs, so that a removal is usually one write. */
 const TASKS_A_WRITE = 2_000;
 
-/** Returns false if the node has tasks left for another write. */
+/**
+ * Returns false if the node has tasks left for another write. A completed task keeps its state,
+ * because an orphaned one would run again.
+ */
 export function orphanSomeTasks(tx: WriteTx, nodeId: NodeId, now: Instant): boolean {
   const tasks = tx
     .by("task", "node", nodeId)
-    .filter(({ status }) => compareTaskStates(status.state, "orphaned") < 0);
+    .filter(({ status }) => status.state !== "orphaned" && status.state !== "complete");
   const message = "Task belonged to a node that has been deleted";
   for (const task of tasks.slice(0, TASKS_A_WRITE)) {
     const status = { ...task.status, state: "orphaned", timestampMs: now, message } as const;

@@ -1,46 +1,59 @@
 /**
  * Decides whether a changed spec needs new tasks; scaling does not. If only the placement changed,
- * the task's node decides.
+ * the task's node decides. In a stack, tasks take a new restart policy as they run.
  */
 import { cached } from "../../shared/cached.ts";
 import { apiAccessOf } from "../../shared/domain/api-access.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { isInStack } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 
-export type SpecChange = "none" | "placement" | "task";
+export type SpecChange = "none" | "restart" | "placement" | "task";
 
 export function compareSpecs(task: ServiceSpec, current: ServiceSpec): SpecChange {
   if (!deepEqual(task.EndpointSpec ?? {}, current.EndpointSpec ?? {})) return "task";
   // A container keeps the socket that it was created with.
   if (apiAccessOf(task) !== apiAccessOf(current)) return "task";
-  const { Placement: was, ...old } = task.TaskTemplate ?? {};
-  const { Placement: is, ...wanted } = current.TaskTemplate ?? {};
+  const { Placement: was, RestartPolicy: oldRestart, ...old } = task.TaskTemplate ?? {};
+  const { Placement: is, RestartPolicy: restart, ...wanted } = current.TaskTemplate ?? {};
   // A template without networks uses the service's.
   const oldNetworks = old.Networks ?? task.Networks ?? [];
   const wantedNetworks = wanted.Networks ?? current.Networks ?? [];
   if (!deepEqual(oldNetworks, wantedNetworks)) return "task";
   if (!deepEqual({ ...old, Networks: [] }, { ...wanted, Networks: [] })) return "task";
-  return deepEqual(was ?? {}, is ?? {}) ? "none" : "placement";
+  const isSameRestart = deepEqual(oldRestart, restart);
+  if (!isSameRestart && !isInStack(current)) return "task";
+  if (!deepEqual(was ?? {}, is ?? {})) return "placement";
+  return isSameRestart ? "none" : "restart";
 }
 
 /** By service, then by the task's spec version, because many tasks share it. */
 const compared: WeakMap<Service, Map<number, SpecChange>> = new WeakMap();
 
-/** @param specOf the service's spec of an earlier version; undefined if it is gone */
-export function isDirty(
-  service: Service,
-  { specVersion }: Task,
-  specOf: (specVersion: number) => ServiceSpec | undefined,
-  node: Node | undefined,
-): boolean {
-  if (specVersion === service.specVersion) return false;
+/** Returns the service's spec of an earlier version, or undefined if it is gone. */
+type SpecOf = (specVersion: number) => ServiceSpec | undefined;
+
+/** Says how the service's spec has changed since the task was made. */
+export function changeSince(service: Service, { specVersion }: Task, specOf: SpecOf): SpecChange {
+  if (specVersion === service.specVersion) return "none";
   const changes = cached(compared, service, () => new Map<number, SpecChange>());
-  const change = cached(changes, specVersion, (): SpecChange => {
+  return cached(changes, specVersion, (): SpecChange => {
     const spec = specOf(specVersion);
     return spec === undefined ? "task" : compareSpecs(spec, service.spec);
   });
-  if (change !== "placement" || node === undefined) return change !== "none";
+}
+
+export function isDirty(
+  service: Service,
+  task: Task,
+  specOf: SpecOf,
+  node: Node | undefined,
+): boolean {
+  const change = changeSince(service, task, specOf);
+  if (change !== "placement") return change === "task";
+  // The removal of its node is no reason to run a completed task again.
+  if (node === undefined) return task.status.state !== "complete";
   return !nodeMeets(service.spec.TaskTemplate?.Placement?.Constraints, node);
 }
 

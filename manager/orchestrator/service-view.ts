@@ -9,8 +9,15 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { tally } from "../../shared/tally.ts";
-import { isDirty } from "./dirty.ts";
-import { isPerNode, type Mode, modeOf, restartRulesOf, shouldRestart } from "./policy.ts";
+import { changeSince, isDirty } from "./dirty.ts";
+import {
+  isPerNode,
+  type Mode,
+  modeOf,
+  type RestartRules,
+  restartRulesOf,
+  shouldRestart,
+} from "./policy.ts";
 import type { UpdateRun } from "./update-run.ts";
 
 type Nodes = ReadonlyMap<string, Node>;
@@ -127,16 +134,23 @@ export class ServiceView {
     const tasks = slot.tasks.filter((task) => task.jobIteration === service?.jobIteration);
     const wanted = tasks.filter(isWanted);
     if (wanted.length > 0 || service === undefined) return wanted;
-    // A rollback must also replace ended tasks.
-    if (service.updateStatus?.state === "rollback_started") return [];
     const ended = tasks.filter((task) => task.desiredState !== "remove");
     const newest = ended.at(-1);
     if (newest === undefined) return [];
+    // A rollback must also replace ended tasks, but for one that has completed the very same work.
+    const isDone =
+      newest.status.state === "complete" && changeSince(service, newest, this.specOf) !== "task";
+    if (service.updateStatus?.state === "rollback_started" && !isDone) return [];
     // A scheduled run must not start twice. Only a global one goes on after a drain.
     const isLost = this.mode === "replicated-job" || newest.status.message === INTERRUPTED;
     if (service.schedule !== undefined && isLost) return [newest];
-    const spec = this.specOf(newest.specVersion) ?? service.spec;
-    return shouldRestart(newest, ended, restartRulesOf(spec)) ? [] : [newest];
+    return shouldRestart(newest, ended, this.restartRules(service, newest)) ? [] : [newest];
+  }
+
+  /** A task follows the service's present policy, unless an update has yet to replace it. */
+  restartRules(service: Service, task: Task): RestartRules {
+    const isOutdated = changeSince(service, task, this.specOf) === "task";
+    return restartRulesOf((isOutdated ? this.specOf(task.specVersion) : undefined) ?? service.spec);
   }
 
   isDirty(task: Task, nodes: Nodes): boolean {

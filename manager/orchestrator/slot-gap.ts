@@ -8,7 +8,7 @@ import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { failsOverAt, keptUntil } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
-import { endedByItself, isPerNode, restartRulesOf, shouldRestart } from "./policy.ts";
+import { endedByItself, isPerNode, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 
 export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
@@ -40,7 +40,7 @@ export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, go
 
 /** Replacements that fail use up the restart policy's attempts. */
 function mayReplace({ view, context }: Plan, service: Service, slot: Slot, task: Task): boolean {
-  const rules = restartRulesOf(view.specOf(task.specVersion) ?? service.spec);
+  const rules = view.restartRules(service, task);
   const downSince = context.nodes.get(task.nodeId)?.downSinceMs ?? 0;
   const newest = slot.tasks.at(-1) ?? task;
   const hasFailed = endedByItself(newest) && newest.meta.createdMs >= downSince;

@@ -7,7 +7,7 @@ import { slotName } from "../../shared/domain/task-name.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
 import { desire } from "./orchestrator-actions.ts";
-import { isLost, restartRulesOf, shouldRestart } from "./policy.ts";
+import { isLost, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";
 import { takesPlaceOf } from "./slot-in-place.ts";
@@ -47,7 +47,7 @@ export function planMove(plan: Plan, service: Service, slot: Slot): boolean {
       !plan.isOutOfTouch(old) &&
       !runsUntilReplaced(plan, service, old))
   ) {
-    const rules = restartRulesOf(plan.view.specOf(old.specVersion) ?? service.spec);
+    const rules = plan.view.restartRules(service, old);
     const isNeeded = shouldRestart(old, slot.tasks, rules);
     plan.act(desire(old, "shutdown"), ...(isNeeded ? [] : [desire(next, "remove")]));
   } else plan.wake(endsAt, slot.key);

@@ -24,10 +24,10 @@ import {
   isLost,
   isPerNode,
   type RestartRules,
-  restartRulesOf,
   shouldRestart,
 } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { endStandIns, hasDoneTheWork } from "./slot-done.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";
 import { holderFor, planInPlace, takesPlaceOf } from "./slot-in-place.ts";
@@ -80,7 +80,11 @@ function planRestart(
     return;
   }
   const stop = desire(task, "shutdown");
-  const rules = restartRulesOf(plan.view.specOf(task.specVersion) ?? service.spec);
+  const rules = plan.view.restartRules(service, task);
+  if (hasDoneTheWork(task, rules)) {
+    plan.act(stop, ...endStandIns(plan, slot, task));
+    return;
+  }
   // A global job's replacement would have the same node, and so be replaced at once, for ever.
   const mustWaitForNode = isStranded && isPerNode(plan.view.mode);
   const isReplaced = mustWaitForNode || hasSuccessor(plan, service, slot, task);
@@ -141,7 +145,7 @@ export function planReaping(plan: Plan, slot: Slot): void {
   const unwanted = slot.tasks.filter((task) => isReapable(task, service));
   for (const task of unwanted) remove(task);
   if (service === undefined || (isJob(mode) && service.schedule === undefined)) return;
-  const kept = slot.tasks.filter((task) => !unwanted.includes(task));
+  const kept = slot.tasks.filter((task) => task.desiredState !== "remove");
   const isPast = (task: Task): boolean =>
     task.desiredState === "shutdown" || task.jobIteration !== service.jobIteration;
   // The last one tells that it must not be restarted.

@@ -18,6 +18,8 @@ export interface UpdateRun {
   readonly resting: Map<string, Instant>;
   /** When each new task was first seen running. */
   readonly made: Map<TaskId, Instant | null>;
+  /** The new tasks that replace a running one. */
+  readonly relieving: Set<TaskId>;
   readonly failed: Set<TaskId>;
   idleSince: Instant | null;
   /** When a new task last began to run. */
@@ -37,6 +39,7 @@ export function newUpdateRun(
     inFlight: new Map(starting),
     resting: new Map(),
     made: new Map([...starting.values()].map((id) => [id, null])),
+    relieving: new Set(),
     failed: new Set(),
     idleSince: null,
     progressMs: 0,

@@ -2,6 +2,7 @@
 
 import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
+import { isInStack } from "../../shared/domain/service-labels.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Change } from "../store/types.ts";
@@ -12,7 +13,13 @@ import { failsOverAt } from "./failover.ts";
 import { isFinished } from "./history.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
-import { endedByItself, furthest, type UpdateRules, updateRulesOf } from "./policy.ts";
+import {
+  endedByItself,
+  furthest,
+  restartRulesOf,
+  type UpdateRules,
+  updateRulesOf,
+} from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
@@ -109,12 +116,22 @@ function monitorMs(rules: UpdateRules): number {
   return rules.delayMs >= rules.monitorMs ? rules.delayMs + 1_000 : rules.monitorMs;
 }
 
+/**
+ * In a stack, a command may exit with 0 during its update. That is an early termination only where
+ * the task before it was running, as when a server's new version prints its usage.
+ */
+function hasEndedWell({ spec }: Service, run: UpdateRun, task: Task): boolean {
+  const mayEnd = isInStack(spec) && restartRulesOf(spec).condition !== "any";
+  return mayEnd && task.status.state === "complete" && !run.relieving.has(task.id);
+}
+
 /** Returns whether failures end the update. */
 function maybeFail({ plan, service, run, rules }: Input, touched: readonly string[]): boolean {
   const { view, context } = plan;
   for (const task of touched.flatMap((key) => view.slots.get(key)?.tasks ?? [])) {
     const startedAt = run.made.get(task.id);
     if (startedAt === undefined || run.failed.has(task.id)) continue;
+    if (hasEndedWell(service, run, task)) continue;
     if (!endedByItself(task)) {
       if (startedAt === null && task.status.state === "running") {
         run.made.set(task.id, context.now);
@@ -197,7 +214,8 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);
   // Start-first: the old tasks may stop now.
-  if (task.status.state === "running" && !gone) plan.act(...stopOutdated(plan, slot));
+  const hasArrived = task.status.state === "running" || hasEndedWell(service, run, task);
+  if (hasArrived && !gone) plan.act(...stopOutdated(plan, slot));
 }
 
 /** Other tasks of the new spec stand in for each other after a lost node: see planSurplus. */
@@ -259,6 +277,7 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   plan.act(...stopOthers(slot, atWork), { table: "task", kind: "create", after });
   run.inFlight.set(slot.key, after.id);
   run.made.set(after.id, null);
+  if (live.some((task) => task.status.state === "running")) run.relieving.add(after.id);
 }
 
 /** Monitors the last tasks for a while first. */

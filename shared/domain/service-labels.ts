@@ -17,6 +17,10 @@ export const STACK_LABEL = "com.docker.stack.namespace";
 /** A label of nodes. A worker's images count only with `on`, because they run on all others. */
 export const BUILDER_LABEL = "skep.builder";
 
+export function isInStack({ Labels }: ServiceSpec): boolean {
+  return Labels?.[STACK_LABEL] !== undefined;
+}
+
 /** The values that a label takes. */
 export interface LabelValues<Value> {
   /** Continues "expected …" in the refusal of another value. */

@@ -1,5 +1,6 @@
 /** Runs tasks on Docker 20.10 and newer, or a compatible engine. */
 import { setMaxListeners } from "node:events";
+import { uptime } from "node:os";
 import type { Clock } from "../../../shared/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
@@ -104,7 +105,7 @@ export class DockerRuntime implements Runtime {
     this.#client = new EngineClient(options.engine);
     this.#checks = new HealthChecks({ client: this.#client, ...options });
     this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
-    this.#life = new EngineLife(this.#client, options.clock);
+    this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
     this.#networks = new NodeLocalNetworks(this.#client);
     this.#files = new ContainerFiles(this.#client, options.files);
   }

@@ -10,10 +10,16 @@ export class EngineLife {
   readonly #client: Pick<EngineClient, "call">;
   readonly #clock: Pick<Clock, "now">;
   /** Stands in for the start of an engine without a bridge (`--bridge=none`). */
-  #reconnectedMs: Instant = 0;
+  #reconnectedMs: Instant;
   #isConnected = true;
 
-  constructor(client: Pick<EngineClient, "call">, clock: Pick<Clock, "now">) {
+  /** @param bootedMs when the machine started; no engine is older */
+  constructor(
+    client: Pick<EngineClient, "call">,
+    clock: Pick<Clock, "now">,
+    bootedMs: Instant = 0,
+  ) {
+    this.#reconnectedMs = bootedMs;
     this.#client = client;
     this.#clock = clock;
   }
