@@ -2,9 +2,10 @@
  * Splits networks into segments, which plans and drivers call overlays: each has its own id,
  * bridge, engine network and VXLAN device. Names and virtual addresses belong to the whole network.
  */
+
+import { groupBy } from "../../shared/group-by.ts";
 import type { IpAddress } from "../../shared/ip.ts";
 import { segmentHolding, segmentId, segmentsOf, vnisOf } from "../../shared/network/segments.ts";
-import { groupBy } from "./group-by.ts";
 import type { NetworkSubnet, OverlayNetwork } from "./model.ts";
 
 type NetworkProperties = Omit<OverlayNetwork, "id" | "furtherVnis" | "attachable" | "labels">;

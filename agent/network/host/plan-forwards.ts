@@ -2,8 +2,9 @@
  * Plans the published ports of a machine without a container engine. It is on no overlay, so it
  * reaches containers through a port that their node publishes.
  */
+
+import { groupBy } from "../../../shared/group-by.ts";
 import { type Backend, type Forward, forwardKey } from "../../sockets/forward.ts";
-import { groupBy } from "../group-by.ts";
 import type { NetworkMember, NetworkModel } from "../model.ts";
 
 export interface Budgeted {

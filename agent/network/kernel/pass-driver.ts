@@ -1,9 +1,9 @@
 /** Makes one pass over the data plane: the engine's networks, the host, tunnels and containers. */
 import type { Clock } from "../../../shared/clock.ts";
 import { ClusterError } from "../../../shared/errors.ts";
+import { groupBy } from "../../../shared/group-by.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { groupBy } from "../group-by.ts";
 import type { NetworkModel } from "../model.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import type { Tunnels } from "../tunnel/tunnel-loop.ts";

@@ -2,9 +2,10 @@
  * Plans the tunnels to other hosts: one WireGuard device per key, in a network namespace of their
  * own, so that packets leave encrypted or not at all.
  */
+
+import { groupBy } from "../../../shared/group-by.ts";
 import type { IpAddress } from "../../../shared/ip.ts";
 import type { WireguardKey } from "../../../shared/network/values.ts";
-import { groupBy } from "../group-by.ts";
 import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";
 import { tunnelAddress } from "./tunnel-address.ts";

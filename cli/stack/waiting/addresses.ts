@@ -1,5 +1,7 @@
 /** Lists the addresses at which a stack's services answer. */
+
 import { labelOf } from "../../../shared/domain/label-values.ts";
+import { groupBy } from "../../../shared/group-by.ts";
 import { isLoopback, parseIpAddress } from "../../../shared/ip.ts";
 import { isWildcard } from "../../../shared/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../shared/network/labels.ts";
@@ -101,11 +103,12 @@ function openingsOf(
 
 /** Joins three or more consecutive ports. Two are more often a web port and its neighbour. */
 function joinRanges(openings: readonly Opening[]): readonly Opening[] {
-  const groups = Map.groupBy(openings, (one) => `${one.host} ${one.protocol} ${one.remark}`);
+  const groups = groupBy(openings, (one) => `${one.host} ${one.protocol} ${one.remark}`);
   return [...groups.values()].flatMap((group) => {
     const sorted = group.toSorted((a, b) => a.first - b.first);
-    const ranges = Map.groupBy(sorted, ({ first }, at) => first - at);
-    return [...ranges.values()].flatMap((range) => {
+    const ranges = groupBy(sorted.entries(), ([at, { first }]) => first - at);
+    return [...ranges.values()].flatMap((entries) => {
+      const range = entries.map(([, opening]) => opening);
       const [start] = range;
       return start && range.length > 2 ? { ...start, last: start.first + range.length - 1 } : range;
     });

@@ -1,8 +1,10 @@
 /** Reads a stack's state, and a failed task's last words, through skepd's API. */
+
 import type { WhyReport } from "../../../shared/domain/plan-report.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { StackChange } from "../../../shared/domain/stack.ts";
 import { messageOf } from "../../../shared/errors.ts";
+import { groupBy } from "../../../shared/group-by.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import { framesOf } from "../../commands/service-logs.ts";
 import { type CliContext, filtersQuery } from "../../context.ts";
@@ -39,7 +41,7 @@ export async function readSnapshot(
     );
   });
   const [services, nodes] = await Promise.all([readServices(), get<ApiNode[]>(context, "/nodes")]);
-  const byService = Map.groupBy(tasks, ({ ServiceID }) => ServiceID);
+  const byService = groupBy(tasks, ({ ServiceID }) => ServiceID);
   return {
     services: new Map(
       services
@@ -114,7 +116,8 @@ async function readHealth(context: CliContext, container: string): Promise<strin
 
 /** Returns a name or an address under which this machine reaches a node. */
 export async function readClusterHost(context: CliContext, { nodes }: Snapshot): Promise<string> {
-  const url = URL.parse(context.api().target.name);
+  const { name } = context.api().target;
+  const url = URL.canParse(name) ? new URL(name) : undefined;
   const host = url?.hostname.replace(/^\[|\]$/g, "") ?? "";
   // A name without a dot may be an alias that only ssh knows, and a local port may be a tunnel.
   const isAlias = url?.protocol === "ssh:" && !/[.:]/.test(host);

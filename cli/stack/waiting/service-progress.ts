@@ -1,7 +1,9 @@
 /** Decides whether one service of a deploy has arrived, is on its way, or has failed. */
+
 import type { Instant } from "../../../shared/clock.ts";
 import type { StackChange } from "../../../shared/domain/stack.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
+import { groupBy } from "../../../shared/group-by.ts";
 import { type SlotState, slotsOf, wantedOf } from "./slots.ts";
 import {
   hasCrashed,
@@ -117,7 +119,7 @@ function abandoned(input: Input): Verdict | undefined {
 
 function crashing({ service, slots, crashes, watch, change }: Input): Verdict | undefined {
   const counted = crashes.filter(({ task, isExcused }) => task.isUpToDate && !isExcused);
-  const bySlot = Map.groupBy(counted, ({ task }) => slotOf(task, service.Spec));
+  const bySlot = groupBy(counted, ({ task }) => slotOf(task, service.Spec));
   const hasCompany = watch.services.some((other) => other !== change && other.Action !== "none");
   for (const slot of slots.filter((one) => !hasArrived(one))) {
     const own = bySlot.get(slotOf(slot.task, service.Spec)) ?? [];

@@ -1,5 +1,7 @@
 /** Says for each place of a service's tasks whether it has reached the present spec. */
+
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
+import { groupBy } from "../../../shared/group-by.ts";
 import {
   hasEnded,
   isJob,
@@ -28,7 +30,7 @@ export interface SlotState {
 export function slotsOf(service: StackService, snapshot: Snapshot): readonly SlotState[] {
   const { Spec: spec } = service;
   const kept = service.tasks.filter((task) => task.DesiredState !== "remove");
-  const slots = Map.groupBy(kept, (task) => slotOf(task, spec));
+  const slots = groupBy(kept, (task) => slotOf(task, spec));
   return [...slots].flatMap(([key, tasks]) => {
     const state = stateOf(tasks, service, snapshot);
     if (state === undefined || !isPerNode(spec) || state.kind === "completed") return state ?? [];

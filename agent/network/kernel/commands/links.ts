@@ -1,7 +1,8 @@
 /** Reads the kernel's devices from `ip -json`. */
+
+import { groupBy } from "../../../../shared/group-by.ts";
 import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
 import { type MacAddress, parseMac } from "../../../../shared/network/mac.ts";
-import { groupBy } from "../../group-by.ts";
 import {
   type OverlayPlan,
   type SeenOverlayEntries,

@@ -3,9 +3,9 @@
  * refused at once.
  */
 
+import { groupBy } from "../../../../shared/group-by.ts";
 import type { IpAddress } from "../../../../shared/ip.ts";
 import { STICKY_LABEL } from "../../../../shared/network/labels.ts";
-import { groupBy } from "../../group-by.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
 import { TABLE } from "../names.ts";

@@ -1,7 +1,7 @@
 /** Groups a service's ingress ports, and finds the long ranges among them. */
 import { cached } from "../../../../shared/cached.ts";
 import { rangesOf } from "../../../../shared/domain/port-ranges.ts";
-import { groupBy } from "../../group-by.ts";
+import { groupBy } from "../../../../shared/group-by.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
 

@@ -5,9 +5,9 @@
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
 
+import { groupBy } from "../../../../shared/group-by.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
 import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/network/labels.ts";
-import { groupBy } from "../../group-by.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
 import { isSticky, readySets } from "../container/plan-virtual.ts";
