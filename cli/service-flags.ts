@@ -1,16 +1,12 @@
 /** Maps the docker CLI's flags to the ServiceSpec. Update changes lists by NAME-add and NAME-rm. */
-import { DEFAULTS } from "../shared/domain/spec.ts";
-import { type Document, getAt, setAt } from "./document-path.ts";
-import {
-  FORMATS,
-  type Parse,
-  parseInteger,
-  parseMemory,
-  parsePair,
-  parsePairs,
-  parseWords,
-  usageError,
-} from "./units.ts";
+import { getAt } from "./document-path.ts";
+import { capabilityName } from "./flags/capabilities.ts";
+import { oneOf, parseBoolean } from "./flags/long-form.ts";
+import { parseMount } from "./flags/mount.ts";
+import { fileReference, parseHost, parseNetwork, withoutHost } from "./flags/names.ts";
+import { parsePorts, portKey, withoutPorts } from "./flags/publish.ts";
+import { parseWords } from "./flags/shell-words.ts";
+import { FORMATS, type Parse, parseInteger, parseMemory, parsePair, usageError } from "./units.ts";
 
 export interface SingleFlag {
   /** For commander: `-w, --workdir <dir>`. */
@@ -22,20 +18,15 @@ export interface SingleFlag {
 }
 
 export interface ListFlag extends SingleFlag {
-  /** What NAME-rm matches. */
+  /** NAME-add replaces the entries that have the same key. */
   readonly keyOf: (entry: unknown) => string;
+  /** Applies one NAME-rm. */
+  readonly without: (entries: readonly unknown[], value: string, flag: string) => unknown[];
   /** For labels: an object, not a list. */
   readonly asMap: boolean;
 }
 
 const text: Parse = (value) => value;
-const isOn: Parse = (value) => value !== "false";
-const oneOf =
-  (...choices: readonly string[]): Parse =>
-  (value, flag) => {
-    if (!choices.includes(value)) throw usageError(flag, value, `one of ${choices.join(", ")}`);
-    return value;
-  };
 const matching =
   (pattern: RegExp, expected: string, build: (parts: readonly string[]) => unknown): Parse =>
   (value, flag) => {
@@ -44,15 +35,13 @@ const matching =
     return build(match);
   };
 
-/** The API wants the hosts(5) order: address, then name. */
-const parseHost = matching(/^([^:]+):(.+)$/s, "name:ip", ([, name, ip]) => `${ip} ${name}`);
 const parseUlimit = matching(
   /^([a-z]+)=(-?\d+)(?::(-?\d+))?$/,
   "name=soft or name=soft:hard",
   ([, Name, soft, hard = soft]) => ({ Name, Soft: Number(soft), Hard: Number(hard) }),
 );
 const parsePreference = matching(
-  /^spread=(.+)$/,
+  /^spread=(.+)$/i,
   "spread=node.labels.NAME",
   ([, SpreadDescriptor]) => ({ Spread: { SpreadDescriptor } }),
 );
@@ -60,114 +49,21 @@ const parseGeneric = matching(/^([^=]+)=(\d+)$/, "kind=count", ([, Kind, count])
   DiscreteResourceSpec: { Kind, Value: Number(count) },
 }));
 
-/** Docker's long form: type=bind,source=/a,target=/b,readonly. */
-function longForm(
-  value: string,
-  flag: string,
-  keys: Readonly<Record<string, readonly [path: string, parse?: Parse]>>,
-  expected: string,
-): Document {
-  const document: Document = {};
-  for (const part of value.split(",")) {
-    const [, key = "", given = "true"] = /^([^=]*)(?:=(.*))?$/s.exec(part) ?? [];
-    const rule = Object.hasOwn(keys, key.toLowerCase()) ? keys[key.toLowerCase()] : undefined;
-    if (rule === undefined) throw usageError(flag, key, expected);
-    const [path, parse = text] = rule;
-    setAt(document, path, parse(given, flag));
-  }
-  return document;
-}
-
-const SOURCE = ["Source"] as const;
-const TARGET = ["Target"] as const;
-const READ_ONLY = ["ReadOnly", isOn] as const;
-const MOUNT_KEYS = {
-  type: ["Type", oneOf("bind", "volume", "tmpfs")],
-  source: SOURCE,
-  src: SOURCE,
-  target: TARGET,
-  dst: TARGET,
-  destination: TARGET,
-  readonly: READ_ONLY,
-  ro: READ_ONLY,
-  "bind-propagation": ["BindOptions.Propagation"],
-  "volume-nocopy": ["VolumeOptions.NoCopy", isOn],
-  "volume-driver": ["VolumeOptions.DriverConfig.Name"],
-  "tmpfs-size": ["TmpfsOptions.SizeBytes", parseMemory],
-  "tmpfs-mode": ["TmpfsOptions.Mode", (mode: string) => Number.parseInt(mode, 8)],
-} as const;
-
-function parseMount(value: string, flag: string): object {
-  const expected = "a key like type, source, target, readonly, tmpfs-size";
-  const mount = { Type: "volume", ...longForm(value, flag, MOUNT_KEYS, expected) };
-  if (!("Target" in mount)) throw usageError(flag, value, "target=PATH in it");
-  return mount;
-}
-
-const parsePort: Parse = (digits, flag) => {
-  if (!/^\d{1,5}$/.test(digits) || Number(digits) > 65_535) {
-    throw usageError(flag, digits, "ports of 1 to 65535");
-  }
-  return Number(digits);
-};
-const PORT_KEYS = {
-  published: ["PublishedPort", parsePort],
-  target: ["TargetPort", parsePort],
-  protocol: ["Protocol", oneOf("tcp", "udp", "sctp")],
-  mode: ["PublishMode", oneOf("ingress", "host")],
-} as const;
-
-/** 8080:80/udp, a list for 8000-8010:8000-8010, or published=8080,target=80,protocol=tcp,mode=host. */
-function parsePorts(value: string, flag: string): object {
-  const usual = DEFAULTS.port;
-  if (value.includes("=")) {
-    const expected = "published, target, protocol or mode";
-    const port = { ...usual, ...longForm(value, flag, PORT_KEYS, expected) };
-    if (!("TargetPort" in port)) throw usageError(flag, value, "target=PORT in it");
-    return port;
-  }
-  const match = /^(?:(\d+(?:-\d+)?):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/.exec(value);
-  if (match === null) throw usageError(flag, value, "[published:]target[/protocol]");
-  const [, published, target = "", protocol = "tcp"] = match;
-  const targets = parseRange(target, flag);
-  const numbers = published === undefined ? undefined : parseRange(published, flag);
-  if (numbers !== undefined && numbers.length !== targets.length) {
-    throw usageError(flag, value, "as many published ports as target ports");
-  }
-  return targets.map((TargetPort, at) => ({
-    ...usual,
-    Protocol: protocol,
-    TargetPort,
-    ...(numbers !== undefined && { PublishedPort: numbers[at] }),
-  }));
-}
-
-/** 80, or 8000-8010. */
-function parseRange(range: string, flag: string): readonly number[] {
-  const [first = 0, last = first] = range.split("-").map((one) => Number(parsePort(one, flag)));
-  if (last < first) throw usageError(flag, range, "a range from the lower port to the higher");
-  return Array.from({ length: last - first + 1 }, (_, at) => first + at);
-}
-
-function parseNetwork(value: string, flag: string): object {
-  if (!value.includes("=")) return { Target: value };
-  const pairs = value.split(",").flatMap((part) => Object.entries(parsePairs([part], flag)));
-  const of = (key: string): string[] => pairs.filter(([name]) => name === key).map(([, v]) => v);
-  const [Target] = of("name");
-  if (Target === undefined) throw usageError(flag, value, "name=NETWORK in it");
-  const Aliases = of("alias");
-  return { Target, ...(Aliases.length > 0 && { Aliases }) };
-}
+/** Without a command, the image's own check runs. */
+const parseHealthCommand: Parse = (command) => (command === "" ? [] : ["CMD-SHELL", command]);
+const parseSwap: Parse = (value, flag) => (value === "-1" ? -1 : parseMemory(value, flag));
 
 type Rule = readonly [path: string, help: string, parse?: Parse];
 
+function single(at: string, syntax: string, path: string, help: string, parse?: Parse): SingleFlag {
+  const [, name = "", placeholder] = /--([\w-]+)(?: <(.+)>)?$/.exec(syntax) ?? [];
+  const usual = placeholder === undefined ? parseBoolean : (FORMATS[placeholder] ?? text);
+  return { syntax, name, path: `${at}${path}`, help, parse: parse ?? usual };
+}
+
 /** @param at the path of the object that has the rules' fields */
 function singles(at: string, rules: Readonly<Record<string, Rule>>): readonly SingleFlag[] {
-  return Object.entries(rules).map(([syntax, [path, help, parse]]) => {
-    const [, name = "", placeholder] = /--([\w-]+)(?: <(.+)>)?$/.exec(syntax) ?? [];
-    const usual = placeholder === undefined ? isOn : (FORMATS[placeholder] ?? text);
-    return { syntax, name, path: `${at}${path}`, help, parse: parse ?? usual };
-  });
+  return Object.entries(rules).map(([syntax, rule]) => single(at, syntax, ...rule));
 }
 
 const CONTAINER = "TaskTemplate.ContainerSpec.";
@@ -208,6 +104,7 @@ export const SINGLE_FLAGS: readonly SingleFlag[] = [
     "--read-only": ["ReadOnly", "Mount the root file system read-only"],
     "--stop-signal <signal>": ["StopSignal", "Signal that asks it to stop"],
     "--stop-grace-period <duration>": ["StopGracePeriod", "Time before it is killed"],
+    "--isolation <technology>": ["Isolation", "Isolation", oneOf("default", "process", "hyperv")],
     "--oom-score-adj <n>": ["OomScoreAdj", "OOM score adjustment", parseInteger],
   }),
   ...singles("TaskTemplate.", {
@@ -217,6 +114,8 @@ export const SINGLE_FLAGS: readonly SingleFlag[] = [
     "--limit-cpu <cores>": ["Limits.NanoCPUs", "CPU limit"],
     "--limit-memory <bytes>": ["Limits.MemoryBytes", "Memory limit"],
     "--limit-pids <n>": ["Limits.Pids", "Process limit"],
+    "--memory-swap <bytes>": ["SwapBytes", "Swap beyond the memory limit; -1: any", parseSwap],
+    "--memory-swappiness <n>": ["MemorySwappiness", "Swappiness, 0 to 100", parseInteger],
     "--reserve-cpu <cores>": ["Reservations.NanoCPUs", "CPU reservation"],
     "--reserve-memory <bytes>": ["Reservations.MemoryBytes", "Memory reservation"],
   }),
@@ -234,7 +133,7 @@ export const SINGLE_FLAGS: readonly SingleFlag[] = [
     "--restart-window <duration>": ["Window", "Count restarts within this time"],
   }),
   ...singles(`${CONTAINER}Healthcheck.`, {
-    "--health-cmd <command>": ["Test", "Command that checks health", (cmd) => ["CMD-SHELL", cmd]],
+    "--health-cmd <command>": ["Test", "Command that checks health", parseHealthCommand],
     "--no-healthcheck": ["Test", "No health check, whatever the image says", () => ["NONE"]],
     "--health-interval <duration>": ["Interval", "Time between checks"],
     "--health-timeout <duration>": ["Timeout", "Timeout of a check"],
@@ -257,16 +156,24 @@ const by =
   (entry) =>
     String(getAt(entry, path));
 
-function lists(
-  at: string,
-  rules: Readonly<Record<string, Rule | readonly [...Required<Rule>, keyOf: KeyOf]>>,
-): readonly ListFlag[] {
-  const keys = Object.values(rules).map(([, , , keyOf = itself]) => keyOf);
-  return singles(at, rules as Readonly<Record<string, Rule>>).map((flag, i) => ({
-    ...flag,
-    keyOf: keys[i] ?? itself,
-    asMap: flag.parse === parsePair,
-  }));
+type Without = ListFlag["without"];
+/** @param keyIn returns the key that the value of a NAME-rm names */
+const dropping =
+  (keyOf: KeyOf, keyIn: (value: string) => string = itself): Without =>
+  (entries, value) =>
+    entries.filter((entry) => keyOf(entry) !== keyIn(value));
+
+const capabilityOf: KeyOf = (entry) => capabilityName(String(entry));
+const CAPABILITY = [capabilityName, capabilityOf, dropping(capabilityOf, capabilityName)] as const;
+
+type ListRule = readonly [path: string, help: string, parse?: Parse, KeyOf?, Without?];
+
+function lists(at: string, rules: Readonly<Record<string, ListRule>>): readonly ListFlag[] {
+  return Object.entries(rules).map(([syntax, rule]) => {
+    const [path, help, parse, keyOf = itself, without = dropping(keyOf)] = rule;
+    const flag = single(at, syntax, path, help, parse);
+    return { ...flag, keyOf, without, asMap: flag.parse === parsePair };
+  });
 }
 
 export const LIST_FLAGS: readonly ListFlag[] = [
@@ -275,17 +182,37 @@ export const LIST_FLAGS: readonly ListFlag[] = [
     "--container-label <key=value>": ["Labels", "Label of its containers"],
     "-e, --env <KEY=value>": ["Env", "Environment variable", text, beforeEquals],
     "--group <group>": ["Groups", "Supplementary group of the process"],
-    "--cap-add <capability>": ["CapabilityAdd", "Add a Linux capability"],
-    "--cap-drop <capability>": ["CapabilityDrop", "Drop a Linux capability"],
+    "--cap-add <capability>": ["CapabilityAdd", "Add a Linux capability", ...CAPABILITY],
+    "--cap-drop <capability>": ["CapabilityDrop", "Drop a Linux capability", ...CAPABILITY],
     "--sysctl <key=value>": ["Sysctls", "Kernel parameter"],
   }),
   ...lists("TaskTemplate.", {
     "--log-opt <key=value>": ["LogDriver.Options", "Option of the log driver"],
   }),
   ...lists(CONTAINER, {
-    "--ulimit <name=soft[:hard]>": ["Ulimits", "Resource limit", parseUlimit, by("Name")],
+    "--ulimit <name=soft[:hard]>": [
+      "Ulimits",
+      "Resource limit",
+      parseUlimit,
+      by("Name"),
+      dropping(by("Name"), beforeEquals),
+    ],
     "--mount <type=…,source=…,target=…>": ["Mounts", "Mount", parseMount, by("Target")],
-    "--host <name:ip>": ["Hosts", "Line of /etc/hosts", parseHost],
+    "--host <name:ip>": ["Hosts", "Line of /etc/hosts", parseHost, itself, withoutHost],
+    "--secret <name|source=…,target=…>": [
+      "Secrets",
+      "Secret to mount",
+      fileReference("Secret"),
+      by("File.Name"),
+      dropping(by("SecretName")),
+    ],
+    "--config <name|source=…,target=…>": [
+      "Configs",
+      "Config to mount",
+      fileReference("Config"),
+      by("File.Name"),
+      dropping(by("ConfigName")),
+    ],
     "--dns <ip>": ["DNSConfig.Nameservers", "Name server"],
     "--dns-option <option>": ["DNSConfig.Options", "Resolver option"],
     "--dns-search <domain>": ["DNSConfig.Search", "Search domain"],
@@ -297,6 +224,7 @@ export const LIST_FLAGS: readonly ListFlag[] = [
       "Spread over a label's values",
       parsePreference,
       by("Spread.SpreadDescriptor"),
+      dropping(by("Spread.SpreadDescriptor"), (value) => value.replace(/^spread=/i, "")),
     ],
     "--generic-resource <kind=count>": [
       "Resources.Reservations.GenericResources",
@@ -311,7 +239,8 @@ export const LIST_FLAGS: readonly ListFlag[] = [
       "Ports",
       "Publish a port (mode=host|ingress in the long form)",
       parsePorts,
-      by("TargetPort"),
+      portKey,
+      withoutPorts,
     ],
   }),
 ];

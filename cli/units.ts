@@ -1,16 +1,22 @@
 /** Parses and formats Docker's units. */
 import { parseDuration } from "../shared/duration.ts";
 import { parseSize } from "../shared/size.ts";
+import { respellDuration } from "../shared/typed-duration.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 export function usageError(flag: string, value: string, expected: string): CliError {
   return new CliError(EXIT.usage, `${flag}: invalid value "${value}": expected ${expected}`);
 }
 
-/** Parses "1.5" cores into billionths. */
+/** Parses "1.5", ".5" or "1/2" cores into billionths. */
 function parseCpus(text: string, flag: string): number {
-  if (!/^\d+(\.\d{1,9})?$/.test(text)) throw usageError(flag, text, "a number of cores, like 0.5");
-  return Math.round(Number(text) * 1e9);
+  const [, number, divisor = "1"] =
+    /^\+?(\d*\.?\d+(?:e-?\d+)?|\d+\.)(?:\/(\d+))?$/i.exec(text) ?? [];
+  const billionths = (Number(number) / Number(divisor)) * 1e9;
+  // Rounding a finer value could give 0, which means no limit.
+  const rounded = Math.round(billionths);
+  if (Math.abs(billionths - rounded) <= rounded * 1e-15) return rounded;
+  throw usageError(flag, text, "a number of cores, like 0.5");
 }
 
 /** Parses "64m" into bytes; units are powers of 1024. */
@@ -22,9 +28,22 @@ export function parseMemory(text: string, flag: string): number {
 
 /** Converts "1m30s" to nanoseconds. */
 function nanoseconds(text: string, flag: string): number {
-  const ms = text === "0" ? 0 : parseDuration(text);
-  if (ms === undefined) throw usageError(flag, text, "a duration, like 500ms, 10s or 1m30s");
+  // Go also takes a sign, `.5s`, `1.s` and the Greek letter mu.
+  const plain = text
+    .replace(/^\+|\.(?!\d)/g, "")
+    .replace(/(?<!\d)\./g, "0.")
+    .replaceAll("μ", "u");
+  const ms = plain === "0" ? 0 : parseDuration(plain);
+  if (ms === undefined) {
+    throw usageError(flag, text, `a duration, like 500ms, 10s or 1m30s${durationHint(text)}`);
+  }
   return Math.round(ms * 1e6);
+}
+
+function durationHint(text: string): string {
+  const clean = respellDuration(text);
+  if (typeof clean !== "string") return `; ${clean.problem}`;
+  return clean === text ? "" : `; write ${clean}`;
 }
 
 /** Converts "10m" ago, a date or Unix time to Unix seconds. */
@@ -55,10 +74,6 @@ function parseRatio(text: string, flag: string): number {
   if (text === "" || !(value >= 0 && value <= 1))
     throw usageError(flag, text, "a number of 0 to 1");
   return value;
-}
-
-export function parseWords(text: string): readonly string[] {
-  return text.split(/\s+/).filter((word) => word !== "");
 }
 
 /** Parses `key=value` pairs; a lone key gets an empty value, as in Docker. */

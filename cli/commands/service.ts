@@ -1,13 +1,16 @@
 /** `skep service` manages services. */
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
+import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { CallOptions } from "../api-client.ts";
 import type { FlagValues } from "../apply-flags.ts";
-import { changedServiceSpec, newServiceSpec, scaledServiceSpec } from "../apply-flags.ts";
+import { changedServiceSpec, newServiceSpec, scaledServiceSpec, textsOf } from "../apply-flags.ts";
 import { type CliContext, gather, parsed } from "../context.ts";
 import { waitUntilConverged } from "../converge.ts";
 import { CliError, EXIT } from "../exit.ts";
+import { readAsDocker } from "../flags/docker-arguments.ts";
+import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
 import { parseCount } from "../units.ts";
@@ -103,15 +106,33 @@ function addFlags(command: Command, names: "create" | "update"): Command {
     } else {
       const what = help.charAt(0).toLowerCase() + help.slice(1) + repeats;
       const added = syntax.slice(syntax.indexOf("--")).replace(name, `${name}-add`);
-      command.option(added, `Add: ${what}`, gather);
-      command.option(`--${name}-rm <key>`, `Remove: ${what}`, gather);
+      // docker's update has the flag of its create for these lists. NAME-add and NAME-rm work too.
+      const isPlain = ["cap-add", "cap-drop", "log-opt"].includes(name);
+      if (isPlain) command.option(syntax, help + repeats, gather);
+      const changes = [
+        new Option(added, `Add: ${what}`),
+        new Option(`--${name}-rm <key>`, `Remove: ${what}`),
+      ];
+      for (const option of changes) {
+        command.addOption(option.argParser(gather).hideHelp(name.startsWith("cap-")));
+      }
     }
   }
+  readAsDocker(command, new Set(["tty", "init", "read-only"]));
   command.option("--no-resolve-image", "Do not pin the image to its digest");
   return withWait(command).option(
     "--with-registry-auth <base64>",
     "Credentials for the nodes: the value of the API's X-Registry-Auth",
+    parseRegistryAuth,
   );
+}
+
+/** docker's flag takes no value, so a copied command would lose its next word here. */
+function parseRegistryAuth(value: string): string {
+  if (Buffer.from(value, "base64").toString().trimStart().startsWith("{") || value === "")
+    return value;
+  const expected = "the value of X-Registry-Auth. To send docker's own login, use the docker CLI";
+  throw new CliError(EXIT.usage, `--with-registry-auth: expected ${expected}`);
 }
 
 /** Undoes commander's camel case. */
@@ -138,10 +159,13 @@ function registerCreate(service: Command, context: CliContext): void {
     .option("--name <name>", "Name; generated if not given")
     .option("--mode <mode>", "replicated, global, replicated-job or global-job")
     .option("--replicas <n>", "Number of tasks")
-    .option("--max-concurrent <n>", "Tasks of a job at once");
+    .option("--max-concurrent <n>", "Tasks of a job at once")
+    .option("--env-file <file>", "File of environment variables; can be repeated", gather);
   addFlags(create, "create").action(
     async (image: string, args: string[], options: WriteOptions & Record<string, unknown>) => {
-      const spec = newServiceSpec({ image, args, flags: flagValues(options) });
+      const flags = withEnvironment(flagValues(options));
+      const spec = await withFileIds(context, newServiceSpec({ image, args, flags }));
+      warnOfDecimalModes(context, flags);
       const { ID } = await write(context, "/services/create", spec, { ...options, image });
       context.write(`${ID}\n`);
       await settle(context, ID, options);
@@ -157,16 +181,43 @@ function registerUpdate(service: Command, context: CliContext): void {
     .option("--image <image>", "New image")
     .option("--args <args>", "New arguments")
     .option("--replicas <n>", "Number of tasks")
+    .option("--max-concurrent <n>", "Tasks of a job at once")
     .option("--force", "Replace the tasks even if nothing changed")
     .option("--rollback", "Go back to the previous spec");
   addFlags(command, "update").action(
     (name: string, options: WriteOptions & Record<string, unknown>) => {
-      const back = options["rollback"] === true;
-      const change = (spec: ServiceSpec): ServiceSpec =>
-        changedServiceSpec(spec, flagValues(options));
-      return update(context, name, options, back ? undefined : change);
+      const given = flagValues(options);
+      if (options["rollback"] === true) {
+        refuseChanges(given);
+        return update(context, name, options);
+      }
+      const flags = withEnvironment(given);
+      warnOfDecimalModes(context, flags);
+      return update(context, name, options, async (spec) => {
+        const present = await withNetworkNames(context, spec, flags);
+        return withFileIds(context, changedServiceSpec(present, flags));
+      });
     },
   );
+}
+
+/** A rollback would silently drop every flag that changes the spec. */
+function refuseChanges(flags: FlagValues): void {
+  const harmless =
+    /^(?:rollback|detach|quiet|healthcheck|(?:no-)?resolve-image|with-registry-auth)$/;
+  const other = Object.keys(flags).find((name) => !harmless.test(name));
+  if (other !== undefined) throw new CliError(EXIT.usage, `--rollback conflicts with --${other}`);
+}
+
+function warnOfDecimalModes(context: CliContext, flags: FlagValues): void {
+  for (const name of ["secret", "config", "secret-add", "config-add"]) {
+    for (const value of textsOf(flags[name])) {
+      const [, digits] = /(?:^|,)mode=([4-7][0-7]{2})(?:,|$)/i.exec(value) ?? [];
+      if (digits === undefined) continue;
+      const read = `as in docker, mode=${digits} is decimal, and means 0${Number(digits).toString(8)}`;
+      context.note(`warning: --${name}: ${read}. For octal, write mode=0${digits}\n`);
+    }
+  }
 }
 
 function serviceRow(service: ApiService, quiet: boolean): OutputRow {
@@ -206,11 +257,11 @@ async function update(
   context: CliContext,
   name: string,
   options: WriteOptions,
-  change?: (spec: ServiceSpec) => ServiceSpec,
+  change?: (spec: ServiceSpec) => Promise<ServiceSpec>,
 ): Promise<void> {
   const { ID, Version, Spec } = await getService(context, name);
   const query = { version: Version.Index, rollback: change === undefined ? "previous" : undefined };
-  await write(context, `/services/${ID}/update`, change?.(Spec) ?? Spec, options, query);
+  await write(context, `/services/${ID}/update`, (await change?.(Spec)) ?? Spec, options, query);
   context.write(`${Spec.Name}\n`);
   await settle(context, ID, options);
 }
@@ -272,7 +323,9 @@ async function write(
     headers,
     ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
   });
-  for (const warning of answer.Warnings ?? []) context.note(`warning: ${warning}\n`);
+  for (const line of answer.Warnings ?? []) {
+    context.note(line.startsWith(NEXT_RUNS) ? `${line}\n` : `warning: ${line}\n`);
+  }
   return answer;
 }
 

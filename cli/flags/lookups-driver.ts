@@ -1,0 +1,85 @@
+/** Fetches what flags only name: variables, files, networks, secrets and configs. */
+import { readFileSync } from "node:fs";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { messageOf } from "../../shared/errors.ts";
+import { type FlagValues, textsOf } from "../apply-flags.ts";
+import type { CliContext } from "../context.ts";
+import { type Document, getAt, setAt } from "../document-path.ts";
+import { CliError, EXIT } from "../exit.ts";
+import { parseEnvFile, withValue } from "./environment.ts";
+import { parseNetwork } from "./names.ts";
+
+/** Fills in this process's variables, and puts the lines of `--env-file` before `--env`. */
+export function withEnvironment(flags: FlagValues): FlagValues {
+  const given = (name: string): readonly string[] =>
+    textsOf(flags[name]).map((variable) => withValue(variable, process.env));
+  const ofFiles = textsOf(flags["env-file"]).flatMap((path) =>
+    parseEnvFile(readEnvFile(path), path, process.env),
+  );
+  return { ...flags, env: [...ofFiles, ...given("env")], "env-add": given("env-add") };
+}
+
+function readEnvFile(path: string): Uint8Array {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    throw new CliError(EXIT.usage, `--env-file: ${messageOf(error)}`);
+  }
+}
+
+/** A stored spec has the networks' ids. This gives those that the flags name their typed names. */
+export async function withNetworkNames(
+  context: CliContext,
+  present: ServiceSpec,
+  flags: FlagValues,
+): Promise<ServiceSpec> {
+  const { TaskTemplate } = present;
+  if (TaskTemplate?.Networks === undefined) return present;
+  const added = textsOf(flags["network-add"]).map(
+    (one) => parseNetwork(one, "--network-add").Target,
+  );
+  const names = new Map<string | undefined, string>();
+  for (const name of [...textsOf(flags["network-rm"]), ...added]) {
+    if (TaskTemplate.Networks.some(({ Target }) => Target === name)) continue;
+    const path = `/networks/${encodeURIComponent(name)}`;
+    const { Id } = await context.api().call<{ readonly Id: string }>(path);
+    names.set(Id, name);
+  }
+  const Networks = TaskTemplate.Networks.map((network) => {
+    const name = names.get(network.Target);
+    return name === undefined ? network : { ...network, Target: name };
+  });
+  return { ...present, TaskTemplate: { ...TaskTemplate, Networks } };
+}
+
+/** Gives each reference to a secret or a config that a flag has added the id of that object. */
+export async function withFileIds(context: CliContext, given: ServiceSpec): Promise<ServiceSpec> {
+  const spec: Document = { ...given };
+  for (const kind of ["Secret", "Config"]) {
+    const path = `TaskTemplate.ContainerSpec.${kind}s`;
+    const references = getAt(spec, path) as readonly Document[] | undefined;
+    if (references === undefined) continue;
+    const complete: Document[] = [];
+    for (const reference of references) {
+      const name = String(reference[`${kind}Name`]);
+      const id = reference[`${kind}ID`] ?? (await idOf(context, kind.toLowerCase(), name));
+      complete.push({ ...reference, [`${kind}ID`]: id });
+    }
+    setAt(spec, path, complete);
+  }
+  return spec as ServiceSpec;
+}
+
+interface ListedFile {
+  readonly ID: string;
+  readonly Spec: { readonly Name: string };
+}
+
+async function idOf(context: CliContext, kind: string, name: string): Promise<string> {
+  const query = { filters: JSON.stringify({ name: [name] }) };
+  const files = await context.api().call<readonly ListedFile[]>(`/${kind}s`, { query });
+  // The filter also matches longer names.
+  const file = files.find(({ Spec }) => Spec.Name === name);
+  if (file === undefined) throw new CliError(EXIT.notFound, `${kind} not found: ${name}`);
+  return file.ID;
+}
