@@ -42,10 +42,32 @@ ${rows.join("\n")}
 
 - An **invalid value** of one of these labels is refused, and so is a **near miss** of its name: \`skep.corn\` and \`SKEP_CRON\`
   get \`did you mean skep.cron?\`.
+- One of these labels **among the container's labels** (\`--container-label\`, or \`labels:\` outside \`deploy:\`) is refused, unless
+  the service has the same value. \`skep up\` moves it to the service.
 - **Another \`skep.*\` label** is accepted with a warning, and has no effect. \`docker stack deploy\` prints no warnings for a
   service that it creates; \`skep stack deploy\` prints this one.
-- **What a service has already** is never refused. Version 0.1.0 stored these labels with any value. An invalid one has no effect,
-  and each update warns of it. The exception is an unknown time zone: that job has no scheduled runs until you correct it.
+- **What a service has already** is never refused or respelled. An earlier version may have stored a value, a name or a place
+  that has no effect. It stays without effect until you change it, and each update warns of it. The exception is an unknown time
+  zone: that job has no scheduled runs until you correct it.
+
+### Spellings
+
+The leader stores the clean spelling of what you type, and \`docker service inspect\` shows that one. Deploying the typed
+spelling again changes nothing. A manager of 0.2.0 that leads accepts only the clean one.
+
+| kind | typed | stored | refused, with the cause |
+|---|---|---|---|
+| a name | \`Skep.Cron\`, with spaces or quotes around it | \`skep.cron\` | \`skep_cron\` |
+| any value | with spaces or quotes around it | without them | |
+| a switch | \`true\`, \`Yes\`, \`1\`; \`false\`, \`no\`, \`0\` | \`on\` (or \`auto\`); \`off\` | an empty value |
+| a word | \`Skip\`, \`Forbid\` | \`skip\` | |
+| a duration | \`10 min\`, \`00:10:00\`; \`1d\`; \`1,5h\` | \`10m\`; \`24h\`; \`1.5h\` | \`600\`, \`10M\`, \`10:30\`, \`1 month\` |
+| a size | \`256m\`, \`256 MB\`, \`256MiB\` | as typed; all units are powers of 1024 | |
+| a canary | \`10 %\` | \`10%\` | \`0.1\`, \`12.5%\` |
+| \`skep.after\` | \`db: Healthy\`, \`db:service_healthy\` | \`db:healthy\` | \`db\` |
+| an address | \`localhost\`, \`[::1]\` | \`127.0.0.1\`, \`::1\` | a port, a network |
+
+[Schedules and time zones](../jobs.md#writing-a-schedule) have their own table.
 
 ## Labels of nodes
 
