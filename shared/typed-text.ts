@@ -25,3 +25,15 @@ export function parseSwitch(typed: string): boolean | undefined {
   if (ON.includes(word)) return true;
   return OFF.includes(word) ? false : undefined;
 }
+
+/** Rewrites `[a, "b"]`, `a; b,` and a list with an item on each line to `a,b`. */
+export function respellList(text: string): string {
+  return text
+    .replace(/^\[([^[\]]*)\]$/, "$1")
+    .replace(/\s+/g, " ")
+    .replace(/ ?([:=]) ?/g, "$1")
+    .split(/[,; ]/)
+    .map(bareText)
+    .filter((item) => item !== "")
+    .join(",");
+}

@@ -31,6 +31,8 @@ test("a label that the leader does not know is not forwarded, however the spec i
   expect(forward(ledBy("0.2.0"), document)).toThrow(
     "the label skep.failover needs feature level 3 on every manager, but the manager host-a runs",
   );
+  const typed = { Labels: { "Skep.Failover": "Never" } };
+  expect(forward(ledBy("0.2.0"), typed)).toThrow("the label skep.failover needs feature level 3");
   expect(forward(ledBy("0.3.0"), document)).not.toThrow();
 });
 

@@ -7,14 +7,16 @@ import { conform, parseJson } from "../../shared/document.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/feature-level.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId, ServiceId } from "../../shared/ids.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { featuresByTable, newFeature } from "../store/new-feature.ts";
 import { KINDS, TABLE_NAMES } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
+import { respellLabels } from "./respell-labels.ts";
 
 /** What the requests that create and update an object have in common. */
 interface Forwarded {
@@ -44,7 +46,9 @@ export function checkLeaderKnows(
   const table = TABLE_NAMES.find((name) => name === kind);
   const shape = table && KINDS[table].spec;
   if (leader === undefined || table === undefined || !shape || specJson === undefined) return;
-  const spec = conform(parseJson(specJson), shape, "");
+  const typed = conform(parseJson(specJson), shape, "");
+  const stored = tx.get("service", id as ServiceId)?.spec;
+  const spec = table === "service" ? respellLabels(typed as ServiceSpec, labels, stored) : typed;
   const feature = newFeature(
     featuresByTable(labels)[table],
     tx.get(table, id),

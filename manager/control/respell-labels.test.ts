@@ -33,6 +33,15 @@ const ORDINARY: Record<string, Record<string, readonly string[]>> = {
     off: ["OFF", "false", "No", "0", "disabled"],
   },
   "skep.rebalance": { auto: ["Auto", "on", "true"], off: ["false"] },
+  "skep.after.updates": { on: ["true"] },
+  "skep.privileged": { on: ["True"], off: ["no"] },
+  "skep.shm-size": { "1.5GB": ["1,5 GB"], "256MiB": ['"256MiB"'] },
+  "skep.start.timeout": { "5m": ["5 minutes"] },
+  "skep.device": {
+    "/dev/a,/dev/b:/dev/c": ["/dev/a\n/dev/b:/dev/c\n", '["/dev/a", "/dev/b:/dev/c"]'],
+  },
+  "skep.gpus": { all: ["true"], "0,1": ["0 1", "0,1,", "['0', '1']"], "1": ["'1'"] },
+  "skep.address": { "a=10.0.0.2,b=10.1.0.2": ["a=10.0.0.2; b = 10.1.0.2"] },
   "skep.volume": { shared: [" Shared"] },
   "skep.api": { read: ["READ", "read-only", "ro"] },
   "skep.failover": { never: ["Never", "off"], "5m": ["5 min"] },
@@ -113,6 +122,7 @@ test.each(
 test.each([
   ["skep.lb.sticky", "", '"": expected on or off'],
   ["skep.lb.sticky", " Maybe", '" Maybe": expected on or off'],
+  ["skep.gpus", "none", "remove the label"],
   ["skep.failover", "0", "expected never, or a duration"],
   ["skep.update.timeout", "600", "the unit is missing: write 600s for seconds or 600m"],
   ["skep.update.timeout", "10M", "M may mean minutes or months: write 10m"],

@@ -6,6 +6,7 @@ import {
 } from "../../shared/devices/device-names.ts";
 import { type EngineOptions, parseEngineOptions } from "../../shared/devices/engine-options.ts";
 import { type Label, SIZE, SWITCH } from "../../shared/domain/service-labels.ts";
+import { parseSwitch, respellList } from "../../shared/typed-text.ts";
 
 export const PRIVILEGED_LABEL: Label<"on" | "off"> = {
   name: "skep.privileged",
@@ -33,6 +34,7 @@ export const DEVICE_LABEL: Label<readonly string[]> = {
       const path = parseDevicePath(item);
       return path ? devicePathText(path) : parseCdiName(item) && item;
     }),
+  respell: respellList,
   about: "The tasks run on nodes that have [these devices](../devices.md#devices), and share them.",
 };
 
@@ -44,6 +46,13 @@ export const GPUS_LABEL: Label<readonly string[]> = {
   parse: (text) => {
     const ids = parseList(text, (id) => (/^[a-z\d][\w.:-]{0,99}$/i.test(id) ? id : undefined));
     return ids?.some((id) => id.toLowerCase() === "all") ? ["all"] : ids;
+  },
+  respell: (text) => {
+    // `0` and `1` are indexes here.
+    const isOn = /^\d$/.test(text) ? undefined : parseSwitch(text);
+    if (isOn === true) return "all";
+    const isNone = isOn === false || text.toLowerCase() === "none";
+    return isNone ? { problem: "remove the label for tasks without a GPU" } : respellList(text);
   },
   about: "The tasks run on nodes that have [these GPUs](../devices.md#gpus), and share them.",
 };

@@ -1,5 +1,5 @@
 /** The labels that make a service's first start, and its updates, wait for other services. */
-import { type Label, oneOf } from "../../shared/domain/service-labels.ts";
+import { type Label, SWITCH } from "../../shared/domain/service-labels.ts";
 import {
   CONDITIONS,
   type Dependency,
@@ -21,6 +21,6 @@ export const AFTER_LABEL: Label<readonly Dependency[]> = {
 export const AFTER_UPDATES_LABEL: Label<"on" | "off"> = {
   name: "skep.after.updates",
   level: 3,
-  ...oneOf("on", "off"),
+  ...SWITCH,
   about: "[Updates wait too](../order-and-balance.md#start-in-order) for what `skep.after` names.",
 };

@@ -1,5 +1,5 @@
 /** Parses the label `skep.after`: `db:healthy,migrate:completed`. */
-import { bareText, type Unclear } from "../typed-text.ts";
+import { bareText, respellList, type Unclear } from "../typed-text.ts";
 
 export const CONDITIONS = ["started", "healthy", "completed"] as const;
 export type StartCondition = (typeof CONDITIONS)[number];
@@ -22,13 +22,9 @@ export function parseAfter(text: string): readonly Dependency[] | undefined {
 
 /** Rewrites `db: Healthy; migrate:service_completed_successfully` and the like. */
 export function respellAfter(text: string): string | Unclear {
-  const items = text
-    .replace(/^\[(.*)\]$/s, "$1")
-    .replace(/\s+/g, " ")
-    .replace(/ ?[:=] ?/g, ":")
-    .split(/[,; ]/)
-    .filter((item) => item !== "")
-    .map((item) => bareText(item).split(":").map(bareText));
+  const items = respellList(text)
+    .split(",")
+    .map((item) => item.split(/[:=]/).map(bareText));
   const [alone] = items.find((parts) => parts.length === 1) ?? [];
   if (alone !== undefined && /^[\w.-]{1,100}$/.test(alone)) {
     return { problem: `${alone} has no condition: write ${alone}:started or ${alone}:healthy` };

@@ -4,6 +4,7 @@ import { labelOf } from "../domain/label-values.ts";
 import type { Label } from "../domain/service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../domain/spec.ts";
 import { type IpAddress, parseIpAddress } from "../ip.ts";
+import { respellList } from "../typed-text.ts";
 
 export interface FixedAddress {
   /** The network's full name. */
@@ -17,6 +18,7 @@ export const FIXED_ADDRESS_LABEL: Label<readonly FixedAddress[]> = {
   expected: "entries NETWORK=ADDRESS, with one address of each family for a network at most",
   examples: ["backend=10.1.0.53"],
   parse: parseFixedAddresses,
+  respell: (text) => (parseFixedAddresses(text) ? text : respellList(text)),
   misplaced: whyNotOneTask,
   about:
     "The service's one task has [this address](../networks.md#fixed-addresses) on that network.",

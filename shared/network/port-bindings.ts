@@ -4,6 +4,7 @@ import { labelOf } from "../domain/label-values.ts";
 import { portKey } from "../domain/published-ports.ts";
 import type { Label } from "../domain/service-labels.ts";
 import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../domain/spec.ts";
+import { respellList } from "../typed-text.ts";
 import { type BindAddress, parseBindAddress, withoutCovered } from "./bind-address.ts";
 import { parsePort, parseProtocol } from "./values.ts";
 
@@ -18,6 +19,8 @@ export const BIND_LABEL: Label<PortBindings> = {
   expected: "entries ADDRESS:[PUBLISHED]:TARGET[/PROTOCOL], like 127.0.0.1:8081:8080/tcp",
   examples: ["127.0.0.1:8081:8080/tcp,[::1]::53/udp"],
   parse: parseBindings,
+  respell: (text) =>
+    parseBindings(text) ? text : respellList(text).replace(/\blocalhost:/gi, "127.0.0.1:"),
   misplaced: whyUnbindable,
   about:
     "Each of these published ports answers [only on the given " +

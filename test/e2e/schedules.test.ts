@@ -58,6 +58,23 @@ describe.skipIf(unavailable("docker"))("scheduled jobs", () => {
     expect(await node.skepOk("cron", "ls")).toMatch(/shop_backup +@yearly +\d{4}-.+, in /);
   });
 
+  test("a typed schedule is stored clean, and each CLI prints its next runs", async () => {
+    const flags = ["--quiet", "--mode", "replicated-job", "--name", "typed"];
+    const label = ["--label", "Skep.cron=CRON_TZ=Asia/Tokyo 0 0 1 January * # new year"];
+    const created = await node.docker("service", "create", ...flags, ...label, "host", "true");
+    expect(created.stdout).toMatch(/^\w+\n$/);
+    expect(created.stderr).toMatch(/next runs: \w+ \d{4}-01-01 00:00, .* \(Asia\/Tokyo\)/);
+    const updated = await node.skep(
+      "service",
+      "update",
+      "--label-add",
+      "skep.cron=yearly",
+      "typed",
+    );
+    expect(updated.stderr).toMatch(/^next runs: /);
+    expect(await node.skepOk("cron", "ls")).toContain("@yearly Asia/Tokyo");
+  });
+
   test("run by hand, with the exit code of the job", async () => {
     await create("fails", AT_NEW_YEAR, "false");
     await node.skepOk("cron", "run", "yearly");
