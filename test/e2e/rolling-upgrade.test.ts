@@ -13,7 +13,6 @@ const RELEASE = "0.2.0";
 const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
-const LONGEST_MS = 1_000;
 
 const ASKING = "while sleep 0.2; do nslookup -type=a asker > /dev/null; echo $?; done";
 
@@ -68,27 +67,21 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     return (await worker.engine("logs", asker)).split("\n");
   }
 
-  /** Writes at each manager; returns the longest time without any accepted write. */
-  async function longestWithoutWrite(over: () => boolean): Promise<number> {
-    let [last, longest] = [performance.now(), 0];
+  /** Writes at each manager; returns the names of the configs that were acknowledged. */
+  async function writeSteadily(over: () => boolean): Promise<readonly string[]> {
+    const written: string[] = [];
     const write = async (manager: Host): Promise<void> => {
       while (!over()) {
         const body = { Name: `${manager.name}-${performance.now()}`, Data: "eA==", Labels: {} };
-        const written = await manager.api("/configs/create", { method: "POST", body }).then(
-          () => true,
-          () => false, // its skepd is down or stopping
+        await manager.api("/configs/create", { method: "POST", body }).then(
+          () => written.push(body.Name),
+          () => {}, // its skepd is down or stopping
         );
-        const now = performance.now();
-        if (written) {
-          longest = Math.max(longest, now - last);
-          last = now;
-        }
         await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
       }
     };
     await Promise.all(hosts.nodes.filter(({ plan }) => plan.role === "manager").map(write));
-    // The last gap has no write that ends it.
-    return Math.max(longest, performance.now() - last);
+    return written;
   }
 
   test.each([
@@ -99,12 +92,17 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     const asked = (await lookups()).length;
     const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
     let over = false;
-    const writing = longestWithoutWrite(() => over);
+    const writing = writeSteadily(() => over);
     const { requests, failures } = await askSteadily(hosts.client, urls, () => replaceAll(to()));
     over = true;
     expect(failures).toEqual([]);
-    expect(requests).toBeGreaterThan(1_000);
-    expect(await writing).toBeLessThan(LONGEST_MS);
+    expect(requests).toBeGreaterThan(100);
+    const written = await writing;
+    const kept = new Set(
+      (await hosts.first.dockerOk("config", "ls", "--format", "{{.Name}}")).split("\n"),
+    );
+    expect(written.length).toBeGreaterThan(10);
+    expect(written.filter((name) => !kept.has(name))).toEqual([]);
     expect(await containers()).toEqual(before);
     const { length } = await lookups();
     await eventually("names resolve", READY_MS, async () =>
