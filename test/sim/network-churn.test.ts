@@ -10,11 +10,14 @@ async function expectClean(seed: number, tasks: number): Promise<void> {
   expect(made).toBeGreaterThanOrEqual(tasks);
 }
 
-test("10,000 tasks share a /24 across leader changes, restarts and network cuts", {
+/** `npm run sim:churn` plays 10,000. */
+const MANY = Number(process.env["CHURN_TASKS"] ?? 2_500);
+
+test("thousands of tasks share a /24 across leader changes, restarts and network cuts", {
   ...LONG,
   timeout: 1_200_000,
 }, async () => {
-  await expectClean(1, 10_000);
+  await expectClean(1, MANY);
 });
 
 const SEEDS = { early: [2], later: [3, 4, 5] };

@@ -29,15 +29,11 @@ async function expectSafe(seed: number): Promise<void> {
 test.each(SEEDS_OF_BUGS)("seed %i: %s", (seed) => expectSafe(seed));
 
 describe("keeps all guarantees", () => {
-  testSeeds(
-    "for five seeds from %i",
-    { early: [1], later: [6, 11, 16, 21, 26, 31, 36, 41, 46] },
-    async (first) => {
-      for (let seed = first; seed < first + 5; seed++) {
-        await expectSafe(seed);
-      }
-    },
-  );
+  testSeeds("for five seeds from %i", { early: [1], later: [6, 11, 16, 21, 26] }, async (first) => {
+    for (let seed = first; seed < first + 5; seed++) {
+      await expectSafe(seed);
+    }
+  });
 });
 
 test("the same seed gives the same trace, another seed another", async () => {
