@@ -12,6 +12,7 @@ import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
 import { READ_API } from "./read-api/feature.ts";
 import { REBALANCE } from "./rebalance/feature.ts";
 import { SECRET_ROLLOUTS } from "./secret-rollouts/feature.ts";
+import { STACKS } from "./stacks/feature.ts";
 import { START_ORDER } from "./start-order/feature.ts";
 import { VOLUMES } from "./volumes/feature.ts";
 
@@ -29,6 +30,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   START_ORDER,
   VOLUMES,
   SECRET_ROLLOUTS,
+  STACKS,
 ];
 
 export const SERVICE_LABELS: readonly Label[] = labelsOf(FEATURES);

@@ -18,7 +18,8 @@ const PLAN_PREFIX = /^\/skep\/v1\/plans\/[^/]+\/docker(?:\/v[\d.]+)?/;
 export function destinationOf(method: string, path: string, query: URLSearchParams): Answerer {
   const clean = withoutTrailingSlashes(path);
   if (!/^\/\w+(?:\/|$)/.test(clean)) throw new ClusterError("NOT_FOUND", "page not found");
-  if (writesPlannedService(method, clean)) return "service-write";
+  const planned = plannedWriteOf(method, clean);
+  if (planned !== undefined) return planned;
   const answerer = routeOf(method, clean)?.answeredBy ?? "engine";
   if (answerer !== "network-owner" || method !== "GET") return answerer;
   const scope = query.get("scope");
@@ -26,9 +27,10 @@ export function destinationOf(method: string, path: string, query: URLSearchPara
 }
 
 /** A service gets its image in a plan as it would in the cluster. */
-function writesPlannedService(method: string, path: string): boolean {
+function plannedWriteOf(method: string, path: string): Answerer | undefined {
   const inner = path.replace(PLAN_PREFIX, "");
-  return inner !== path && routeOf(method, inner)?.answeredBy === "service-write";
+  const answerer = inner === path ? undefined : routeOf(method, inner)?.answeredBy;
+  return answerer === "service-write" || answerer === "stack-write" ? answerer : undefined;
 }
 
 /** The body of this route is a backup. */

@@ -52,6 +52,7 @@ import { answerNodeRoute } from "./adapters/node-routes.ts";
 import { createPageGuard } from "./adapters/page-guard.ts";
 import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
+import { writeStack } from "./adapters/stack-calls.ts";
 import { type Narrow, narrowTo } from "./adapters/task-container.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
@@ -188,6 +189,8 @@ async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
       return toManager(parts, exchange);
     case "service-write":
       return writeService(parts, exchange);
+    case "stack-write":
+      return writeStack(parts, exchange);
     case "live":
       return toLiveState(parts, exchange);
     case "engine":

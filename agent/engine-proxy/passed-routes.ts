@@ -28,6 +28,7 @@ export const PASSED_ROUTES: readonly PassedRoute[] = [
   { method: "*", path: "/skep/v1/page/*", answeredBy: "live" },
   { method: "POST", path: "/services/create", answeredBy: "service-write" },
   { method: "POST", path: "/services/:id/update", answeredBy: "service-write" },
+  { method: "POST", path: "/skep/v1/stacks/:id/deploy", answeredBy: "stack-write" },
   { method: "GET", path: "/events", answeredBy: "merged-events" },
   { method: "GET", path: "/networks", answeredBy: "merged-networks" },
   { method: "POST", path: "/networks/create", answeredBy: "network-create" },

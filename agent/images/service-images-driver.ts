@@ -46,6 +46,8 @@ export interface ServiceWrite {
   /** The path of the service that is updated, which may be in a plan. */
   readonly servicePath: string | undefined;
   readonly registry: RegistryAccess;
+  /** True if a later service of the same request has this image: its client has asked only once. */
+  readonly sharesAnswer?: boolean;
 }
 
 export interface SettledWrite {
@@ -106,7 +108,7 @@ export class ServiceImages {
     const { image } = imageOfSpec(document) ?? {};
     if (image === undefined || delegation === "nothing") return { warnings: [] };
     const isDelegated = delegation !== "what it has asked for" && isResolvable(image);
-    const answered = isDelegated ? undefined : this.#takeAnswer(image);
+    const answered = isDelegated ? undefined : this.#takeAnswer(image, write);
     if (!isDelegated && answered === undefined) return { warnings: [] };
     const service = await this.#serviceOf(write);
     const isSame = service !== undefined && taggedImage(service.image) === taggedImage(image);
@@ -141,13 +143,13 @@ export class ServiceImages {
   }
 
   /** @returns the resolution from which a client made `image`, if it has just asked */
-  #takeAnswer(image: string): Resolution | undefined {
+  #takeAnswer(image: string, { sharesAnswer = false }: ServiceWrite): Resolution | undefined {
     const oldestMs = this.#options.clock.now() - ANSWER_LIFE_MS;
     const recent = this.#answers.filter(({ atMs }) => atMs >= oldestMs);
     const taken = recent.findLast(({ resolution }) => {
       return taggedImage(image) === (pinnedImage(resolution, true)?.image ?? resolution.name);
     });
-    this.#answers = recent.filter((one) => one !== taken);
+    this.#answers = recent.filter((one) => sharesAnswer || one !== taken);
     return taken?.resolution;
   }
 

@@ -4,6 +4,7 @@ import { conform, parseJson, refuse, type Shape } from "../../shared/document.ts
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ManagerFeature } from "../feature.ts";
 import type { WriteTx } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
 
 export interface ActionContext {
   readonly now: Instant;
@@ -17,8 +18,23 @@ export type ServiceAct = (tx: WriteTx, service: Service, context: ActionContext)
 /** Parses the arguments of an action on one service. */
 export type ServiceAction = (document: unknown) => ServiceAct;
 
-/** Runs an action and returns warnings for the client. It throws a ClusterError to refuse. */
-export type ClusterAct = (tx: WriteTx, now: Instant) => readonly string[];
+export interface ClusterActionContext extends ActionContext, MemoryOption {
+  /** The name in the route's path, such as a stack's. Empty if the path has none. */
+  readonly subject: string;
+  readonly newId: () => string;
+  /** This machine's networks (CIDR), which new networks avoid. */
+  readonly hostNetworks: readonly string[];
+}
+
+/**
+ * Runs an action, and returns warnings for the client or a document for the route. It throws a
+ * ClusterError to refuse.
+ */
+export type ClusterAct = (
+  tx: WriteTx,
+  now: Instant,
+  context: ClusterActionContext,
+) => readonly string[] | { readonly answer: object };
 /** Parses the arguments of an action that concerns no single service. */
 export type ClusterAction = (document: unknown) => ClusterAct;
 

@@ -53,7 +53,8 @@ export const RULES: Rules = {
     update: manager(5 * MB),
     remove: manager(4 * KB),
     actOnService: manager(64 * KB),
-    actOnCluster: manager(64 * KB),
+    // A whole stack is one action.
+    actOnCluster: manager(5 * MB),
     queryUsage: manager(4 * MB),
     queryLiveUsage: manager(4 * KB),
     // The handler takes the node from the certificate.

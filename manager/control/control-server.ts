@@ -14,6 +14,7 @@ import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
 import { type ReachTaskPorts, reachTask } from "./reach-task-server.ts";
 import type {
   ClusterActionRequest,
+  ClusterActionResult,
   CreateRequest,
   CreateResult,
   DecodedRequest,
@@ -87,7 +88,7 @@ export class Control {
     );
   }
 
-  actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<UpdateResult> {
+  actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<ClusterActionResult> {
     return this.#lead(controlService.actOnCluster, request, signal, (bounded) =>
       this.writes.actOnCluster(request, bounded),
     );

@@ -32,7 +32,14 @@ export type LiveUsageRequest = DecodedRequest<skep.v1.LiveUsageQuery.$Properties
 
 export type ServiceActionRequest = DecodedRequest<skep.v1.ServiceActionRequest.$Properties>;
 
-export type ClusterActionRequest = DecodedRequest<skep.v1.ClusterActionRequest.$Properties>;
+export interface ClusterActionRequest {
+  readonly action: string;
+  readonly argumentsJson: Uint8Array;
+  readonly subject?: string;
+  readonly client?: string;
+}
+
+export type ClusterActionResult = DecodedRequest<skep.v1.ClusterActionResponse.$Properties>;
 
 export type ReachTaskRequest = DecodedRequest<skep.v1.ReachTaskRequest.$Properties>;
 

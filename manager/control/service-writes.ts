@@ -87,7 +87,11 @@ export function updateService(
 }
 
 /** Each feature gets the service as the features before it have left it. */
-function admitted(tx: ReadTx, write: ServiceWrite, features: readonly ManagerFeature[]): Service {
+export function admitted(
+  tx: ReadTx,
+  write: ServiceWrite,
+  features: readonly ManagerFeature[],
+): Service {
   let { service } = write;
   for (const { admit } of features) service = admit?.(tx, { ...write, service }) ?? service;
   return service;
@@ -108,10 +112,13 @@ export function writeSpec(
   keepRevision(tx, askedBy(revision, client));
 }
 
-function askedBy(revision: SpecRevision, client: string): SpecRevision {
-  return client === ""
-    ? revision
-    : { ...revision, client: plainLine(client, MAX_CLIENT_CHARACTERS) };
+export function askedBy(revision: SpecRevision, client: string): SpecRevision {
+  return client === "" ? revision : { ...revision, client: clientName(client) };
+}
+
+/** Makes a client's name fit for a history. */
+export function clientName(client: string): string {
+  return plainLine(client, MAX_CLIENT_CHARACTERS);
 }
 
 function authOf(service: Service, request: UpdateRequest): Uint8Array | undefined {

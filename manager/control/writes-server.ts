@@ -1,5 +1,6 @@
 /** On the leader: validates each request that writes, and stores its result. */
 import type { Instant } from "../../shared/clock.ts";
+import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
@@ -33,14 +34,16 @@ import {
   updateNode,
 } from "./node-writes.ts";
 import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
-import type {
-  ClusterActionRequest,
-  CreateRequest,
-  CreateResult,
-  RemoveRequest,
-  ServiceActionRequest,
-  UpdateRequest,
-  UpdateResult,
+import {
+  type ClusterActionRequest,
+  type ClusterActionResult,
+  type CreateRequest,
+  type CreateResult,
+  NO_BYTES,
+  type RemoveRequest,
+  type ServiceActionRequest,
+  type UpdateRequest,
+  type UpdateResult,
 } from "./requests.ts";
 import { SERVICE_ACTIONS } from "./service-actions.ts";
 import { parseServiceSpec } from "./service-spec.ts";
@@ -202,11 +205,25 @@ export class LeaderWrites {
     return {};
   }
 
-  async actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<UpdateResult> {
+  async actOnCluster(
+    request: ClusterActionRequest,
+    signal: AbortSignal,
+  ): Promise<ClusterActionResult> {
     const ofFeatures = this.#ports.features.map(({ clusterActions = {} }) => clusterActions);
     const act = parseAction([{ "task-limit": setTaskLimit }, ...ofFeatures], request);
-    const now = this.#ports.now();
-    return { warnings: [...(await this.#ports.store.update((tx) => act(tx, now), signal))] };
+    const { store, rng, memory, hostNetworks } = this.#ports;
+    const context = {
+      ...this.#context(),
+      subject: request.subject ?? "",
+      client: request.client ?? "",
+      newId: () => newId<string>(rng),
+      hostNetworks: hostNetworks(),
+      memory,
+    };
+    const result = await store.update((tx) => act(tx, context.now, context), signal);
+    return "answer" in result
+      ? { warnings: [], answerJson: jsonBytes(result.answer) }
+      : { warnings: [...result], answerJson: NO_BYTES };
   }
 
   async leave(nodeId: NodeId, signal: AbortSignal): Promise<object> {

@@ -99,13 +99,18 @@ function forgetVersions(tx: WriteTx, kind: FileKind, name: string): void {
   for (const { spec } of tx.all("specRevision")) {
     for (const id of fileIds(kind, spec)) needed.add(id);
   }
+  // So can the rollback of a stack.
+  for (const { services, files } of tx.all("stackVersion")) {
+    for (const id of services.flatMap(({ spec }) => fileIds(kind, spec))) needed.add(id);
+    for (const { id } of files) needed.add(id);
+  }
   const unused = versionsOf(tx, kind, name).filter(({ id }) => !needed.has(id));
   for (const { id, replacedBy } of unused.slice(KEPT_VERSIONS)) {
     if (replacedBy !== undefined) tx.remove(kind, id as FileId);
   }
 }
 
-function fileIds(kind: FileKind, spec: ServiceSpec | undefined): readonly string[] {
+export function fileIds(kind: FileKind, spec: ServiceSpec | undefined): readonly string[] {
   const container = spec?.TaskTemplate?.ContainerSpec;
   return kind === "secret"
     ? (container?.Secrets ?? []).map(({ SecretID = "" }) => SecretID)

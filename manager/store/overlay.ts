@@ -10,7 +10,7 @@ import type { Meta, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { encodeUpdate } from "./actions.ts";
-import type { EntryDraft } from "./entry-draft.ts";
+import type { DraftPosition, EntryDraft } from "./entry-draft.ts";
 import { checkManagersKnow } from "./managers-level.ts";
 import { type FeaturesByTable, newFeature } from "./new-feature.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
@@ -42,6 +42,13 @@ interface Undo {
   readonly written: AnyObject | null | undefined;
 }
 
+interface Savepoint {
+  readonly mark: DraftPosition;
+  readonly level: number;
+  /** The length of the list of undos. */
+  readonly writes: number;
+}
+
 export class OverlayTx implements WriteTx {
   readonly #base: State;
   readonly #nowMs: number;
@@ -52,6 +59,7 @@ export class OverlayTx implements WriteTx {
   readonly #features: FeaturesByTable;
   #undo: Undo[] = [];
   #level: number;
+  #maxBytes = 0;
 
   constructor(
     base: State,
@@ -84,23 +92,42 @@ export class OverlayTx implements WriteTx {
   /** Undoes the closure's changes if it throws. */
   run<R>(write: (tx: WriteTx) => R, maxBytes: number): R {
     this.#undo = [];
-    const mark = this.#entry.mark();
-    const level = this.#level;
+    this.#maxBytes = maxBytes;
+    const start = this.#savepoint();
     try {
-      const result = write(this);
-      const bytes = this.#entry.bytes - mark.bytes;
-      if (bytes > maxBytes) {
-        throw new WriteTooLarge(bytes, maxBytes);
-      }
-      return result;
+      return this.#withinLimit(start, () => write(this));
     } catch (error) {
-      this.#entry.rewind(mark);
-      this.#level = level;
-      for (const { table, id, written, added } of this.#undo.reverse()) {
-        this.#layers[table].added -= added;
-        this.#set(table, id, written);
-      }
+      this.#rewind(start);
       throw error;
+    }
+  }
+
+  rehearse<R>(write: () => R): R {
+    const start = this.#savepoint();
+    try {
+      return this.#withinLimit(start, write);
+    } finally {
+      this.#rewind(start);
+    }
+  }
+
+  #savepoint(): Savepoint {
+    return { mark: this.#entry.mark(), level: this.#level, writes: this.#undo.length };
+  }
+
+  #withinLimit<R>({ mark }: Savepoint, write: () => R): R {
+    const result = write();
+    const bytes = this.#entry.bytes - mark.bytes;
+    if (bytes > this.#maxBytes) throw new WriteTooLarge(bytes, this.#maxBytes);
+    return result;
+  }
+
+  #rewind({ mark, level, writes }: Savepoint): void {
+    this.#entry.rewind(mark);
+    this.#level = level;
+    for (const { table, id, written, added } of this.#undo.splice(writes).reverse()) {
+      this.#layers[table].added -= added;
+      this.#set(table, id, written);
     }
   }
 

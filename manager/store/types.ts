@@ -11,6 +11,7 @@ import type {
   Secret,
   Service,
   SpecRevision,
+  StackVersion,
   Task,
   Volume,
   VolumeHome,
@@ -27,6 +28,7 @@ export interface Tables {
   readonly specRevision: SpecRevision;
   readonly volume: Volume;
   readonly volumeHome: VolumeHome;
+  readonly stackVersion: StackVersion;
 }
 
 export type TableName = keyof Tables;
@@ -48,6 +50,7 @@ export interface Indexes {
   readonly specRevision: "service";
   readonly volume: "name";
   readonly volumeHome: "node";
+  readonly stackVersion: "stack";
 }
 
 export interface ReadTx {
@@ -82,6 +85,11 @@ export interface WriteTx extends ReadTx {
    * version changes; a manager whose state differs gets the same object.
    */
   rewrite(table: TableName, id: string): void;
+  /**
+   * Runs `write`, undoes its changes, and returns its result. Throws what `write` throws, and also
+   * if its changes would not fit into the entry.
+   */
+  rehearse<R>(write: () => R): R;
 }
 
 export type Change = {

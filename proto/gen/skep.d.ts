@@ -1983,6 +1983,202 @@ export namespace skep {
             type $Shape = skep.v1.VolumePlace.$Properties;
         }
 
+        interface IStackVersion extends skep.v1.StackVersion.$Properties {
+        }
+
+        class StackVersion {
+
+            constructor(properties?: skep.v1.StackVersion.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            stack: string;
+
+            version: number;
+
+            sinceMs: number;
+
+            cause: string;
+
+            client: string;
+
+            changes: string[];
+
+            services: skep.v1.StackService.$Properties[];
+
+            files: skep.v1.StackFile.$Properties[];
+
+            networks: skep.v1.StackNetwork.$Properties[];
+
+            static create(properties: skep.v1.StackVersion.$Shape): skep.v1.StackVersion & skep.v1.StackVersion.$Shape;
+            static create(properties?: skep.v1.StackVersion.$Properties): skep.v1.StackVersion;
+
+            static encode(message: skep.v1.StackVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackVersion & skep.v1.StackVersion.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StackVersion {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                stack?: (string|null);
+
+                version?: (number|null);
+
+                sinceMs?: (number|null);
+
+                cause?: (string|null);
+
+                client?: (string|null);
+
+                changes?: (string[]|null);
+
+                services?: (skep.v1.StackService.$Properties[]|null);
+
+                files?: (skep.v1.StackFile.$Properties[]|null);
+
+                networks?: (skep.v1.StackNetwork.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StackVersion.$Properties;
+        }
+
+        interface IStackService extends skep.v1.StackService.$Properties {
+        }
+
+        class StackService {
+
+            constructor(properties?: skep.v1.StackService.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            specJson: Uint8Array;
+
+            registryAuth: Uint8Array;
+
+            static create(properties: skep.v1.StackService.$Shape): skep.v1.StackService & skep.v1.StackService.$Shape;
+            static create(properties?: skep.v1.StackService.$Properties): skep.v1.StackService;
+
+            static encode(message: skep.v1.StackService.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackService & skep.v1.StackService.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StackService {
+
+            interface $Properties {
+
+                specJson?: (Uint8Array|null);
+
+                registryAuth?: (Uint8Array|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StackService.$Properties;
+        }
+
+        interface IStackFile extends skep.v1.StackFile.$Properties {
+        }
+
+        class StackFile {
+
+            constructor(properties?: skep.v1.StackFile.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            kind: string;
+
+            id: string;
+
+            name: string;
+
+            static create(properties: skep.v1.StackFile.$Shape): skep.v1.StackFile & skep.v1.StackFile.$Shape;
+            static create(properties?: skep.v1.StackFile.$Properties): skep.v1.StackFile;
+
+            static encode(message: skep.v1.StackFile.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackFile & skep.v1.StackFile.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StackFile {
+
+            interface $Properties {
+
+                kind?: (string|null);
+
+                id?: (string|null);
+
+                name?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StackFile.$Properties;
+        }
+
+        interface IStackNetwork extends skep.v1.StackNetwork.$Properties {
+        }
+
+        class StackNetwork {
+
+            constructor(properties?: skep.v1.StackNetwork.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            specJson: Uint8Array;
+
+            static create(properties: skep.v1.StackNetwork.$Shape): skep.v1.StackNetwork & skep.v1.StackNetwork.$Shape;
+            static create(properties?: skep.v1.StackNetwork.$Properties): skep.v1.StackNetwork;
+
+            static encode(message: skep.v1.StackNetwork.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackNetwork & skep.v1.StackNetwork.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StackNetwork {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                specJson?: (Uint8Array|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.StackNetwork.$Properties;
+        }
+
         interface IEncryptionKey extends skep.v1.EncryptionKey.$Properties {
         }
 
@@ -2303,9 +2499,11 @@ export namespace skep {
 
             volumeHome?: (skep.v1.VolumeHome.$Properties|null);
 
+            stackVersion?: (skep.v1.StackVersion.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
             static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
@@ -2343,9 +2541,11 @@ export namespace skep {
 
                 volumeHome?: (skep.v1.VolumeHome.$Properties|null);
 
+                stackVersion?: (skep.v1.StackVersion.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion");
 
                 $unknowns?: Uint8Array[];
             }
@@ -2361,10 +2561,11 @@ export namespace skep {
               specRevision?: skep.v1.SpecRevision.$Shape|null;
               volume?: skep.v1.Volume.$Shape|null;
               volumeHome?: skep.v1.VolumeHome.$Shape|null;
+              stackVersion?: skep.v1.StackVersion.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape })
             );
         }
 
@@ -4121,6 +4322,10 @@ export namespace skep {
 
             argumentsJson: Uint8Array;
 
+            subject: string;
+
+            client: string;
+
             static create(properties: skep.v1.ClusterActionRequest.$Shape): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
             static create(properties?: skep.v1.ClusterActionRequest.$Properties): skep.v1.ClusterActionRequest;
 
@@ -4141,6 +4346,10 @@ export namespace skep {
 
                 argumentsJson?: (Uint8Array|null);
 
+                subject?: (string|null);
+
+                client?: (string|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -4157,6 +4366,8 @@ export namespace skep {
             $unknowns?: Uint8Array[];
 
             warnings: string[];
+
+            answerJson: Uint8Array;
 
             static create(properties: skep.v1.ClusterActionResponse.$Shape): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
             static create(properties?: skep.v1.ClusterActionResponse.$Properties): skep.v1.ClusterActionResponse;
@@ -4175,6 +4386,8 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
+
+                answerJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -29,6 +29,10 @@ export type {
   Secret,
   Service,
   SpecRevision,
+  StackFile,
+  StackNetwork,
+  StackService,
+  StackVersion,
   Task,
   TaskStatus,
   UiToken,
@@ -52,6 +56,8 @@ export const NODE_STATES = ["unknown", "down", "ready", "disconnected"] as const
 export type NodeState = (typeof NODE_STATES)[number];
 export type NodeRole = "worker" | "manager";
 export type NodeMembership = "accepted" | "pending";
+
+export type FileKind = "secret" | "config";
 
 export type PortProtocol = Protocol;
 export type PublishMode = "ingress" | "host";

@@ -3,8 +3,8 @@ import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "./spec.ts
 
 /**
  * Every object has its full name and the stack's label, as `docker stack deploy` gives them.
- * Services name their networks, secrets and configs, and the manager fills in the ids. What the file
- * calls `external` is named by services and is not listed here.
+ * Services name their networks, secrets and configs, and the manager fills in the ids. What the
+ * file calls `external` is named by services and is not listed here.
  */
 export interface StackSpec {
   readonly Networks: readonly NetworkSpec[];
@@ -46,4 +46,33 @@ export interface StackResult {
   readonly Warnings: readonly StackRemark[];
   /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */
   readonly Refusals: readonly StackRemark[];
+}
+
+/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `{ To?: number }`. */
+export interface StackRollback extends StackResult {
+  /** The version that runs again. */
+  readonly To: number;
+}
+
+/** A row of `GET /skep/v1/stacks/NAME/history`. */
+export interface StackVersionReport {
+  readonly Version: number;
+  readonly CreatedAt: string;
+  readonly Cause: string;
+  readonly Client: string;
+  readonly Changes: readonly string[];
+}
+
+/** A row of `GET /skep/v1/stacks`. */
+export interface StackSummary {
+  readonly Name: string;
+  /** These two are absent while the managers keep no versions. */
+  readonly Version?: number;
+  readonly UpdatedAt?: string;
+}
+
+/** Words the refusals of a deploy or a rollback as one error. */
+export function refusalText(stack: string, refusals: readonly StackRemark[]): string {
+  const lines = refusals.map(({ Kind, Name, Message }) => `  ${Kind} ${Name}: ${Message}`);
+  return [`stack ${stack} was refused, and nothing has changed:`, ...lines].join("\n");
 }

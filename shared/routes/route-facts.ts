@@ -35,6 +35,8 @@ export type Answerer =
   | "engine"
   /** skepd settles which image the service runs, and then the manager answers. */
   | "service-write"
+  /** skepd does that for each service of a stack. */
+  | "stack-write"
   /** skepd asks engine and manager, and merges their answers. */
   | "merged-events"
   | "merged-networks"

@@ -9,6 +9,7 @@ const ANSWERERS: Readonly<Record<Answerer, string>> = {
   live: "manager",
   engine: "engine",
   "service-write": "manager, after skepd has settled the image",
+  "stack-write": "manager, after skepd has settled the images",
   "merged-events": "engine and manager",
   "merged-networks": "engine and manager",
   "merged-prune": "engine and manager",

@@ -74,7 +74,7 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   sendJson(exchange.response, value, status);
 }
 
-function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): RegistryAccess {
+export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): RegistryAccess {
   const ask = async (name: string, credentials: string): Promise<DistributionAnswer> => {
     const headers = { [AUTH_HEADER]: credentials };
     const inTime = withTimeout(signal, REGISTRY_TIMEOUT_MS);

@@ -4,7 +4,7 @@ import type { Instant } from "../../clock.ts";
 import type { NodeId, ServiceId, TaskId, NetworkId, ClusterId, SecretId, ConfigId, SpecRevisionId, VolumeId } from "../../ids.ts";
 import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpec, ConfigSpec, EndpointSpec } from "../spec.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
-import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, PortProtocol, PublishMode, RootRotation, UiRole, RunResult } from "../objects.ts";
+import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
 
@@ -552,6 +552,63 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
   if (wire.fault) value.fault = wire.fault;
   if (wire.warning) value.warning = wire.warning;
   if (wire.former) value.former = decodeVolumePlace(wire.former);
+  return value;
+}
+
+/** What a stack's services were after one deploy or rollback. */
+export interface StackVersion {
+  /** STACK@VERSION */
+  readonly id: string;
+  readonly meta: Meta;
+  readonly stack: string;
+  /** counts from 1 */
+  readonly version: number;
+  /** when the stack began to run so */
+  readonly sinceMs: Instant;
+  /** such as "deploy" or "rollback to version 3" */
+  readonly cause: string;
+  /** as in SpecRevision */
+  readonly client: string;
+  /** a line for each object that changed */
+  readonly changes: readonly string[];
+  readonly services: readonly StackService[];
+  /** the stack's own secrets and configs */
+  readonly files: readonly StackFile[];
+  /** those that the services name */
+  readonly networks: readonly StackNetwork[];
+}
+
+export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$Properties {
+  const wire: skep.v1.StackVersion.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    stack: value.stack,
+    version: value.version,
+    sinceMs: value.sinceMs,
+    cause: value.cause,
+    client: value.client,
+  };
+  if (value.changes.length > 0) wire.changes = value.changes.slice();
+  if (value.services.length > 0) wire.services = value.services.map(encodeStackService);
+  if (value.files.length > 0) wire.files = value.files.map(encodeStackFile);
+  if (value.networks.length > 0) wire.networks = value.networks.map(encodeStackNetwork);
+  return wire;
+}
+
+export function decodeStackVersion(wire: skep.v1.StackVersion.$Properties): StackVersion {
+  const value: Draft<StackVersion> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    stack: wire.stack ?? "",
+    version: wire.version ?? 0,
+    sinceMs: wire.sinceMs ?? 0,
+    cause: wire.cause ?? "",
+    client: wire.client ?? "",
+    changes: decodeList(wire.changes),
+    services: decodeList(wire.services, decodeStackService),
+    files: decodeList(wire.files, decodeStackFile),
+    networks: decodeList(wire.networks, decodeStackNetwork),
+  };
   return value;
 }
 
@@ -1181,6 +1238,73 @@ export function decodeVolumePlace(wire: skep.v1.VolumePlace.$Properties): Volume
     hostname: wire.hostname ?? "",
     engine: wire.engine ?? "",
     identity: wire.identity ?? "",
+  };
+  return value;
+}
+
+export interface StackService {
+  readonly spec: ServiceSpec;
+  /** see Service.registry_auth */
+  readonly registryAuth?: Uint8Array;
+}
+
+export function encodeStackService(value: StackService): skep.v1.StackService.$Properties {
+  const wire: skep.v1.StackService.$Properties = {
+    specJson: jsonBytes(value.spec),
+  };
+  if (value.registryAuth !== undefined) wire.registryAuth = value.registryAuth;
+  return wire;
+}
+
+export function decodeStackService(wire: skep.v1.StackService.$Properties): StackService {
+  const value: Draft<StackService> = {
+    spec: parseJsonBytes<ServiceSpec>(wire.specJson, "spec"),
+  };
+  if (wire.registryAuth?.length) value.registryAuth = copyBytes(wire.registryAuth);
+  return value;
+}
+
+export interface StackFile {
+  readonly kind: FileKind;
+  readonly id: string;
+  readonly name: string;
+}
+
+export function encodeStackFile(value: StackFile): skep.v1.StackFile.$Properties {
+  const wire: skep.v1.StackFile.$Properties = {
+    kind: value.kind,
+    id: value.id,
+    name: value.name,
+  };
+  return wire;
+}
+
+export function decodeStackFile(wire: skep.v1.StackFile.$Properties): StackFile {
+  const value: Draft<StackFile> = {
+    kind: (wire.kind || "secret") as FileKind,
+    id: wire.id ?? "",
+    name: wire.name ?? "",
+  };
+  return value;
+}
+
+export interface StackNetwork {
+  readonly id: NetworkId;
+  readonly spec: NetworkSpec;
+}
+
+export function encodeStackNetwork(value: StackNetwork): skep.v1.StackNetwork.$Properties {
+  const wire: skep.v1.StackNetwork.$Properties = {
+    id: value.id,
+    specJson: jsonBytes(value.spec),
+  };
+  return wire;
+}
+
+export function decodeStackNetwork(wire: skep.v1.StackNetwork.$Properties): StackNetwork {
+  const value: Draft<StackNetwork> = {
+    id: (wire.id ?? "") as NetworkId,
+    spec: parseJsonBytes<NetworkSpec>(wire.specJson, "spec"),
   };
   return value;
 }

@@ -1,0 +1,133 @@
+/** Gives a stack the networks, secrets, configs and services of one request. */
+import { conform, refuse } from "../../shared/document.ts";
+import type { Service, StackFile } from "../../shared/domain/objects.ts";
+import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
+import type { StackResult } from "../../shared/domain/stack.ts";
+import { asUpdateOf, filesOf, networksOf, withFileIds } from "../../shared/stacks/spec-parts.ts";
+import type { ClusterAct } from "../api/action.ts";
+import { parseFile } from "../control/file-writes.ts";
+import { parseNetworkSpec } from "../control/network-rules.ts";
+import { resolveNetworks } from "../control/service-references.ts";
+import { parseServiceSpec } from "../control/service-spec.ts";
+import { completeSpec, labelsOf } from "../feature.ts";
+import { modeOf } from "../orchestrator/policy.ts";
+import { FILE_KINDS } from "../secret-rollouts/versions.ts";
+import { nameKey } from "../store/schema.ts";
+import { ensureFile } from "./file-writes.ts";
+import { membersOf, nameOf, ownObject } from "./members.ts";
+import { ensureNetwork } from "./network-writes.ts";
+import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
+import { awaitedJobs, isOneOffJob, retried } from "./retries.ts";
+import {
+  isUnchanged,
+  put,
+  removeServices,
+  type WantedService,
+  writeServices,
+} from "./service-writes.ts";
+import { finishWrite } from "./version-writes.ts";
+import { historyOfStack } from "./versions.ts";
+
+export function deployStack(document: unknown): ClusterAct {
+  const deploy = parseDeploy(document);
+  return (tx, _now, context) => {
+    checkStackName(context.subject);
+    const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
+    return { answer: { ...result, IsCheck: deploy.isCheck } };
+  };
+}
+
+function apply(write: StackWrite, deploy: Deploy): StackResult {
+  const { tx, stack, outcome } = write;
+  const history = historyOfStack(tx, stack);
+  const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
+  const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
+  if (deploy.prunes) removeServices(write, isUnlisted);
+  forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
+  const files = FILE_KINDS.flatMap((kind) =>
+    forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
+  );
+  const wanted = forEachObject(write, deploy, "service", (document, name) =>
+    wantedService(write, document, name, deploy.logins.get(name)),
+  ).flat();
+  const followers = membersOf(tx, "service", stack)
+    .filter(isUnlisted)
+    .flatMap((service) => follower(write, service, files));
+  const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
+  const awaited = awaitedJobs(changed);
+  // The jobs start first, so that the features see them run when they admit the other services.
+  const retries = wanted.filter(isUnchanged).flatMap((one) => keepService(write, one, awaited));
+  writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
+  const version = finishWrite(write, history, files, "deploy");
+  for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
+  return outcome.result(version);
+}
+
+/** Returns nothing for a service that names a refused object: that refusal says it all. */
+function wantedService(
+  { tx, stack, outcome, features }: StackWrite,
+  document: object,
+  name: string,
+  login: Uint8Array | undefined,
+): readonly WantedService[] {
+  const stored = ownObject(tx, "service", stack, name);
+  // The name stands in for the id of a missing file, so that the usual check refuses it by name.
+  const named = withFileIds(
+    conform(document, SERVICE_SPEC, ""),
+    (file) => tx.by(file.kind, "name", file.name)[0]?.id ?? file.name,
+  );
+  const given = parseServiceSpec(named, labelsOf(features), stored?.spec);
+  const lacksObject =
+    filesOf(given).some((file) => outcome.isRefused(file.kind, file.name)) ||
+    networksOf(given).some((network) => outcome.isRefused("network", network));
+  if (lacksObject) return [];
+  const spec = resolveNetworks(tx, completeSpec(features, given, stored?.spec));
+  if (stored === undefined) return [{ spec, stored, login }];
+  checkUpdate(stored.spec, spec);
+  return [{ spec: asUpdateOf(stored.spec, spec), stored, login: login ?? stored.registryAuth }];
+}
+
+function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {
+  if (spec.Name !== stored.Name) refuse("", "renaming services is not supported", "UNIMPLEMENTED");
+  if (modeOf(spec) !== modeOf(stored)) {
+    const message =
+      `service mode change is not allowed, from ${modeOf(stored)} to ${modeOf(spec)}. ` +
+      `Remove the service first: skep service rm ${stored.Name}`;
+    refuse("", message, "UNIMPLEMENTED");
+  }
+}
+
+/** A service of the stack that the request lacks takes the new files with the others. */
+function follower(
+  { outcome }: StackWrite,
+  stored: Service,
+  files: readonly StackFile[],
+): readonly WantedService[] {
+  const renewed = files.filter(({ id }) =>
+    outcome.changes.some(({ ID, Action }) => ID === id && Action === "update"),
+  );
+  const spec = withFileIds(
+    stored.spec,
+    (old) => renewed.find(({ kind, name }) => kind === old.kind && name === old.name)?.id ?? old.id,
+  );
+  const wanted = { spec, stored, login: stored.registryAuth };
+  return isOneOffJob(spec) || isUnchanged(wanted) ? [] : [wanted];
+}
+
+/** Stores a new login without a new spec. Returns the service if it gets another try. */
+function keepService(
+  { tx, outcome, now }: StackWrite,
+  { stored, login }: WantedService,
+  awaited: ReadonlySet<string>,
+): readonly Service[] {
+  if (stored === undefined) return [];
+  const retry = retried(tx, stored, awaited, now);
+  const hasNewLogin = login && Buffer.compare(login, stored.registryAuth ?? Buffer.of()) !== 0;
+  if (retry !== undefined || hasNewLogin) {
+    put(tx, { ...(retry ?? stored), ...(login && { registryAuth: login }) });
+  }
+  if (retry !== undefined) return [retry];
+  outcome.note("none", "service", nameOf(stored), stored.id);
+  return [];
+}

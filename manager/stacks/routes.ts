@@ -1,0 +1,87 @@
+/** The routes that deploy and roll back a stack, and list stacks and their versions. */
+import { CLIENT_HEADER } from "../../shared/docker-api.ts";
+import { parseJson, refuse } from "../../shared/document.ts";
+import {
+  refusalText,
+  type StackResult,
+  type StackSummary,
+  type StackVersionReport,
+} from "../../shared/domain/stack.ts";
+import { timestamp } from "../api/json.ts";
+import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
+import { stackOf } from "./members.ts";
+import { checkStoresVersions } from "./rollback.ts";
+import { storesVersions } from "./version-writes.ts";
+import { historyOfStack } from "./versions.ts";
+
+/** The leader answers with its refusals as data, because gRPC has little room for an error's text. */
+function acting(action: string): Handler {
+  return async (request, { control }) => {
+    const subject = idOf(request);
+    const client = request.header(CLIENT_HEADER) ?? "";
+    const asked = { action, subject, client, argumentsJson: request.body };
+    const { answerJson } = await control.actOnCluster(asked, request.signal);
+    const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
+    if (result.Refusals.length > 0 && !IsCheck) refuse("", refusalText(subject, result.Refusals));
+    return json(result);
+  };
+}
+
+const listStacks: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const names = new Set([...tx.all("service")].flatMap((service) => stackOf(service) ?? []));
+    const stacks = [...names].sort().map((Name): StackSummary => {
+      const last = storesVersions(tx) ? historyOfStack(tx, Name).versions.at(-1) : undefined;
+      return { Name, ...(last && { Version: last.version, UpdatedAt: timestamp(last.sinceMs) }) };
+    });
+    return json(stacks);
+  });
+
+const listVersions: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const stack = idOf(request);
+    const { versions } = historyOfStack(tx, stack);
+    if (versions.length === 0) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+    checkStoresVersions(tx);
+    const rows = versions.map(
+      ({ version, sinceMs, cause, client, changes }): StackVersionReport => ({
+        Version: version,
+        CreatedAt: timestamp(sinceMs),
+        Cause: cause,
+        Client: client,
+        Changes: changes,
+      }),
+    );
+    return json(rows.reverse());
+  });
+
+export const STACK_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/stacks",
+    handler: listStacks,
+    plan: true,
+    about: "Lists the stacks and the versions that they run (`skep stack ls`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/history",
+    handler: listVersions,
+    plan: true,
+    about: "Lists the versions of a stack (`skep stack history`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/stacks/:id/deploy",
+    handler: acting("deploy-stack"),
+    plan: true,
+    about: "Checks a whole stack and commits it at once (`skep up`, `skep stack deploy`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/stacks/:id/rollback",
+    handler: acting("roll-back-stack"),
+    plan: true,
+    about: "Brings back an earlier version of a stack (`skep stack rollback`).",
+  },
+];

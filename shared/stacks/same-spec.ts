@@ -1,0 +1,113 @@
+/**
+ * Compares specs by their meaning. Clients write the same thing in different ways: with or without
+ * defaults and empty objects, and with lists in any order. The orchestrator's comparison will not
+ * do here, because it takes 0 replicas for absent ones, and a label without a value for no label.
+ */
+import type { Shape } from "../document.ts";
+import { taggedImage } from "../domain/image-name.ts";
+import { DEFAULTS, SERVICE_SPEC, type ServiceSpec } from "../domain/spec.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const UNORDERED: ReadonlySet<string> = new Set([
+  ...["Secrets", "Configs", "Mounts", "Ulimits", "CapabilityAdd", "CapabilityDrop", "Groups"],
+  ...["Networks", "Aliases", "Ports", "Constraints", "Platforms", "GenericResources"],
+]);
+/** For these fields, 0, false or an empty object means something else than no value. */
+const PRESENCE_COUNTS: ReadonlySet<string> = new Set([
+  ...["Init", "MaxAttempts", "MemorySwappiness", "SwapBytes", "TotalCompletions"],
+  ...["Global", "GlobalJob", "ReplicatedJob"],
+]);
+
+/** Each of these gives one spelling to the values of a field that mean the same. */
+const SPELLINGS: Readonly<Record<string, (value: never) => unknown>> = {
+  Image: (image: string) => taggedImage(image),
+  Isolation: (isolation: string) => (isolation === "default" ? undefined : isolation),
+  Monitor: (monitor: number) => monitor || undefined,
+  ReplicatedJob: (job: { readonly MaxConcurrent?: number }) => ({
+    TotalCompletions: job.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent,
+    ...job,
+  }),
+  // The last value of a variable counts.
+  Env: (env: readonly string[]) =>
+    [...new Map(env.map((entry) => [entry.split("=", 1)[0], entry])).values()].sort(),
+};
+
+export function isSameSpec(a: ServiceSpec, b: ServiceSpec): boolean {
+  return a === b || differences(a, b, SERVICE_SPEC).length === 0;
+}
+
+/** Names the top-level fields that differ. */
+export function differences(a: object, b: object, shape: Shape): readonly string[] {
+  const [left, right] = [a as Fields, b as Fields];
+  return namesOf(left, right).filter(
+    (name) => !isSameValue(left[name], right[name], shapeOf(shape, name), name),
+  );
+}
+
+/**
+ * Returns `wanted` with the stored spelling of each field that means the same, so that a change of
+ * labels or replicas replaces no task. Returns `stored` itself if nothing differs.
+ */
+export function keepUnchanged(stored: ServiceSpec, wanted: ServiceSpec): ServiceSpec {
+  return merge(stored, wanted, SERVICE_SPEC, "") as ServiceSpec;
+}
+
+function merge(stored: unknown, wanted: unknown, shape: Shape | undefined, name: string): unknown {
+  if (isSameValue(stored, wanted, shape, name)) return stored;
+  if (shape?.kind !== "object" || stored === undefined || wanted === undefined) return wanted;
+  const [old, next] = [stored as Fields, wanted as Fields];
+  const fields = namesOf(next, old).map((field) => [
+    field,
+    merge(old[field], next[field], shapeOf(shape, field), field),
+  ]);
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
+}
+
+function isSameValue(a: unknown, b: unknown, shape: Shape | undefined, name: string): boolean {
+  return a === b || meaningOf(a, shape, name) === meaningOf(b, shape, name);
+}
+
+/** Returns a text that is equal for equal meanings, and empty for a value that says nothing. */
+function meaningOf(given: unknown, shape: Shape | undefined, name: string): string {
+  if (shape === undefined) return JSON.stringify(given) ?? "";
+  const respell = given === undefined ? undefined : SPELLINGS[name];
+  const value = (respell === undefined ? given : respell(given as never)) ?? shape.default;
+  if (PRESENCE_COUNTS.has(name))
+    return value === undefined ? "" : `(${textOf(value, shape, name)})`;
+  return textOf(value, shape, name);
+}
+
+function textOf(value: unknown, shape: Shape, name: string): string {
+  switch (shape.kind) {
+    case "object": {
+      const fields = (value ?? {}) as Fields;
+      const texts = namesOf(shape.fields, fields).flatMap((field) => {
+        const text = meaningOf(fields[field], shapeOf(shape, field), field);
+        return text === "" ? [] : [`${field}:${text}`];
+      });
+      return texts.length === 0 ? "" : `{${texts.sort().join()}}`;
+    }
+    case "list": {
+      const items = ((value ?? []) as readonly unknown[]).map((one) => textOf(one, shape.of, ""));
+      if (UNORDERED.has(name)) items.sort();
+      return items.length === 0 ? "" : `[${items.join()}]`;
+    }
+    case "map": {
+      const entries = Object.entries(value ?? {}).map((entry) => JSON.stringify(entry));
+      return entries.sort().join();
+    }
+    default:
+      return value ? JSON.stringify(value) : "";
+  }
+}
+
+function namesOf(a: object, b: object): readonly string[] {
+  return [...new Set([...Object.keys(a), ...Object.keys(b)])];
+}
+
+/** Returns undefined for a field that the schema lacks. */
+function shapeOf(shape: Shape, name: string): Shape | undefined {
+  const isKnown = shape.kind === "object" && Object.hasOwn(shape.fields, name);
+  return isKnown ? shape.fields[name] : undefined;
+}
