@@ -157,6 +157,8 @@ export interface Runtime {
   list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]>;
   /** See shared/domain/volume-identity.ts. Absent if the runtime keeps no volumes. */
   volumeIdentity?(name: string, signal: AbortSignal): Promise<string>;
+  /** The same for the source of a bind mount. Absent if the runtime's files are not this machine's. */
+  readonly folderIdentity?: ((path: string, signal: AbortSignal) => Promise<string>) | undefined;
   /** True if a program of this machine listens on one of these published ports. */
   readonly isAnyPortTaken?: (ports: readonly Port[]) => Promise<boolean>;
   /** Sends a "resync" after the engine's restart. */

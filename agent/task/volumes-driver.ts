@@ -1,14 +1,26 @@
 /**
- * Prepares a task whose volumes have a home here. A runtime makes an empty volume where it finds
- * none, so the task waits, and says why, until each volume is the one that had the data.
+ * Prepares a task whose volumes or folders have a home here. A runtime makes an empty one where it
+ * finds none, so the task waits, and says why, until each is the one that had the data.
  */
 import type { Clock } from "../../shared/clock.ts";
+import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
 import type { FoundVolume, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
-import { CREATOR_LABEL, faultOf, faultText, MISSING } from "../../shared/domain/volume-identity.ts";
+import {
+  AS_AT_HOME,
+  CREATOR_LABEL,
+  faultOf,
+  faultText,
+  MISSING,
+} from "../../shared/domain/volume-identity.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import type { Observed, RunnableTask, Runtime } from "../runtime/runtime.ts";
+import {
+  type Observed,
+  type RunnableTask,
+  type Runtime,
+  TaskRejected,
+} from "../runtime/runtime.ts";
 
 export interface VolumeHost {
   readonly runtime: Runtime;
@@ -47,16 +59,17 @@ export class TaskVolumes {
 
   /** Call `wait` first. Marks the volumes that the runtime makes, and notes what the task got. */
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
+    const made = new Set(this.#missing());
     // A pull may take minutes.
     const beforeCreate = async (): Promise<void> => {
       const fault = await this.#look(signal);
       if (fault !== undefined) throw new Error(fault);
+      for (const name of this.#missing()) made.add(name);
     };
     const marked = withMarks(runnable, this.#missing());
     const observed = await this.#host.runtime.prepare({ ...marked, beforeCreate }, signal);
-    const made = this.#missing();
     await this.#look(signal);
-    this.found = this.found.map((one) => ({ ...one, isNew: made.includes(one.name) }));
+    this.found = this.found.map((one) => ({ ...one, isNew: made.has(one.name) }));
     return observed;
   }
 
@@ -67,13 +80,20 @@ export class TaskVolumes {
   /** Returns why the task must not start with what is there. */
   async #look(signal: AbortSignal): Promise<string | undefined> {
     const { runtime, node } = this.#host;
-    if (runtime.volumeIdentity === undefined) return undefined;
     const found: FoundVolume[] = [];
     let reason: string | undefined;
     for (const check of this.#host.checksOf(this.#id)) {
-      const identity = await runtime.volumeIdentity(check.name, signal);
+      const path = parseFolderName(check.name)?.path;
+      const identity = await (path === undefined
+        ? runtime.volumeIdentity?.(check.name, signal)
+        : runtime.folderIdentity?.(path, signal));
+      if (identity === undefined) continue;
       found.push({ name: check.name, identity, isNew: false });
       const fault = faultOf(check, identity);
+      // The folder never was here, so the task must try the next node instead of waiting.
+      if (fault !== undefined && check.identity === AS_AT_HOME) {
+        throw new TaskRejected(`${titleOf(check.name)} is missing or empty on ${node.hostname}`);
+      }
       reason ??= fault && faultText(check.name, fault, node.hostname);
     }
     this.found = found;
@@ -85,7 +105,7 @@ export class TaskVolumes {
     for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
       const writer = oneWriter ? await this.#host.writerOf(this.#id, name) : undefined;
       if (writer === undefined) continue;
-      return `waits for the end of task ${writer.slice(0, 12)}, which may still write volume ${name}`;
+      return `waits for the end of task ${writer.slice(0, 12)}, which may still write ${titleOf(name)}`;
     }
     return undefined;
   }

@@ -198,7 +198,8 @@ export function whyText(why: WhyReport, now: number): string {
 
 function volumeText({ Name, Node, State, Warning }: VolumeReport): string {
   const place = Node === "" ? `: ${State}` : ` is on ${Node} (${State})`;
-  return `Volume ${Name}${place}.\n${Warning === undefined ? "" : `  ! ${Warning}\n`}`;
+  const noun = Name.startsWith("/") ? "Folder" : "Volume";
+  return `${noun} ${Name}${place}.\n${Warning === undefined ? "" : `  ! ${Warning}\n`}`;
 }
 
 const PAST_COLUMNS = {

@@ -2,7 +2,12 @@
 
 import { checkLabels, conform, refuse } from "../../shared/document.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import { type ConfigSpec, SECRET_SPEC, type SecretSpec } from "../../shared/domain/spec.ts";
+import {
+  type ConfigSpec,
+  MAX_FILE_BYTES,
+  SECRET_SPEC,
+  type SecretSpec,
+} from "../../shared/domain/spec.ts";
 import {
   addVersion,
   type FileId,
@@ -15,8 +20,6 @@ import type { WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
 import { checkFileName } from "./name-rules.ts";
 import type { UpdateRequest } from "./requests.ts";
-
-const MAX_BYTES = { secret: 512_000, config: 1_024_000 } as const;
 
 export interface FileSpec {
   readonly spec: SecretSpec & ConfigSpec;
@@ -49,7 +52,7 @@ export function createFile(tx: WriteTx, kind: FileKind, id: string, file: FileSp
 }
 
 function checkSize(kind: FileKind, data: Uint8Array): void {
-  const most = MAX_BYTES[kind];
+  const most = MAX_FILE_BYTES[kind];
   if (data.length >= 1 && data.length < most) return;
   const expected = `${kind} data must be larger than 0 and less than ${most} bytes`;
   refuse("Data", `${expected}, got ${data.length}`);

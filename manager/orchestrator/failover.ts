@@ -17,7 +17,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { isScheduled } from "../cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
-import { clusterWaits, homedVolumesOf, waitsForHome } from "../volumes/policy.ts";
+import { clusterWaits, homedVolumesOf, waitsFor } from "../volumes/policy.ts";
 import { FAILOVER_LABEL } from "./labels.ts";
 import { isJob, isPerNode, modeOf, replicasOf } from "./policy.ts";
 
@@ -122,7 +122,7 @@ function describeAbsence(
   if (isScheduled(spec)) return `${down}; the run is not started again`;
   const runsOnce = spec.TaskTemplate?.RestartPolicy?.Condition === "none";
   if (isPerNode(modeOf(spec)) || runsOnce) return `${down}; the task waits for it`;
-  if (homedVolumesOf(service).length > 0 && waitsForHome(spec, clusterWaits(tx))) {
+  if (homedVolumesOf(service).some((volume) => waitsFor(spec, volume, clusterWaits(tx)))) {
     return `${down}; the task's data are there, so it waits (\`skep volume ls\`)`;
   }
   const when = failoverMs <= DETECTION_MS ? "" : ` after ${Math.round(failoverMs / 1000)} s`;

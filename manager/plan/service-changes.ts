@@ -1,6 +1,8 @@
 /** Tells what a plan did to services and their tasks. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { compareNames } from "../../shared/compare-names.ts";
+import { titleOf } from "../../shared/domain/folders.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { FieldChange, PlannedService, PlannedTask } from "../../shared/domain/plan-report.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -111,7 +113,7 @@ function newVolumeWarnings(
     return (task.volumes ?? []).flatMap(({ name }) => {
       const home = log.of("volumeHome").has(name) ? tx.get("volumeHome", name) : undefined;
       if (home === undefined || !newWarning(log.of("volumeHome").get(name), home)) return [];
-      return [`${slotLabel(tx, log, task)} would start without the data of volume ${name}`];
+      return [`${slotLabel(tx, log, task)} would start without the data of ${titleOf(name)}`];
     });
   });
   return [...new Set(warnings)];

@@ -1,5 +1,6 @@
 /** Says of each node why a task could run there or not, and in which order they are taken. */
 import type { Instant } from "../../shared/clock.ts";
+import { titleOf } from "../../shared/domain/folders.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer } from "../../shared/domain/plan-report.ts";
 import { specRevisionId } from "../../shared/ids.ts";
@@ -8,7 +9,7 @@ import { isAt } from "../volumes/home.ts";
 import { comesBefore, type SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { branchOf } from "./spread-tree.ts";
-import { homesOf, refusalOf, writerReason } from "./volume-choice.ts";
+import { bondsOf, refusalOf, writerReason } from "./volume-choice.ts";
 
 interface Candidate {
   readonly node: SchedulerNode;
@@ -27,14 +28,13 @@ export function explainNodes(view: SchedulerView, task: Task, now: Instant): rea
   const branches = countBranches(requirements.spreads, nodes, ours);
   const needs = needsOf(view.volumes, task);
   const input = { view, task, requirements, needs };
-  const homes = homesOf(needs);
-  const waits = needs.some((need) => need.waits);
+  const { homes, waits } = bondsOf(input);
   const writer = task.nodeId === "" ? writerReason(input) : undefined;
   const candidates = nodes.map((node): Candidate => {
     const away = homes.find((home) => !isAt(home, node.node.id, view.volumes.nodeOf));
     const refusal =
       waits && away !== undefined
-        ? `volume ${away.id} is on ${away.hostname}`
+        ? `${titleOf(away.id)} is on ${away.hostname}`
         : (refusalOf(input, node) ?? (writer && "an earlier task may still write its volume"));
     const failures = faulty?.get(node.slot) ?? 0;
     const spread = branches(node);

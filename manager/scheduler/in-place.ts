@@ -15,7 +15,7 @@ import type { TaskRecord } from "./records.ts";
 import type { Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
-import { homesOf, writerReason } from "./volume-choice.ts";
+import { bondsOf, writerReason } from "./volume-choice.ts";
 
 export interface Vacancy {
   readonly old: Task;
@@ -82,7 +82,7 @@ export class Vacancies {
     const view = this.#view;
     const needs = needsOf(view.volumes, task);
     if (writerReason({ view, task, requirements, needs }) !== undefined) return false;
-    if (!needs.some(({ waits }) => waits)) return true;
-    return homesOf(needs).every((home) => isAt(home, node.id, view.volumes.nodeOf));
+    const { homes, waits } = bondsOf({ view, task, requirements, needs });
+    return !waits || homes.every((home) => isAt(home, node.id, view.volumes.nodeOf));
   }
 }

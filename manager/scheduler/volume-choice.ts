@@ -1,15 +1,17 @@
-/** Decides where a task with local named volumes may run, or what it waits for. */
+/** Decides where a task with local volumes or folders may run, or what it waits for. */
 
 import type { Instant } from "../../shared/clock.ts";
+import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
-import { binds, engineOf, isAt } from "../volumes/home.ts";
+import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
-import { needsHome } from "../volumes/policy.ts";
+import { isPerNode, needsHome, waitsForHome } from "../volumes/policy.ts";
+import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
@@ -39,8 +41,8 @@ export interface VolumeTask {
 
 export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   const { view, task, needs } = input;
-  const homes = homesOf(needs);
-  if (homes.length > 0 && needs.some(({ waits }) => waits)) return chooseHome(input, homes);
+  const { homes, waits } = bondsOf(input);
+  if (homes.length > 0 && waits) return chooseHome(input, homes);
   const writer = writerReason(input);
   if (writer !== undefined) return { kind: "wait", reason: writer };
   for (const home of homes) {
@@ -48,16 +50,53 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
     if (choice !== undefined) return choice;
   }
   const sharers = sharersOf(input);
-  const node = preferredNodes(input, sharers).find((one) => fits(input, one));
+  const mayHave = mayHaveFolders(input);
+  const suits: NodeTest = (one) => fits(input, one) && (mayHave?.(one) ?? true);
+  const node = preferredNodes(input, sharers).find(suits);
   if (node !== undefined) return { kind: "node", node };
+  if (mayHave !== undefined && homes.length > 0) {
+    return view.rankedNodes.some(suits)
+      ? { kind: "any", tests: [mayHave] }
+      : chooseHome(input, homes);
+  }
   const isFirst = needs.some(({ home }) => home === undefined) && homes.length === 0;
   const until = isFirst && view.nodeCount > 1 ? settlesAt(view, task, now) : now;
   if (until > now) return { kind: "wait", reason: "", until };
   return { kind: "any", tests: testsOf(input, sharers) };
 }
 
-export function homesOf(needs: readonly Need[]): readonly VolumeHome[] {
-  return needs.map(({ home }) => home).filter(binds);
+export interface Bonds {
+  readonly homes: readonly VolumeHome[];
+  /** False if the task runs elsewhere when it can't run at these homes. */
+  readonly waits: boolean;
+}
+
+/** The task's own homes, and those of other services whose folders it mounts. */
+export function bondsOf({ view, task, requirements, needs }: VolumeTask): Bonds {
+  const own = needs.map(({ home }) => home).filter(binds);
+  const waits = needs.some((need) => need.waits);
+  // Replicas with a limit per node must spread.
+  if (requirements.maxReplicas > 0 && needs.length === 0) return { homes: own, waits };
+  const constraints = requirements.class.checks.find(({ name }) => name === "constraints");
+  const followed = followedHomes(view.volumes, task, ({ nodeId }) => {
+    const node = view.node(nodeId);
+    return node === undefined || constraints?.refuses(node) !== true;
+  });
+  const spec = view.volumes.service(task.serviceId)?.spec ?? {};
+  const follows = followed.length > 0 && waitsForHome(spec, true);
+  return { homes: [...own, ...followed], waits: waits || follows };
+}
+
+/** For a task that seeks its folder: false for the nodes that rejected it since it last ran. */
+function mayHaveFolders({ view, task, needs }: VolumeTask): NodeTest | undefined {
+  const sought = needs.find(({ seeks }) => seeks);
+  if (sought === undefined) return undefined;
+  const lacking = new Set<string>();
+  for (const { task: earlier } of view.volumes.usesOf(sought.name)) {
+    if (hasRun(earlier) || earlier.specVersion !== task.specVersion) break;
+    if (earlier.status.state === "rejected") lacking.add(earlier.nodeId);
+  }
+  return ({ node }) => !lacking.has(node.id);
 }
 
 function fits({ view, task, requirements }: VolumeTask, node: SchedulerNode): boolean {
@@ -86,7 +125,7 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[]): VolumeChoi
     home.nodeId === first.nodeId ||
     all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
   if (!homes.every(isThere)) {
-    const places = homes.map(({ id, hostname }) => `${id} on ${hostname}`).join(", ");
+    const places = homes.map(({ id, hostname }) => `${shownName(id)} on ${hostname}`).join(", ");
     const reason = `its volumes have different homes: ${places}. ${waysOut("NAME")}`;
     return { kind: "wait", reason };
   }
@@ -94,8 +133,8 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[]): VolumeChoi
   if (writer !== undefined) return { kind: "wait", reason: writer };
   const node = all.find((one) => fits(input, one));
   if (node !== undefined) return { kind: "node", node };
-  const names = homes.map(({ id }) => id);
-  const volumes = `${names.length === 1 ? "volume" : "volumes"} ${names.join(", ")}`;
+  const names = [...new Set(homes.map(({ id }) => shownName(id)))];
+  const volumes = names.length === 1 ? titleOf(first.id) : `volumes ${names.join(", ")}`;
   const place =
     own === undefined
       ? `${first.hostname} (it was removed)`
@@ -132,7 +171,7 @@ export function writerReason({ view, task, needs }: VolumeTask): string | undefi
         ? `If it has ended: \`docker node rm ${node.id}\``
         : `If both may write: the label ${VOLUME_LABEL.name}=shared`;
     const earlier = `task ${writer.id.slice(0, 12)} on ${hostname}`;
-    return `waits for the end of ${earlier}, which may still write volume ${need.name}. ${wayOut}`;
+    return `waits for the end of ${earlier}, which may still write ${titleOf(need.name)}. ${wayOut}`;
   }
   return undefined;
 }
@@ -154,7 +193,7 @@ function tryHome(input: VolumeTask, home: VolumeHome): VolumeChoice | undefined 
   const awaited = nodes.find((one) => (one.ready ? isStopping(one) : isReturning(one)));
   if (awaited === undefined) return undefined;
   const place = `${hostnameOf(awaited.node)} (${refusalOf(input, awaited)})`;
-  return { kind: "wait", reason: `waits a moment for volume ${home.id} on ${place}` };
+  return { kind: "wait", reason: `waits a moment for ${titleOf(home.id)} on ${place}` };
 }
 
 interface Sharers {
@@ -167,13 +206,19 @@ interface Sharers {
 function sharersOf({ view: { volumes }, task, needs }: VolumeTask): Sharers {
   const services = new Map<string, Service>();
   const names = new Set(needs.map(({ name }) => name));
+  const addFolders = (name: string): void => {
+    for (const other of foldersBeside(volumes, name)) names.add(other);
+  };
+  for (const { name } of volumes.volumesOf(task)) addFolders(name);
   // The loop also visits what it adds to the set.
   for (const name of names) {
-    for (const { service, slot } of volumes.usersOf(name)) {
-      if (service.id === task.serviceId) continue;
+    const users = parseFolderName(name) ? volumes.mountersOf(name) : volumes.usersOf(name);
+    for (const { service, slot } of users) {
+      if (service.id === task.serviceId || isPerNode(service.spec)) continue;
       services.set(service.id, service);
       for (const volume of localVolumesOf(service.spec, service.id, slot)) {
         if (needsHome(service.spec, volume)) names.add(volume.name);
+        addFolders(volume.name);
       }
     }
   }
@@ -188,7 +233,9 @@ function preferredNodes({ view, task }: VolumeTask, { names }: Sharers): readonl
   const { volumes } = view;
   const running = [...names]
     .flatMap((name) => volumes.usesOf(name))
-    .filter((use) => isLive(use.task) && volumes.isHomed(use) && !isSameSlot(use.task, task));
+    .filter((use) => isLive(use.task) && !isSameSlot(use.task, task))
+    // The tasks of global services have no slot.
+    .filter((use) => volumes.isHomed(use) || (use.volume.folder && use.task.slot > 0));
   const own = task.slot === 1 ? volumes.volumesOf(task).map(({ name }) => name) : [];
   const homes = [...names, ...own].map((name) => currentHome(volumes, name)).filter(binds);
   return [...running.map((use) => use.task), ...homes].flatMap(

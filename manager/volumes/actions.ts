@@ -2,6 +2,8 @@
 
 import type { Instant } from "../../shared/clock.ts";
 import { choice, conform, list, object, refuse, show, string } from "../../shared/document.ts";
+import { plainPath } from "../../shared/domain/api-access.ts";
+import { shownName, titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
@@ -25,7 +27,8 @@ export const forgetVolumes: ClusterAction = (document) => {
   return (tx, now) => {
     requireHomes(tx);
     const view = VolumeView.of(tx);
-    return [...new Set(Names)].flatMap((name) => forget(tx, view, name, now));
+    const names = new Set(Names.flatMap((typed) => namesOf(view, typed)));
+    return [...new Set([...names].flatMap((name) => forget(tx, view, name, now)))];
   };
 };
 
@@ -52,6 +55,21 @@ function requireHomes(tx: ReadTx): void {
     checkManagersKnow(tx, { name: KINDS.volumeHome.noun, level: KINDS.volumeHome.level });
 }
 
+/** A path stands for the homes that all services have for it, if those are on one node. */
+function namesOf(view: VolumeView, typed: string): readonly string[] {
+  if (!typed.startsWith("/")) return [typed];
+  const homes = [...view.names()]
+    .filter((name) => shownName(name) === plainPath(typed))
+    .sort()
+    .flatMap((name) => currentHome(view, name) ?? []);
+  const bound = homes.filter(binds);
+  if (new Set(bound.map(({ nodeId }) => nodeId)).size > 1) {
+    const each = bound.map(({ id, hostname }) => `${id} (on ${hostname})`).join(", ");
+    refuse("", `folder ${show(typed)} has several homes: expected one of ${each}`);
+  }
+  return homes.length === 0 ? [typed] : homes.map(({ id }) => id);
+}
+
 function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly string[] {
   const home = currentHome(view, name);
   if (home === undefined) {
@@ -68,20 +86,22 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
   if (home.fault !== undefined) return [];
-  return [`nothing was deleted: a task that is placed on ${home.hostname} finds ${name} there`];
+  return [
+    `nothing was deleted: a task that is placed on ${home.hostname} finds ${shownName(name)} there`,
+  ];
 }
 
 /** A task without a container goes on where it is, with the volume that it finds or a new one. */
 function refuseIfStarted(task: Task, { id, hostname }: VolumeHome): void {
   if (compareTaskStates(task.status.state, "preparing") <= 0) return;
   const remedy = `stop it first, as with \`docker service scale ${task.serviceName}=0\``;
-  const message = `volume ${id} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
+  const message = `${titleOf(id)} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
   refuse("", message, "FAILED_PRECONDITION");
 }
 
 /** On the operator's word. If the node comes back, its agent stops the container. */
 function endTask(tx: WriteTx, task: Task, name: string, timestampMs: Instant): void {
-  const message = `the home of volume ${name} was forgotten`;
+  const message = `the home of ${titleOf(name)} was forgotten`;
   const status = { ...task.status, state: "orphaned", timestampMs, message } as const;
   tx.update("task", { ...task, status });
 }
@@ -97,7 +117,7 @@ function awayWarnings(view: VolumeView): readonly string[] {
       const isBound = isLive(task) && view.isHomed(use) && view.rulesOf(use).waits;
       if (!isBound || node === undefined || isAt(home, node.id, view.nodeOf)) return [];
       return [
-        `${slotName(task)} runs on ${hostnameOf(node)}, but the home of volume ${name} is ` +
+        `${slotName(task)} runs on ${hostnameOf(node)}, but the home of ${titleOf(name)} is ` +
           `${home.hostname}: its next task will run there, with that node's data`,
       ];
     });

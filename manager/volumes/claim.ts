@@ -63,10 +63,10 @@ export function claimsOf(
   needs: readonly Need[],
   nodeId: NodeId,
 ): readonly Claim[] {
-  return needs.map(({ name, home, waits, oneWriter }) => {
+  return needs.map(({ name, home, ...rules }) => {
     const stays = binds(home) && (isAt(home, nodeId, view.nodeOf) || isHeld(view, task, home));
     const after = stays ? home : homeAt(name, nodeId, view.nodeOf, home);
-    return { before: view.homes.get(name), after, waits, oneWriter };
+    return { before: view.homes.get(name), after, ...rules };
   });
 }
 

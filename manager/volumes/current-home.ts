@@ -2,15 +2,19 @@
  * Derives a volume's home from its record and from the managers' placements. The scheduler decides
  * on the result, and the duty stores it, so neither has to wait for the other.
  */
+import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import { binds, formerHome, hasRun, homeAt, isAt, isReachable } from "./home.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 
 /** Returns the stored record itself if that is right. */
 export function currentHome(view: VolumeView, name: string): VolumeHome | undefined {
+  // A folder that a service only read holds none of its data, so the next deploy starts afresh.
+  if (parseFolderName(name)?.writes === false && view.usersOf(name).length === 0) return undefined;
   const uses = view.usesOf(name).filter(({ task }) => task.nodeId !== "");
   const homed = uses.filter((use) => view.isHomed(use));
   const home = confirmed(view, view.homes.get(name), uses);
@@ -18,8 +22,19 @@ export function currentHome(view: VolumeView, name: string): VolumeHome | undefi
   if (binds(home)) return followed(view, home, homed);
   const task = founderOf(homed, home === undefined);
   if (task !== undefined) return adopted(view, name, task, home);
+  if (home === undefined) return labelledHome(view, name);
   const isNeeded = uses.length > 0 || view.usersOf(name).length > 0;
   return isNeeded ? home : undefined;
+}
+
+/** The node on which the deploy saw the folder. */
+function labelledHome(view: VolumeView, name: string): VolumeHome | undefined {
+  const folder = view.usersOf(name)[0]?.volume.folder;
+  if (folder?.Node === undefined) return undefined;
+  const stored = view.homes.get(name);
+  if (stored?.nodeId === folder.Node) return stored;
+  // A folder that nobody makes must be there already.
+  return { ...homeAt(name, folder.Node as NodeId, view.nodeOf, undefined), used: !folder.isMade };
 }
 
 export function isLive(task: Task): boolean {
@@ -86,6 +101,6 @@ export function newVolumeWarning(
   hostname: string,
   earlier: string,
 ): string {
-  const start = `${slotName(task)} started on ${hostname} with a new volume ${name}`;
+  const start = `${slotName(task)} started on ${hostname} with a new ${titleOf(name)}`;
   return hostname === earlier ? start : `${start}; the earlier data are on ${earlier}`;
 }

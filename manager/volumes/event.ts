@@ -1,4 +1,5 @@
 /** Tells `docker events` of each start on a new volume, and of each forgotten home. */
+import { shownName } from "../../shared/domain/folders.ts";
 import type { FeatureEvent } from "../api/event.ts";
 import type { Change } from "../store/types.ts";
 import { binds, newWarning } from "./home.ts";
@@ -9,5 +10,5 @@ export function homeEvent({ table, before, after }: Change): FeatureEvent | unde
   const isForgotten = binds(before) && before.used && after.nodeId === "";
   if (warning === undefined && !isForgotten) return undefined;
   const what = warning === undefined ? { forgotten: after.hostname } : { warning };
-  return { type: "volume", action: "update", attributes: { name: after.id, ...what } };
+  return { type: "volume", action: "update", attributes: { name: shownName(after.id), ...what } };
 }

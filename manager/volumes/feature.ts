@@ -1,4 +1,5 @@
-/** Gives each local volume a home, and keeps the volume's tasks there. */
+/** Gives each local volume and folder a home, and keeps its tasks there. */
+import { PATHS_LABEL } from "../../shared/domain/folders.ts";
 import type { ManagerFeature } from "../feature.ts";
 import { forgetVolumes, setVolumePolicy } from "./actions.ts";
 import { homeEvent } from "./event.ts";
@@ -8,7 +9,7 @@ import { VOLUME_ROUTES } from "./routes.ts";
 import { volumeWarnings } from "./warnings.ts";
 
 export const VOLUMES: ManagerFeature = {
-  labels: [VOLUME_LABEL],
+  labels: [VOLUME_LABEL, PATHS_LABEL],
   check: volumeWarnings,
   duty: startHomes,
   routes: VOLUME_ROUTES,

@@ -8,7 +8,7 @@ import type {
   VolumePlace,
 } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
+import { AS_AT_HOME, EXTERNAL, isSameVolume, SHARED } from "../../shared/domain/volume-identity.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
@@ -38,6 +38,11 @@ export function isReachable(node: Node | undefined): node is Node {
 /** False for a forgotten home, and for a volume that turned out not to be local. */
 export function binds(home: VolumeHome | undefined): home is BindingHome {
   return home !== undefined && home.nodeId !== NO_NODE && home.identity !== EXTERNAL;
+}
+
+/** True for a folder on a network's file system. Its tasks prefer the home, but need not wait. */
+export function isOnEveryNode(home: VolumeHome | undefined): boolean {
+  return (home?.used === false ? home.former : home)?.identity === SHARED;
 }
 
 /**
@@ -103,12 +108,19 @@ export function newWarning(before: VolumeHome | undefined, after: VolumeHome): s
 export interface Rules {
   readonly waits: boolean;
   readonly oneWriter: boolean;
+  /** The task may leave its home, but only for a node that has the folder too. */
+  readonly seeks: boolean;
 }
 
 /** @param home undefined unless the task is there */
 export function checkOf(name: string, home: VolumeHome | undefined, rules: Rules): VolumeCheck {
-  const mustExist = rules.waits && binds(home) && home.used;
-  return { name, mustExist, identity: mustExist ? home.identity : "", oneWriter: rules.oneWriter };
+  const { waits, seeks, oneWriter } = rules;
+  // `skep volume forget` leaves a former place without a node.
+  if (seeks && binds(home) && !home.used && home.former?.nodeId) {
+    return { name, mustExist: true, identity: AS_AT_HOME, oneWriter };
+  }
+  const mustExist = (waits || seeks) && binds(home) && home.used;
+  return { name, mustExist, identity: mustExist ? home.identity : "", oneWriter };
 }
 
 export function writeHome(

@@ -7,6 +7,9 @@
  * | `home`        | yes                 | yes                 |
  * | `anywhere`    | no                  | as the cluster says |
  * | `shared`      | as the cluster says | no                  |
+ *
+ * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
+ * service of an upgraded cluster relies on a start with an empty one.
  */
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
@@ -22,9 +25,23 @@ export function clusterWaits(tx: Pick<ReadTx, "all">): boolean {
   return cluster?.waitsForVolumes === true;
 }
 
-/** Replicas that share a name, and the tasks of global services, each use their node's volume. */
-export function needsHome({ Mode: mode }: ServiceSpec, volume: LocalVolume): boolean {
-  if (mode?.Global !== undefined || mode?.GlobalJob !== undefined) return false;
+export function isPerNode({ Mode: mode }: ServiceSpec): boolean {
+  return mode?.Global !== undefined || mode?.GlobalJob !== undefined;
+}
+
+/**
+ * Replicas that share a name, and the tasks of global services, each use their node's volume. A
+ * folder that the deploy saw on one node keeps all replicas there, also if they only read it.
+ */
+export function needsHome(spec: ServiceSpec, volume: LocalVolume): boolean {
+  const { folder, writes } = volume;
+  if (isPerNode(spec)) return false;
+  if (folder?.Node !== undefined) return folder.Found !== true || hasOneUser(spec, volume);
+  return hasOneUser(spec, volume) && (folder === undefined || writes);
+}
+
+/** True if one task of the service at a time uses the volume. */
+export function hasOneUser({ Mode: mode }: ServiceSpec, volume: LocalVolume): boolean {
   const atOnce =
     mode?.ReplicatedJob === undefined
       ? (mode?.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas)
@@ -43,6 +60,11 @@ export function waitsForHome(spec: ServiceSpec, byDefault: boolean): boolean {
   return label === "home" || (byDefault && label !== "anywhere");
 }
 
+/** Like `waitsForHome`, but for one of the service's volumes or folders. */
+export function waitsFor(spec: ServiceSpec, { folder }: LocalVolume, byDefault: boolean): boolean {
+  return waitsForHome(spec, folder === undefined ? byDefault : folder.Found !== true);
+}
+
 export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): boolean {
   const label = labelOf(spec, VOLUME_LABEL);
   return label === "home" || (byDefault && label !== "shared");
@@ -52,12 +74,13 @@ export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): bool
 export function hasOneWriter(service: Described, byDefault: boolean): boolean {
   return (
     forbidsSecondWriter(service.spec, byDefault) &&
-    homedVolumesOf(service).some(({ writes }) => writes)
+    homedVolumesOf(service).some((volume) => volume.writes && hasOneUser(service.spec, volume))
   );
 }
 
 /** Whether a rebalance must leave the service's tasks where they are. */
 export function staysAtHome(service: Described, byDefault: boolean): boolean {
-  const isInForce = byDefault || waitsForHome(service.spec, byDefault);
-  return isInForce && homedVolumesOf(service).length > 0;
+  return homedVolumesOf(service).some(
+    (volume) => byDefault || waitsFor(service.spec, volume, byDefault),
+  );
 }

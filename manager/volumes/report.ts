@@ -1,16 +1,32 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
 import { compareNames } from "../../shared/compare-names.ts";
+import { shownName } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { VolumeHome } from "../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
 import { currentHome } from "./current-home.ts";
-import { binds } from "./home.ts";
+import { binds, isOnEveryNode } from "./home.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Leaves out volumes that neither have a home nor need one. */
 export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
+  const rows = new Map<string, VolumeReport>();
+  for (const row of rowsOf(view, names)) {
+    // Each service has a home of its own for a folder, but users see one folder on one node.
+    const key = `${row.NodeID} ${row.Name}`;
+    const first = rows.get(key);
+    const Services = [...new Set([...(first?.Services ?? []), ...row.Services])].sort(compareNames);
+    const isTrouble = first !== undefined && !["ready", "new"].includes(first.State);
+    const State = isTrouble || row.State === "new" ? (first ?? row).State : row.State;
+    const Homes = row.Homes && [...(first?.Homes ?? []), ...row.Homes];
+    rows.set(key, { ...first, ...row, State, Services, ...(Homes && { Homes }) });
+  }
+  return [...rows.values()].sort((a, b) => compareNames(a.Name, b.Name));
+}
+
+function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
   return [...new Set(names)].sort(compareNames).flatMap((name) => {
     const home = currentHome(view, name);
     const users = view.usersOf(name).map(({ service }) => service.spec.Name ?? service.id);
@@ -18,7 +34,8 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
     const node = home && view.nodeOf(home.nodeId);
     return [
       {
-        Name: name,
+        Name: shownName(name),
+        ...(shownName(name) !== name && { Homes: [name] }),
         NodeID: binds(home) ? home.nodeId : "",
         Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
         State: stateOf(view, home),
@@ -30,7 +47,7 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
 }
 
 function stateOf(view: VolumeView, home: VolumeHome | undefined): string {
-  if (home?.identity === EXTERNAL) return "not local";
+  if (home?.identity === EXTERNAL || isOnEveryNode(home)) return "not local";
   if (!binds(home)) return "no home yet";
   const node = view.nodeOf(home.nodeId);
   if (node === undefined) return "node removed";

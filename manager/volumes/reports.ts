@@ -13,7 +13,7 @@ import type {
   VolumeHome,
 } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { EXTERNAL, faultOf, isSameVolume } from "../../shared/domain/volume-identity.ts";
+import { EXTERNAL, faultOf, isSameVolume, SHARED } from "../../shared/domain/volume-identity.ts";
 import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";
 import { newVolumeWarning } from "./current-home.ts";
@@ -72,7 +72,7 @@ function afterStart(
     (home.identity === "" ? volume.isNew : !isSameVolume(home.identity, volume.identity));
   const earlier = home.used ? (isReplaced ? hostname : undefined) : home.former?.hostname;
   const identity = volume?.identity ?? home.identity;
-  const warns = earlier !== undefined && identity !== EXTERNAL;
+  const warns = earlier !== undefined && identity !== EXTERNAL && identity !== SHARED;
   return {
     ...sound,
     // Another node of the home's engine, such as the same machine after it joined again.

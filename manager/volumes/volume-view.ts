@@ -1,6 +1,6 @@
 /**
- * Holds the services and tasks that mount local named volumes, by the volume's name. Other services
- * cost it one lookup for each change. No I/O, no clock.
+ * Holds the services and tasks that mount local volumes or folders, by the name of each. Other
+ * services cost it one lookup for each change. No I/O, no clock.
  */
 import { cached } from "../../shared/cached.ts";
 import type { Instant } from "../../shared/clock.ts";
@@ -14,12 +14,25 @@ import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
-import type { Rules } from "./home.ts";
-import { clusterWaits, forbidsSecondWriter, needsHome, waitsForHome } from "./policy.ts";
+import { isOnEveryNode, type Rules } from "./home.ts";
+import {
+  clusterWaits,
+  forbidsSecondWriter,
+  hasOneUser,
+  needsHome,
+  waitsFor,
+  waitsForHome,
+} from "./policy.ts";
 
 /** A task's mount of a volume. */
 export interface Use {
   readonly task: Task;
+  readonly volume: LocalVolume;
+}
+
+export interface User {
+  readonly service: Service;
+  readonly slot: number;
   readonly volume: LocalVolume;
 }
 
@@ -138,9 +151,13 @@ export class VolumeView {
 
   rulesOf({ task, volume }: Use): Rules {
     const spec = this.#services.get(task.serviceId)?.spec ?? {};
+    const writesAlone = volume.writes && hasOneUser(spec, volume);
+    const isShared = isOnEveryNode(this.homes.get(volume.name));
+    const waits = isShared ? waitsForHome(spec, false) : waitsFor(spec, volume, this.#clusterWaits);
     return {
-      waits: this.waits(spec),
-      oneWriter: volume.writes && forbidsSecondWriter(spec, this.#clusterWaits),
+      waits,
+      oneWriter: writesAlone && forbidsSecondWriter(spec, this.#clusterWaits),
+      seeks: volume.folder !== undefined && !waits && waitsForHome(spec, true),
     };
   }
 
@@ -156,7 +173,12 @@ export class VolumeView {
   }
 
   /** The services whose current spec keeps this volume at a home, each with a slot that has it. */
-  usersOf(name: string): readonly { readonly service: Service; readonly slot: number }[] {
+  usersOf(name: string): readonly User[] {
+    return this.mountersOf(name).filter(({ service, volume }) => needsHome(service.spec, volume));
+  }
+
+  /** The same, but also those services that keep it at no home. */
+  mountersOf(name: string): readonly User[] {
     const slots = new Map<ServiceId, number>();
     for (const id of this.#declared.get(name) ?? NONE) slots.set(id, 1);
     for (const { task, volume } of this.#uses.get(name)?.values() ?? NONE) {
@@ -168,7 +190,7 @@ export class VolumeView {
         const service = this.#services.get(id);
         if (service === undefined) return [];
         const volume = localVolumesOf(service.spec, id, slot).find((one) => one.name === name);
-        return volume !== undefined && needsHome(service.spec, volume) ? [{ service, slot }] : [];
+        return volume === undefined ? [] : [{ service, slot, volume }];
       });
   }
 

@@ -1,6 +1,7 @@
 /** What users should know about their volumes when they write a service or read `docker info`. */
 
 import { nodeMeets } from "../../shared/domain/constraint.ts";
+import { titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -9,7 +10,7 @@ import type { ServiceId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
-import { clusterWaits, hasOneWriter, homedVolumesOf, waitsForHome } from "./policy.ts";
+import { clusterWaits, hasOneWriter, homedVolumesOf, waitsFor } from "./policy.ts";
 
 type Described = Pick<Service, "id" | "spec">;
 
@@ -27,22 +28,23 @@ export function volumeWarnings(
 export function orderWarnings(service: Described, byDefault: boolean): readonly string[] {
   const { Name } = service.spec;
   if (!mayStartFirst(service.spec) || !hasOneWriter(service, byDefault)) return [];
-  const name = homedVolumesOf(service).find(({ writes }) => writes)?.name;
+  const name = homedVolumesOf(service).find(({ writes }) => writes)?.name ?? "";
   return [
-    `${Name}: start-first runs as stop-first, because two tasks would write volume ${name}. ` +
+    `${Name}: start-first runs as stop-first, because two tasks would write ${titleOf(name)}. ` +
       `If they may, add the label ${VOLUME_LABEL.name}=shared`,
   ];
 }
 
 function constraintWarnings(tx: ReadTx, service: Described, byDefault: boolean): readonly string[] {
   const { spec } = service;
-  return homedVolumesOf(service).flatMap(({ name }) => {
+  return homedVolumesOf(service).flatMap((volume) => {
+    const { name } = volume;
     const home = tx.get("volumeHome", name);
     const node = binds(home) ? tx.get("node", home.nodeId) : undefined;
     if (node === undefined || nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node)) return [];
-    const outcome = waitsForHome(spec, byDefault) ? "will wait" : "will start on a new volume";
+    const outcome = waitsFor(spec, volume, byDefault) ? "will wait" : "will start on a new volume";
     return [
-      `${spec.Name}: its constraints exclude ${hostnameOf(node)}, which has volume ${name}, ` +
+      `${spec.Name}: its constraints exclude ${hostnameOf(node)}, which has ${titleOf(name)}, ` +
         `so its task ${outcome}`,
     ];
   });

@@ -1,16 +1,25 @@
-/** Finds the named volumes of a spec whose data lie on the node that runs the task. */
+/** Finds the named volumes and the folders of a spec whose data lie on the task's node. */
 import { cached } from "../cached.ts";
 import { expandSpec } from "./expand-spec.ts";
+import { folderName, isSystemPath, PATHS_LABEL, type PathNote } from "./folders.ts";
+import { labelOf } from "./label-values.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";
 import { TemplateError } from "./template.ts";
 
 export interface LocalVolume {
-  /** Templates are expanded. */
+  /** Templates are expanded. `folderName` gives that of a folder. */
   readonly name: string;
   /** Each slot has a volume of its own, as with `{{.Task.Slot}}` in the name. */
   readonly perSlot: boolean;
   /** False if the task mounts it read-only. */
   readonly writes: boolean;
+  /** Set for a bind mount. */
+  readonly folder?: LocalFolder;
+}
+
+export interface LocalFolder extends PathNote {
+  /** True if the agent makes the folder where it is missing. */
+  readonly isMade: boolean;
 }
 
 /** With these options, the local driver mounts something else: NFS, a bind, a device, a tmpfs. */
@@ -25,8 +34,19 @@ function isLocal({ Type, Source, VolumeOptions }: Mount): boolean {
   return Type === "volume" && !!Source && isLocalDriver(driver?.Name, driver?.Options);
 }
 
+/** Swarm's plain bind mount has no home: a node that lacks the path rejects the task. */
+function folderOf(spec: ServiceSpec, mount: Mount): LocalFolder | undefined {
+  const { Type, Source = "", BindOptions } = mount;
+  if (Type !== "bind" || !Source.startsWith("/")) return undefined;
+  const note = labelOf(spec, PATHS_LABEL)?.[Source];
+  const isMade = BindOptions?.CreateMountpoint === true;
+  if (note?.Node !== undefined) return { ...note, isMade };
+  return isMade && !isSystemPath(Source) ? { isMade } : undefined;
+}
+
 export function mountsLocalVolume(spec: ServiceSpec): boolean {
-  return spec.TaskTemplate?.ContainerSpec?.Mounts?.some(isLocal) === true;
+  const mounts = spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
+  return mounts.some((mount) => isLocal(mount) || folderOf(spec, mount) !== undefined);
 }
 
 /** By spec, then by service and slot, because templates are slow and a spec never changes. */
@@ -43,13 +63,19 @@ export function localVolumesOf(
   return cached(bySlot, `${serviceId}.${slot}`, () => {
     const volumes = new Map<string, LocalVolume>();
     const mounts = spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
-    for (const { Source = "", ReadOnly } of mounts.filter(isLocal)) {
+    for (const mount of mounts) {
+      const { Source = "", ReadOnly } = mount;
+      const folder = folderOf(spec, mount);
+      if (folder === undefined && !isLocal(mount)) continue;
       const nameIn = (inSlot: number, other: string): string =>
         expandName(Source, spec, serviceId, inSlot, other);
-      const name = nameIn(slot, "a");
-      if (name === "" || name !== nameIn(slot, "b")) continue;
+      const source = nameIn(slot, "a");
+      if (source === "" || source !== nameIn(slot, "b")) continue;
+      const service = spec.Name ?? serviceId;
+      const name = folder ? folderName({ service, path: source, writes: !ReadOnly }) : source;
       const writes = ReadOnly !== true || volumes.get(name)?.writes === true;
-      volumes.set(name, { name, perSlot: name !== nameIn(slot + 1, "a"), writes });
+      const perSlot = source !== nameIn(slot + 1, "a");
+      volumes.set(name, { name, perSlot, writes, ...(folder && { folder }) });
     }
     return [...volumes.values()];
   });

@@ -28,6 +28,9 @@ import {
 
 const SECOND = 1_000_000_000;
 
+/** The data of a secret or a config must be smaller. */
+export const MAX_FILE_BYTES = { secret: 512_000, config: 1_024_000 } as const;
+
 const LABELS = map(string);
 const DRIVER = object({ Name: string, Options: LABELS });
 const ANNOTATIONS = { Name: string, Labels: LABELS };

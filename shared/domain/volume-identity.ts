@@ -6,14 +6,33 @@
  * - `created:MS`: somebody else made it, at this time.
  * - `unmarked`: somebody else made it, and the node does not know when.
  * - `external`: somebody made it with a plugin or with mount options, so it needs no home.
+ *
+ * A folder has one of these, or is `unmarked` if skepd may not look at it:
+ *
+ * - `empty:BIRTH`, `filled:BIRTH`: it lies on this machine, without or with content.
+ * - `shared`: it lies on a network's file system, or is a socket or a device.
  */
+import { shownName, titleOf } from "./folders.ts";
 import type { VolumeCheck } from "./objects.ts";
+import type { PathReport } from "./path-report.ts";
 
 export const MISSING = "";
 export const UNMARKED = "unmarked";
 export const EXTERNAL = "external";
 export const CREATOR_LABEL = "skep.created-for";
+export const SHARED = "shared";
+/** Only in a check: the task has left its home, and needs a node that has the folder too. */
+export const AS_AT_HOME = "as-at-home";
 const MARKED = "task:";
+const EMPTY = "empty:";
+const FILLED = "filled:";
+
+export function folderIdentity({ Kind, HasContent, IsShared }: PathReport, birth: string): string {
+  if (Kind === "missing") return MISSING;
+  if (Kind === "unknown") return UNMARKED;
+  if (Kind === "other" || IsShared) return SHARED;
+  return `${HasContent ? FILLED : EMPTY}${birth}`;
+}
 
 export function markedIdentity(taskId: string): string {
   return `${MARKED}${taskId}`;
@@ -27,6 +46,9 @@ export function createdIdentity(createdMs: number): string {
 export function isSameVolume(expected: string, found: string): boolean {
   if (found === MISSING) return false;
   if (expected === "" || expected === found) return true;
+  // People replace folders, as with a backup or a checkout. Only an empty one has lost the data.
+  if (found === SHARED || found.startsWith(FILLED)) return true;
+  if (found.startsWith(EMPTY)) return [UNMARKED, found.replace(EMPTY, FILLED)].includes(expected);
   // A newer engine knows the time of a volume that was unmarked before.
   const both = [expected, found];
   return both.includes(UNMARKED) && !both.some((one) => one.startsWith(MARKED));
@@ -41,8 +63,8 @@ export function faultOf(check: VolumeCheck, found: string): VolumeFault | undefi
 
 /** Why a task does not start, and the ways out. */
 export function faultText(name: string, fault: string, hostname: string): string {
-  const forget = `\`skep volume forget ${name}\``;
+  const forget = `\`skep volume forget ${shownName(name)}\``;
   return fault === "missing"
-    ? `volume ${name} is gone from ${hostname}. Bring it back, or start on an empty one with ${forget}`
-    : `volume ${name} on ${hostname} is not the one that had the data. Bring that one back, or start on this one with ${forget}`;
+    ? `${titleOf(name)} is gone from ${hostname}. Bring it back, or start on an empty one with ${forget}`
+    : `${titleOf(name)} on ${hostname} is not the one that had the data. Bring that one back, or start on this one with ${forget}`;
 }

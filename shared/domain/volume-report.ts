@@ -1,7 +1,10 @@
 /** What GET /skep/v1/volumes answers. */
 
 export interface VolumeReport {
+  /** A volume's name, or a folder's path. */
   readonly Name: string;
+  /** Only for a folder: the names of the homes that services have for it, like `shop_db:/srv/pg`. */
+  readonly Homes?: readonly string[];
   /** The home's id and hostname; empty without a home. */
   readonly NodeID: string;
   readonly Node: string;

@@ -16,6 +16,7 @@ export const LABELS = {
   gpus: { name: "skep.gpus" },
   ingressClientIp: { name: "skep.ingress.client-ip" },
   lbSticky: { name: "skep.lb.sticky" },
+  paths: { name: "skep.paths" },
   privileged: { name: "skep.privileged" },
   publishAddress: { name: "skep.publish.address" },
   publishBind: { name: "skep.publish.bind" },

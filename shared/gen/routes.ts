@@ -51,6 +51,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/network/doctor", answeredBy: "node" },
   { method: "GET", path: "/skep/v1/page/:file", answeredBy: "live" },
   { method: "*", path: "/skep/v1/page/*", answeredBy: "live" },
+  { method: "GET", path: "/skep/v1/path", answeredBy: "node" },
   { method: "POST", path: "/skep/v1/plans", answeredBy: "manager" },
   { method: "DELETE", path: "/skep/v1/plans/:id", answeredBy: "manager" },
   { method: "GET", path: "/skep/v1/plans/:id", answeredBy: "manager" },

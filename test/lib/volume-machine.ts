@@ -18,6 +18,8 @@ export class VolumeMachine implements Runtime {
   readonly name = "fake";
   /** Identities by name. */
   readonly volumes: Map<string, string> = new Map();
+  /** Identities by path. */
+  readonly folders: Map<string, string> = new Map();
   readonly containers: Map<TaskId, Container> = new Map();
   /** The most containers of one service that ran with one volume at the same time. */
   mostWriters = 0;
@@ -49,12 +51,20 @@ export class VolumeMachine implements Runtime {
     return this.volumes.get(name) ?? MISSING;
   }
 
+  readonly folderIdentity = async (path: string): Promise<string> =>
+    this.folders.get(path) ?? MISSING;
+
   async prepare({ task, spec, beforeCreate }: RunnableTask): Promise<Observed> {
     if (this.lacksImages) throw new TaskRejected("No such image");
     await beforeCreate?.();
     const mounts = spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
-    for (const { Source = "", VolumeOptions } of mounts) {
-      if (this.volumes.has(Source)) continue;
+    for (const { Type, Source = "", BindOptions } of mounts) {
+      if (Type !== "bind" || this.folders.has(Source)) continue;
+      if (!BindOptions?.CreateMountpoint) throw new TaskRejected("bind source path does not exist");
+      this.folders.set(Source, `empty:${task.id}`);
+    }
+    for (const { Type, Source = "", VolumeOptions } of mounts) {
+      if (Type === "bind" || this.volumes.has(Source)) continue;
       const creator = VolumeOptions?.Labels?.[CREATOR_LABEL];
       this.volumes.set(
         Source,

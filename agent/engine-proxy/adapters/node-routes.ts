@@ -1,5 +1,8 @@
 /** Declares and answers the routes that skepd serves by itself. */
+import { refuse, show } from "../../../shared/document.ts";
+import type { PathReport } from "../../../shared/domain/path-report.ts";
 import { ClusterError } from "../../../shared/errors.ts";
+import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { createRouteFinder, withoutTrailingSlashes } from "../../../shared/routes/route-finder.ts";
 import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
@@ -49,6 +52,12 @@ export const NODE_ROUTES: readonly NodeRoute[] = [
     path: "/skep/v1/ui",
     handler: describePage,
     about: "Says where this node serves the web page (`skep ui token create`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/path",
+    handler: describePath,
+    about: "Says what this machine has at `?path=`: a file, a folder or nothing (`skep up`).",
   },
   ...IMAGE_ROUTES,
 ];
@@ -118,6 +127,18 @@ async function networkDoctor(parts: ProxyParts, { response }: Exchange): Promise
     throw new ClusterError("UNAVAILABLE", "This node is not part of a swarm");
   }
   sendJson(response, await networks.doctor());
+}
+
+async function describePath(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const path = exchange.query.get("path") ?? "";
+  if (!path.startsWith("/") || path.includes("\0")) {
+    refuse("path", `${show(path)}: expected an absolute path`);
+  }
+  // Containers of an engine at a TCP address mount the files of that engine's machine.
+  const isRemote = parts.engine !== undefined && parts.engine.kind !== "unix";
+  const seen = isRemote ? UNKNOWN_PATH : await lookAtPath(path, exchange.signal);
+  const { birth: _, ...report } = seen;
+  sendJson(exchange.response, report satisfies PathReport);
 }
 
 async function describePage(parts: ProxyParts, { response }: Exchange): Promise<void> {

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import type { EngineContainer, EngineInfo } from "../../engine/engine-types.ts";
 import type { TaskFiles } from "../files-driver.ts";
-import { type RunnableTask, TaskRejected } from "../runtime.ts";
+import { type RunnableFile, type RunnableTask, TaskRejected } from "../runtime.ts";
 import {
   type Confinement,
   confinementFrom,
@@ -37,6 +37,13 @@ export class ContainerFiles {
       await this.#client.call<EngineInfo>("GET", "/info", {}, signal),
     );
     return this.#confinement;
+  }
+
+  /** Returns undefined unless the engine maps the containers' ids to others of the host. */
+  async rootOnHost(signal: AbortSignal): Promise<Pick<RunnableFile, "uid" | "gid"> | undefined> {
+    const { ids } = await this.#confinementOf(signal);
+    const file = { id: "", target: "/", uid: 0, gid: 0, mode: 0, data: new Uint8Array() };
+    return ids && ownedOnHost(file, ids);
   }
 
   /** Comes before the container's creation. */

@@ -7,7 +7,7 @@ import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
-import { speaks } from "../../engine/address.ts";
+import { parseEngineAddress, speaks } from "../../engine/address.ts";
 import { EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type {
   EngineContainer,
@@ -21,6 +21,7 @@ import type {
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
+import { ensureFolders, identityOfFolder } from "../folders-driver.ts";
 import { Kills } from "../kills.ts";
 import {
   type LogChunk,
@@ -73,6 +74,7 @@ const MAX_CALLS = 8;
 /** Beyond the grace period. */
 const STOP_SLACK_MS = 60_000;
 const STOP_SIGNAL_SINCE = "1.42";
+const CREATE_MOUNTPOINT_SINCE = "1.42";
 const PROBE_BOUND_MS = 2_000;
 const REMOVAL_POLL_MS = 50;
 const REMOVAL_BOUND_MS = 30_000;
@@ -83,6 +85,7 @@ const WITHOUT_PLUGINS = { expected: [403, 404, 501] };
 export class DockerRuntime implements Runtime {
   readonly isAnyPortTaken: typeof isAnyPortTaken = isAnyPortTaken;
   readonly name = "docker";
+  readonly folderIdentity: Runtime["folderIdentity"];
   readonly #options: DockerRuntimeOptions;
   readonly #client: EngineClient;
   readonly #checks: HealthChecks;
@@ -103,6 +106,8 @@ export class DockerRuntime implements Runtime {
   constructor(options: DockerRuntimeOptions) {
     this.#options = options;
     this.#client = new EngineClient(options.engine);
+    const isLocal = parseEngineAddress(options.engine).kind === "unix";
+    this.folderIdentity = isLocal ? identityOfFolder : undefined;
     this.#checks = new HealthChecks({ client: this.#client, ...options });
     this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
     this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
@@ -145,7 +150,7 @@ export class DockerRuntime implements Runtime {
     const known = image === "" ? image : await this.#puller.ensure({ image, ...runnable }, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
     const logDriver = runnable.defaultLogDriver;
-    const plan = containerPlan(runnable, {
+    const plan = containerPlan(await this.#withFolders(runnable, signal), {
       apiVersion: await this.#client.version(signal),
       image: known,
       ...(await this.#files.place(runnable, signal)),
@@ -163,6 +168,13 @@ export class DockerRuntime implements Runtime {
       }
       return this.#observe(id, signal);
     });
+  }
+
+  async #withFolders(runnable: RunnableTask, signal: AbortSignal): Promise<RunnableTask> {
+    if (this.folderIdentity === undefined) return runnable;
+    const engineMakes = speaks(await this.#client.version(signal), CREATE_MOUNTPOINT_SINCE);
+    const owner = (): ReturnType<ContainerFiles["rootOnHost"]> => this.#files.rootOnHost(signal);
+    return ensureFolders(runnable, { owner, engineMakes }, signal);
   }
 
   /**

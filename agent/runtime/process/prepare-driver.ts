@@ -5,6 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
 import { taskTemplate } from "../docker/container-plan.ts";
 import type { TaskFiles } from "../files-driver.ts";
+import { ensureFolders } from "../folders-driver.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
 import { DEFAULT_PATH, type Launch, type LaunchRoot, type LaunchUser } from "./launch.ts";
 import { commandOf, ownedFiles, processPlan } from "./process-plan.ts";
@@ -22,9 +23,11 @@ export interface PrepareOptions {
 }
 
 export async function prepareLaunch(
-  runnable: RunnableTask,
+  written: RunnableTask,
   { folder, dataRoot, files, isRoot, cgroups, signal }: PrepareOptions,
 ): Promise<Launch> {
+  const owner = async (): Promise<undefined> => undefined;
+  const runnable = await ensureFolders(written, { owner, engineMakes: false }, signal);
   const spec = taskTemplate(runnable).ContainerSpec ?? {};
   const volumeFolder = join(dataRoot, "process-volumes");
   const volumes = namedVolumes(spec, volumeFolder);

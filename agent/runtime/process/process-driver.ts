@@ -15,6 +15,7 @@ import { sleep } from "../../../shared/node/sleep.ts";
 import { HealthLoop } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
+import { identityOfFolder } from "../folders-driver.ts";
 import { Kills } from "../kills.ts";
 import {
   type HealthStatus,
@@ -74,6 +75,7 @@ const KILLED = 128 + 9;
 export class ProcessRuntime implements Runtime {
   readonly isAnyPortTaken: typeof isAnyPortTaken = isAnyPortTaken;
   readonly name = "process";
+  readonly folderIdentity: Runtime["folderIdentity"] = identityOfFolder;
   readonly #options: ProcessRuntimeOptions;
   readonly #root: string;
   readonly #shim: ShimLink;

@@ -1,0 +1,68 @@
+/** Makes the missing sources of bind mounts, and tells which folder lies at a path. */
+import { chown, mkdir } from "node:fs/promises";
+import { dirname } from "node:path";
+import { isBind } from "../../shared/domain/api-access.ts";
+import type { Mount } from "../../shared/domain/spec.ts";
+import { folderIdentity } from "../../shared/domain/volume-identity.ts";
+import { messageOf } from "../../shared/errors.ts";
+import { lookAtPath } from "../../shared/node/look-at-path.ts";
+import { type RunnableTask, TaskRejected } from "./runtime.ts";
+
+export interface FolderOptions {
+  /** The host's ids of the container's root, if they differ from skepd's. */
+  owner(): Promise<{ readonly uid: number; readonly gid: number } | undefined>;
+  /** True if the engine makes a folder that skepd may not make. */
+  readonly engineMakes: boolean;
+}
+
+export async function identityOfFolder(path: string, signal: AbortSignal): Promise<string> {
+  const seen = await lookAtPath(path, signal);
+  return folderIdentity(seen, seen.birth);
+}
+
+/**
+ * Does what `CreateMountpoint` asks for. Podman and Docker before 23 ignore that option, and later
+ * engines make the folder only at the start, when the agent has already reported what it found.
+ *
+ * @returns the task without the option, so that no engine makes a folder again that has vanished
+ */
+export async function ensureFolders(
+  runnable: RunnableTask,
+  options: FolderOptions,
+  signal: AbortSignal,
+): Promise<RunnableTask> {
+  const { spec } = runnable;
+  const container = spec.TaskTemplate?.ContainerSpec;
+  if (container?.Mounts?.some(asksForFolder) !== true) return runnable;
+  await runnable.beforeCreate?.();
+  const Mounts: Mount[] = [];
+  for (const mount of container.Mounts) {
+    const { CreateMountpoint: _, ...BindOptions } = mount.BindOptions ?? {};
+    const isThere = asksForFolder(mount) && (await ensure(mount.Source ?? "", options, signal));
+    Mounts.push(isThere ? { ...mount, BindOptions } : mount);
+  }
+  const TaskTemplate = { ...spec.TaskTemplate, ContainerSpec: { ...container, Mounts } };
+  return { ...runnable, spec: { ...spec, TaskTemplate } };
+}
+
+function asksForFolder(mount: Mount): boolean {
+  return isBind(mount) && mount.BindOptions?.CreateMountpoint === true;
+}
+
+/** Returns false if the engine must see to the path. */
+async function ensure(path: string, options: FolderOptions, signal: AbortSignal): Promise<boolean> {
+  const { Kind } = await lookAtPath(path, signal);
+  if (Kind !== "missing") return Kind !== "unknown" || !options.engineMakes;
+  const owner = await options.owner();
+  try {
+    const first = await mkdir(path, { recursive: true, mode: 0o755 });
+    if (owner === undefined || first === undefined) return true;
+    for (let made = path; made.length >= first.length; made = dirname(made)) {
+      await chown(made, owner.uid, owner.gid);
+    }
+    return true;
+  } catch (cause) {
+    if (options.engineMakes && (cause as NodeJS.ErrnoException).code === "EACCES") return false;
+    throw new TaskRejected(`cannot make the folder ${path}: ${messageOf(cause)}`, { cause });
+  }
+}
