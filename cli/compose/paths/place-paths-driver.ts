@@ -1,24 +1,107 @@
-/** Decides how the bind mounts of a Compose project reach their tasks. */
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { StackSpec } from "../../../shared/domain/stack.ts";
-import type { CliContext } from "../../context.ts";
-import type { Remark } from "../remark.ts";
+/** Asks the disk and the cluster about a project's bind mounts, and lets plan-paths.ts decide. */
+import { readFile, stat } from "node:fs/promises";
+import type { PathReport } from "../../../shared/domain/path-report.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import { lookAtPath } from "../../../shared/node/look-at-path.ts";
+import type { ApiService } from "../../commands/api-types.ts";
+import { type CliContext, filtersQuery } from "../../context.ts";
+import { type Bind, bindsOf } from "./binds.ts";
+import {
+  type DescribedNode,
+  type DescribedTask,
+  managersKnowLabel,
+  nodeFrom,
+  tasksFrom,
+} from "./cluster-facts.ts";
+import type { Facts, Project, ProjectFile } from "./facts.ts";
+import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 
-export interface PathsInput {
-  readonly stack: string;
-  /** The project's folder. */
-  readonly folder: string;
-  readonly spec: StackSpec;
-  /** The stack's stored specs. */
-  readonly running: readonly ServiceSpec[];
-  readonly dryRun: boolean;
+/** A stack is one entry of the Raft log, which takes at most 8 MiB. */
+const MAX_TRAVELLING_BYTES = 4_000_000;
+
+/** Changes nothing, with or without `dryRun`: the node that runs a task makes its folders. */
+export async function placePaths(
+  context: CliContext,
+  project: Project & { readonly dryRun: boolean },
+): Promise<PlacedPaths> {
+  const binds = bindsOf(project);
+  if (binds.length === 0) return { spec: project.spec, remarks: [] };
+  const [cluster, seen, own] = await Promise.all([
+    askCluster(context, project),
+    askNode(context, project.folder),
+    lookAtPath(project.folder, context.signal),
+  ]);
+  const paths = new Map<string, PathReport>();
+  for (const { source, scope } of binds) {
+    if (scope === "node" || paths.has(source)) continue;
+    const path = await (scope === "project"
+      ? lookAtPath(source, context.signal)
+      : askNode(context, source));
+    if (path !== undefined) paths.set(source, path);
+  }
+  const seesProject = own.Stamp !== "" && seen?.Stamp === own.Stamp;
+  const files = await readFiles(binds, paths);
+  return planPaths({ ...project, ...cluster, seesProject, paths, files });
 }
 
-export interface PlacedPaths {
-  readonly spec: StackSpec;
-  readonly remarks: readonly Remark[];
+/** Returns undefined if skepd is of 0.2.0, which lacks the route. */
+function askNode({ api }: CliContext, path: string): Promise<PathReport | undefined> {
+  return api().find<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`);
 }
 
-export async function placePaths(_context: CliContext, input: PathsInput): Promise<PlacedPaths> {
-  return { spec: input.spec, remarks: [] };
+async function askCluster(
+  context: CliContext,
+  { stack, running }: Project,
+): Promise<Pick<Facts, "nodes" | "ownNodeId" | "storesLabels" | "homes" | "tasks">> {
+  const api = context.api();
+  const { signal } = context;
+  const ofStack = async <Item>(path: string): Promise<readonly Item[]> => {
+    const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
+    return running.length === 0 ? [] : await api.call<Item[]>(path, { query, signal });
+  };
+  const [info, nodes, homes, services, tasks] = await Promise.all([
+    api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
+    api.call<DescribedNode[]>("/nodes", { signal }),
+    api.find<VolumeReport[]>("/skep/v1/volumes"),
+    ofStack<ApiService>("/services"),
+    ofStack<DescribedTask>("/tasks"),
+  ]);
+  return {
+    nodes: nodes.map(nodeFrom),
+    ownNodeId: info.Swarm.NodeID,
+    storesLabels: managersKnowLabel(nodes),
+    homes: homes ?? [],
+    tasks: tasksFrom(tasks, services),
+  };
+}
+
+async function readFiles(
+  binds: readonly Bind[],
+  paths: ReadonlyMap<string, PathReport>,
+): Promise<ReadonlyMap<string, ProjectFile>> {
+  const files = new Map<string, ProjectFile>();
+  let room = MAX_TRAVELLING_BYTES;
+  for (const { source, scope, mount } of binds) {
+    const isFile = scope === "project" && paths.get(source)?.Kind === "file";
+    if (!isFile || mount.ReadOnly !== true || files.has(source)) continue;
+    const file = await readIfSmaller(source, Math.min(room, MAX_FILE_BYTES.config));
+    if (file === undefined) continue;
+    files.set(source, file);
+    room -= file.data.length;
+  }
+  return files;
+}
+
+/** Returns undefined also for a file that only the engine may read. */
+async function readIfSmaller(path: string, bytes: number): Promise<ProjectFile | undefined> {
+  const { size, mode, uid, gid } = await stat(path);
+  if (size >= bytes) return undefined;
+  try {
+    return { data: await readFile(path), mode: mode & 0o777, uid, gid };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return undefined;
+    throw error;
+  }
 }

@@ -1,0 +1,125 @@
+/** Decides which bind mounts stay as the cluster has stored them, so that no service loses its folder. */
+import { relative } from "node:path/posix";
+import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
+import { PATHS_LABEL, type PathNote } from "../../../shared/domain/folders.ts";
+import { labelOf } from "../../../shared/domain/label-values.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  type Bind,
+  type BindPlacing,
+  hasOneTask,
+  hostnameOf,
+  isGlobal,
+  isMade,
+  mountsOf,
+  notice,
+} from "./binds.ts";
+import type { Facts, PastTask, ProjectFile } from "./facts.ts";
+import { digestOf } from "./travelling-files.ts";
+
+/** While a manager runs 0.2.0, a constraint with this start stands for the label. */
+export const NODE_CONSTRAINT = "node.id==";
+
+/**
+ * @param file set if the mount could become a config
+ * @returns undefined if the mount is to be placed like a new one
+ */
+export function keptMount(
+  facts: Facts,
+  bind: Bind,
+  file: ProjectFile | undefined,
+): BindPlacing | undefined {
+  const stored = facts.running.find(({ Name }) => Name === bind.service.Name);
+  const target = plainPath(bind.mount.Target ?? "");
+  const mount = mountsOf(stored ?? {}).find(
+    (one) => isBind(one) && plainPath(one.Target ?? "") === target,
+  );
+  const source = mount?.Source ?? "";
+  if (stored === undefined || mount === undefined || !isSameSource(facts, bind, source)) {
+    return undefined;
+  }
+  const tasks = facts.tasks.filter(
+    ({ service, sources }) => service === stored.Name && sources.includes(source),
+  );
+  const note = labelOf(stored, PATHS_LABEL)?.[source] ?? noteOfConstraint(bind, stored);
+  const kept = { kind: "bind", source, isMade: isMade(mount) } as const;
+  if (file !== undefined) return keptFile(bind, { ...kept, note }, tasks, digestOf(file.data));
+  const nodes = nodesOf(tasks);
+  // A project's path that has served no task gets another chance, as from the right machine.
+  const isPlaced = bind.scope === "project" ? note?.Node !== undefined : kept.isMade || note;
+  if (nodes.length === 0 && !isPlaced) return undefined;
+  const next = note ?? (kept.isMade ? undefined : adopted(facts, bind, nodes));
+  return { ...kept, note: next, remark: remarkOf(facts, bind, source, next) };
+}
+
+/** True also for the same relative path in another checkout, such as `./data` or `../data`. */
+function isSameSource({ folder }: Facts, { source, scope }: Bind, stored: string): boolean {
+  if (plainPath(source) === plainPath(stored)) return true;
+  const tail = relative(folder, source).replace(/^(?:\.\.(?:\/|$))+/, "");
+  if (scope === "node" || `/${tail}` === plainPath(source)) return false;
+  return tail === "" || plainPath(stored).endsWith(`/${tail}`);
+}
+
+function noteOfConstraint({ service, scope }: Bind, stored: ServiceSpec): PathNote | undefined {
+  const wanted = service.TaskTemplate?.Placement?.Constraints ?? [];
+  if (scope !== "project" || wanted.some((one) => one.startsWith("node.id"))) return undefined;
+  const last = stored.TaskTemplate?.Placement?.Constraints?.at(-1) ?? "";
+  const isOurs =
+    last.startsWith(NODE_CONSTRAINT) && stored.Labels?.[PATHS_LABEL.name] === undefined;
+  return isOurs ? { Node: last.slice(NODE_CONSTRAINT.length).trim() } : undefined;
+}
+
+/** A config would restart a service that runs well, so the file travels once it has changed. */
+function keptFile(
+  bind: Bind,
+  kept: BindPlacing,
+  tasks: readonly PastTask[],
+  Digest: string,
+): BindPlacing | undefined {
+  const current = tasks.filter(({ isCurrent }) => isCurrent);
+  const isWell = current.length > 0 && current.every(({ outcome }) => outcome === "well");
+  const stays = kept.note === undefined ? isWell && !kept.isMade : kept.note.Digest === Digest;
+  if (!stays) return undefined;
+  const [Node] = hasOneTask(bind.service) ? nodesOf(tasks) : [];
+  const note = kept.note ?? { ...(Node !== undefined && { Node, Found: true }), Digest };
+  const message = `${kept.source} stays a bind mount until it changes, and then travels as a config`;
+  return { ...kept, note, remark: notice(message) };
+}
+
+/** Returns the nodes that run the tasks; without any, the last node that did. */
+function nodesOf(tasks: readonly PastTask[]): readonly string[] {
+  const well = tasks.filter(({ isCurrent, outcome }) => isCurrent && outcome === "well");
+  const last = tasks.filter(({ outcome }) => outcome !== "never").slice(0, 1);
+  return [...new Set((well.length > 0 ? well : last).map(({ nodeId }) => nodeId))];
+}
+
+/** Gives a home to a plain bind mount of Skep 0.2.0 or `docker stack deploy`. That ends no task. */
+function adopted(facts: Facts, bind: Bind, nodes: readonly string[]): PathNote | undefined {
+  const { scope, service, source, mount } = bind;
+  if (scope === "node" || (scope === "outside" && !isMade(mount))) return undefined;
+  const [Node, ...others] = nodes;
+  const path = facts.paths.get(source);
+  if (Node === undefined || others.length > 0 || isGlobal(service)) return {};
+  if (scope === "project" && path?.IsShared !== true) return { Node };
+  return hasOneTask(service) && path?.Kind !== "other" ? { Node, Found: true } : {};
+}
+
+function remarkOf(
+  facts: Facts,
+  bind: Bind,
+  source: string,
+  note: PathNote | undefined,
+): BindPlacing["remark"] {
+  const isPinned = note?.Node !== undefined && note.Found !== true;
+  const home = facts.homes.find(({ Name, Services }) => {
+    return Name === plainPath(source) && Services.includes(bind.service.Name ?? "");
+  });
+  const place = isPinned ? ` on ${home?.Node || hostnameOf(facts, note.Node ?? "")}` : "";
+  if (plainPath(source) === plainPath(bind.source)) {
+    return isPinned ? notice(`the service stays${place}, which has ${source}`) : undefined;
+  }
+  return notice(
+    `the service keeps ${source}${place}, where it runs. To change to ${bind.source}, move the ` +
+      `data, run \`docker service rm ${bind.service.Name}\`, and deploy again`,
+  );
+}
