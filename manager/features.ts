@@ -9,6 +9,7 @@ import { CRON } from "./cron/feature.ts";
 import { DEVICES } from "./devices/feature.ts";
 import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
+import { slowStartWarnings } from "./orchestrator/slow-start.ts";
 import { READ_API } from "./read-api/feature.ts";
 import { REBALANCE } from "./rebalance/feature.ts";
 import { SECRET_ROLLOUTS } from "./secret-rollouts/feature.ts";
@@ -17,7 +18,10 @@ import { START_ORDER } from "./start-order/feature.ts";
 import { VOLUMES } from "./volumes/feature.ts";
 
 /** The labels that the orchestrator and the nodes' networks read. */
-const CORE: ManagerFeature = { labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS] };
+const CORE: ManagerFeature = {
+  labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS],
+  check: (tx, spec, stored) => slowStartWarnings(tx.all("node"), spec, stored?.spec),
+};
 
 /** Checks run, and warnings appear, in this order. */
 export const FEATURES: readonly ManagerFeature[] = [

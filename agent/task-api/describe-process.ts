@@ -1,4 +1,5 @@
 /** Shows a process task as Docker's API shows a container. Pure. */
+import type { ProbeOutcome } from "../health/health-loop.ts";
 import type { Launch, LaunchPort } from "../runtime/process/launch.ts";
 import type { TaskRecords } from "../runtime/process/process-driver.ts";
 import type { Observed, UsageSample } from "../runtime/runtime.ts";
@@ -9,9 +10,10 @@ export interface DescribedTask {
   readonly name: string;
   readonly observed: Observed;
   readonly records: TaskRecords;
+  readonly probe?: ProbeOutcome | undefined;
 }
 
-export function describeProcess({ name, observed, records }: DescribedTask): object {
+export function describeProcess({ name, observed, records, probe }: DescribedTask): object {
   const { launch } = records;
   const [program = "", ...args] = launch.argv;
   const { state, pid, exitCode, oomKilled, error, health, startedMs, finishedMs } = observed;
@@ -32,7 +34,7 @@ export function describeProcess({ name, observed, records }: DescribedTask): obj
       Error: error,
       StartedAt: timeOf(startedMs),
       FinishedAt: timeOf(finishedMs),
-      ...(health !== "none" && { Health: { Status: health, FailingStreak: 0, Log: [] } }),
+      ...((health !== "none" || probe !== undefined) && { Health: healthOf(health, probe) }),
     },
     Image: "host",
     Name: `/${name}`,
@@ -62,6 +64,12 @@ export function describeProcess({ name, observed, records }: DescribedTask): obj
     },
     NetworkSettings: { Ports: portsOf(records.started?.ports ?? []), Networks: {} },
   };
+}
+
+/** As in Docker, a task that has ended is unhealthy. */
+function healthOf(health: Observed["health"], probe: ProbeOutcome | undefined): object {
+  const Log = probe === undefined ? [] : [{ ExitCode: probe.exitCode, Output: probe.output }];
+  return { Status: health === "none" ? "unhealthy" : health, FailingStreak: 0, Log };
 }
 
 function timeOf(at: number | null): string {

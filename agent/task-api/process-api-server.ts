@@ -219,7 +219,8 @@ export class ProcessApi {
     const observed = await this.#observe(task);
     const records = await this.#runtime.read(task.id);
     if (records === null) throw new ClusterError("NOT_FOUND", `No such container: ${task.id}`);
-    return describeProcess({ name: task.name, observed, records });
+    const probe = this.#runtime.decisiveProbe(task.id);
+    return describeProcess({ name: task.name, observed, records, probe });
   }
 
   async #exitOf(task: ServedTask, signal: AbortSignal): Promise<Observed> {

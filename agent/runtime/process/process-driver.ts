@@ -12,7 +12,7 @@ import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { HealthLoop } from "../../health/health-loop.ts";
+import { HealthLoop, type ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { identityOfFolder } from "../folders-driver.ts";
@@ -86,6 +86,7 @@ export class ProcessRuntime implements Runtime {
   readonly #watchers = new Set<(event: RuntimeEvent) => void>();
   /** Aborted when the task ends. */
   readonly #kills = new Kills();
+  readonly #decisiveProbes = new Map<TaskId, ProbeOutcome>();
   readonly #exits = new Map<TaskId, AbortController>();
 
   constructor(options: ProcessRuntimeOptions) {
@@ -104,6 +105,7 @@ export class ProcessRuntime implements Runtime {
       clock: options.clock,
       probe: (taskId, _plan, signal) => this.#probe(taskId, signal),
       onChange: (taskId, status, { output, exitCode }) => {
+        this.#decisiveProbes.set(taskId, { output, exitCode });
         void this.#keepHealth(taskId, status);
         this.#emit({ kind: "health", taskId, status, output, exitCode });
       },
@@ -195,6 +197,11 @@ export class ProcessRuntime implements Runtime {
     }
     const health = this.#health.status(taskId);
     return this.#kills.mark(observed(taskId, { launch, started, exit }, health));
+  }
+
+  /** Returns the probe that last changed the task's health under this agent, also after its end. */
+  decisiveProbe(taskId: TaskId): ProbeOutcome | undefined {
+    return this.#decisiveProbes.get(taskId);
   }
 
   #dropEnded(taskId: TaskId): void {
@@ -294,6 +301,7 @@ export class ProcessRuntime implements Runtime {
       }
       this.#dropEnded(taskId);
       this.#kills.forget(taskId);
+      this.#decisiveProbes.delete(taskId);
       await this.#removeCgroup(taskId);
       for (const volume of known.launch.anonymousVolumes) await removeTree(volume);
     }

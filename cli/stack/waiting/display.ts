@@ -13,6 +13,7 @@ const MARKS: Readonly<Record<ServiceProgress["state"], string>> = {
   settling: "·",
   waiting: "·",
   held: "·",
+  blocked: "!",
   canary: "!",
   failed: "✘",
 };

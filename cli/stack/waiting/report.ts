@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { StackResult } from "../../../shared/domain/stack.ts";
 import { plainLine } from "../../../shared/plain-text.ts";
 import type { ServiceProgress } from "./service-progress.ts";
-import { hostnameOf, isJob, runs, type Snapshot, slotOf } from "./snapshot.ts";
+import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
 import type { StackProgress } from "./stack-progress.ts";
 
 export interface Ending {
@@ -30,7 +30,7 @@ const MAX_LINE = 1_000;
 
 /** Returns the services to explain. Those that only wait for them need no explanation. */
 export function culpritsOf({ services }: StackProgress): readonly ServiceProgress[] {
-  const worst = (["failed", "waiting", "canary", "held"] as const).find((state) =>
+  const worst = (["failed", "waiting", "blocked", "canary", "held"] as const).find((state) =>
     services.some((service) => service.state === state),
   );
   return services.filter(({ state }) => state === worst).slice(0, MAX_CULPRITS);
@@ -40,7 +40,7 @@ export function culpritsOf({ services }: StackProgress): readonly ServiceProgres
 export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
   const culprits = culpritsOf(ending.progress);
   const held = ending.progress.services.filter(
-    (service) => service.state === "held" && !culprits.includes(service),
+    (service) => ["held", "blocked"].includes(service.state) && !culprits.includes(service),
   );
   const paragraphs = [
     [headline(ending)],
@@ -84,7 +84,7 @@ function quote(title: string, text: string): readonly string[] {
 }
 
 function serving(snapshot: Snapshot): readonly string[] {
-  const services = [...snapshot.services.values()].filter(({ Spec }) => !isJob(Spec));
+  const services = [...snapshot.services.values()].filter((one) => !mustComplete(one, snapshot));
   const parts = services.flatMap(({ Spec, tasks }) => {
     const running = tasks.filter((task) => runs(task, snapshot));
     const old = running.filter((task) => !task.isUpToDate).length;

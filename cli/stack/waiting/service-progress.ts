@@ -9,6 +9,7 @@ import {
   hasCrashed,
   isJob,
   isPerNode,
+  mustComplete,
   type Snapshot,
   type StackService,
   type StackTask,
@@ -21,9 +22,10 @@ export interface Verdict {
   /**
    * - `settling`: all tasks run, but some only for a moment yet.
    * - `held`: the service waits for others of its stack.
+   * - `blocked`: the managers say that this wait can't end without a person.
    * - `canary`: the update waits for a person.
    */
-  readonly state: "done" | "settling" | "waiting" | "held" | "canary" | "failed";
+  readonly state: "done" | "settling" | "waiting" | "held" | "blocked" | "canary" | "failed";
   readonly text: string;
   /** The task that the text is about. */
   readonly task?: StackTask | undefined;
@@ -70,11 +72,15 @@ export function judgeService(
   if (isJob(service.Spec) && service.Spec.Labels?.[LABELS.cron.name] !== undefined) {
     return { ...named, state: "done", text: service.UpdateStatus?.Message ?? "scheduled" };
   }
+  if (service.UpdateStatus?.Message?.endsWith("it does not run again")) {
+    return { ...named, state: "done", text: "has completed before" };
+  }
   const slots = slotsOf(service, snapshot);
   const crashes = watch.crashes.get(change.ID) ?? [];
   const input = { change, service, slots, crashes, watch, snapshot, now };
   const verdict =
     rolledBack(input) ??
+    held(input) ??
     abandoned(input) ??
     crashing(input) ??
     paused(input) ??
@@ -111,13 +117,30 @@ function rolledBack(input: Input): Verdict | undefined {
   return { state: "failed", text: `its update was rolled back: ${cause}`, task };
 }
 
+/** A held update shows its reason as its status, and a first start as its tasks' error. */
+function held(input: Input): Verdict | undefined {
+  const { State: state, Message: message } = input.service.UpdateStatus ?? {};
+  const errors = input.slots.map(({ task }) => task.Status.Err);
+  const text = [message, ...errors].find((reason) => /^waits for \S+: /.test(reason ?? ""));
+  if (text === undefined) return undefined;
+  const isBlocked = state === "paused" && text === message && !isTooEarly(input);
+  return { state: isBlocked ? "blocked" : "held", text };
+}
+
 function abandoned(input: Input): Verdict | undefined {
   const task = input.slots.find(({ kind }) => kind === "abandoned")?.task;
   if (task === undefined || isTooEarly(input)) return undefined;
   return { state: "failed", text: `${describeEnd(task)}, and is not restarted`, task };
 }
 
-function crashing({ service, slots, crashes, watch, change }: Input): Verdict | undefined {
+function crashing({
+  service,
+  slots,
+  crashes,
+  watch,
+  change,
+  snapshot,
+}: Input): Verdict | undefined {
   const counted = crashes.filter(({ task, isExcused }) => task.isUpToDate && !isExcused);
   const bySlot = groupBy(counted, ({ task }) => slotOf(task, service.Spec));
   const hasCompany = watch.services.some((other) => other !== change && other.Action !== "none");
@@ -126,7 +149,8 @@ function crashing({ service, slots, crashes, watch, change }: Input): Verdict | 
     const [first, last] = [own[0], own.at(-1)];
     if (first === undefined || last === undefined || own.length < MAX_CRASHES) continue;
     const { task } = last;
-    const isPatient = hasCompany && !isJob(service.Spec) && task.Status.State !== "rejected";
+    const isPatient =
+      hasCompany && !mustComplete(service, snapshot) && task.Status.State !== "rejected";
     const limitMs = isPatient ? CRASHING_BESIDE_NEW_SERVICES_MS : CRASHING_MS;
     if (last.seenAt - first.seenAt < limitMs) continue;
     const hint = task.Status.State === "complete" ? "; its restart policy starts it again" : "";
@@ -166,25 +190,17 @@ function underWay(input: Input): Verdict | undefined {
   const task = (starting.find((slot) => slot.task.Status.Err) ?? starting[0])?.task;
   if (task !== undefined) {
     const text = describeWait(task, snapshot);
-    if (isHold(task.Status.Err)) return { state: "held", text };
     const crashed = crashes.findLast((crash) => crash.task.isUpToDate)?.task;
     if (crashed === undefined || task.Status.Err) return { state: "waiting", text, task };
     return { state: "waiting", text: `${describeEnd(crashed)}; tries again`, task: crashed };
   }
   if (slots.some(({ kind }) => kind === "outdated")) {
-    const message = service.UpdateStatus?.Message;
-    if (isHold(message)) return { state: "held", text: message };
     return { state: "waiting", text: "replaces its tasks" };
   }
   const isFull = slots.length >= wantedOf(service, slots);
   // A global service has as many slots as the orchestrator has made so far.
   if (isFull && !(isPerNode(service.Spec) && isTooEarly(input))) return undefined;
   return { state: "waiting", text: "waits for its tasks" };
-}
-
-/** Recognizes the reason that manager/start-order gives. */
-function isHold(reason: string | undefined): reason is string {
-  return /^waits for \S+: /.test(reason ?? "");
 }
 
 function hasSettled({ kind, task }: SlotState, input: Input): boolean {

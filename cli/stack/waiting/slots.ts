@@ -4,10 +4,10 @@ import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import { groupBy } from "../../../shared/group-by.ts";
 import {
   hasEnded,
-  isJob,
   isPerNode,
   isWanted,
   mayGiveUp,
+  mustComplete,
   restartsAlways,
   runs,
   type Snapshot,
@@ -30,9 +30,10 @@ export interface SlotState {
 export function slotsOf(service: StackService, snapshot: Snapshot): readonly SlotState[] {
   const { Spec: spec } = service;
   const kept = service.tasks.filter((task) => task.DesiredState !== "remove");
+  const isJob = mustComplete(service, snapshot);
   const slots = groupBy(kept, (task) => slotOf(task, spec));
   return [...slots].flatMap(([key, tasks]) => {
-    const state = stateOf(tasks, service, snapshot);
+    const state = stateOf(tasks, service, isJob, snapshot);
     if (state === undefined || !isPerNode(spec) || state.kind === "completed") return state ?? [];
     // A global service updates and restarts nothing on a node that is down, paused or drained.
     const node = snapshot.nodes.get(key);
@@ -45,11 +46,12 @@ export function slotsOf(service: StackService, snapshot: Snapshot): readonly Slo
 function stateOf(
   tasks: readonly StackTask[],
   { Spec: spec }: StackService,
+  isJob: boolean,
   snapshot: Snapshot,
 ): SlotState | undefined {
   const wanted = tasks.filter(isWanted);
   const current = wanted.filter((task) => task.isUpToDate);
-  const running = isJob(spec) ? undefined : current.find((task) => runs(task, snapshot));
+  const running = isJob ? undefined : current.find((task) => runs(task, snapshot));
   if (running !== undefined) return { kind: "running", task: running };
   const task = current.at(-1) ?? wanted.at(-1) ?? tasks.at(-1);
   if (task === undefined) return undefined;

@@ -49,6 +49,15 @@ export function dependenciesOf({ Labels = {} }: ServiceSpec): readonly Dependenc
   return dependencies.map((one) => ({ ...one, service: `${Labels[STACK_LABEL]}_${one.service}` }));
 }
 
+/** True for a job, and for a service whose completion another service waits for. */
+export function mustComplete({ Spec: spec }: ApiService, { services }: Snapshot): boolean {
+  const isAwaited = ({ service, condition }: Dependency): boolean =>
+    service === spec.Name && condition === "completed";
+  return (
+    isJob(spec) || [...services.values()].some(({ Spec }) => dependenciesOf(Spec).some(isAwaited))
+  );
+}
+
 export function isWanted({ DesiredState }: ApiTask): boolean {
   return DesiredState !== "shutdown" && DesiredState !== "remove";
 }

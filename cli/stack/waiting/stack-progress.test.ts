@@ -11,6 +11,8 @@ const update = (State: string, Message = "") => ({ UpdateStatus: { State, Messag
 const OLD = { isUpToDate: false };
 const PAUSED = update("paused", "update paused due to failure or early termination of task c0");
 const CANARY = update("paused", "the canary waits: 1 of 2 tasks has the new spec");
+const HOLD = "waits for shop_migrate: completed";
+const AFTER_MIGRATE = { Labels: { "skep.after": "migrate:completed" } };
 const running = (name: string) => service(name, [task(`${name}1`, "running")]);
 const held = (name: string, Err: string) => service(name, [task("h", "pending", { Err })]);
 
@@ -41,6 +43,7 @@ test.each<Row>([
   ["a scheduled job", () => [service("job", [], { ...JOB, Labels: { "skep.cron": "@daily" } }, update("completed", "next run"))], 0, "next run"],
   ["a job, at its end", (s) => [service("job", [task("t", s < 30 ? "running" : "complete", { DesiredState: "complete" })], JOB)], 30, "completed"],
   ["a command that exits with 0", () => [service("seed", [task("t", "complete")], restart({ Condition: "on-failure" }))], 0, "completed"],
+  ["a rollback that skips a migration", () => [service("job", [], JOB, update("completed", "it does not run again"))], 0, "completed before", "update"],
   ["a global service beside a lost node", () => snapshotOf([service("log", [task("a", "running"), task("b", "running", { NodeID: "n2", ...OLD })], GLOBAL)], [node(1), node(2, "down")]), 5, "running"],
   ["a global service that no node takes", () => [service("log", [], GLOBAL)], 2, "no node"],
   ["two crashes", (s) => [service("app", loop(s, 12))], 22, "running"],
@@ -63,6 +66,8 @@ test.each<Row>([
   ["two services that both crash", (s) => [service("a", loop(s)), service("b", loop(s).map((one) => ({ ...one, ID: `b${one.ID}` })))], 37, "again and again"],
   ["a migration that others wait for", (s) => [service("migrate", loop(s), JOB), running("db"), held("app", "waits for shop_migrate: completed")], 13, "again and again"],
   ["a migration beside a slow service that it does not need", (s) => [service("migrate", loop(s), { ...JOB, Labels: { "skep.after": "db:healthy" } }), running("db"), service("search", [task("s", "starting")])], 13, "again and again"],
+  ["a migration that is no job", (s) => [service("migrate", loop(s), restart({ Condition: "on-failure" })), service("app", [task("t", "running", OLD)], AFTER_MIGRATE, update("updating", HOLD))], 13, "again and again", "update"],
+  ["a hold that can't end", () => [service("app", [task("t", "running", OLD)], {}, update("paused", `${HOLD}; it does not exist`))], 2, "it does not exist", "update"],
   ["a missing image", (s) => [service("app", loop(s, undefined, (id) => task(id, "rejected", { Err: "No such image: x" }))), service("db", [task("d", "starting")])], 13, "was rejected: No such image: x"],
   ["a command that is restarted after each exit with 0", (s) => [service("seed", loop(s, undefined, (id) => task(id, "complete")))], 13, "its restart policy starts it again"],
   ["a task that is not restarted", () => [service("app", [crashed("t")], restart({ Condition: "none" }))], 2, "code 3, and is not restarted"],
@@ -78,6 +83,7 @@ test.each<Row>([
 test.each<Row>([
   ["a node", () => [held("web", "no suitable node (insufficient resources on 2 nodes)")], 120, "no suitable node"],
   ["another service", () => [held("web", "waits for shop_db: healthy")], 120, "waits for shop_db: healthy"],
+  ["a migration, with a global job that has no task yet", () => [service("job", [], { Mode: { GlobalJob: {} } }, update("updating", HOLD))], 120, HOLD, "update"],
   ["an image", () => [service("web", [task("t", "preparing", { Err: "pulling image: 3 of 9 MB" })])], 120, "pulling image: 3 of 9 MB (host-1)"],
   ["health", () => [service("web", [task("t", "starting", { Err: NOT_HEALTHY_YET })])], 120, "not healthy yet on host-1"],
   ["a second replica", () => [service("web", [task("t", "running")], TWO)], 120, "waits for its tasks"],

@@ -19,6 +19,7 @@ export function judgeStack(watch: Watch, snapshot: Snapshot, now: Instant): Stac
 function outcomeOf(states: ReadonlySet<ServiceProgress["state"]>): StackProgress["outcome"] {
   if (states.has("failed")) return "failed";
   if (states.has("waiting")) return "waiting";
+  if (states.has("blocked")) return states.has("settling") ? "settling" : "failed";
   if (states.has("held") && !states.has("canary")) return "waiting";
   if (states.has("settling")) return "settling";
   return states.has("canary") ? "canary" : "done";

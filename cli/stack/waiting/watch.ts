@@ -8,8 +8,8 @@ import {
   dependenciesOf,
   hasCrashed,
   hasEnded,
-  isJob,
   isWanted,
+  mustComplete,
   runs,
   type Snapshot,
   type StackService,
@@ -80,12 +80,13 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
  */
 function isExcused(task: StackTask, own: StackService, watch: Watch, snapshot: Snapshot): boolean {
   if (task.Status.State === "rejected") return false;
-  const named = isJob(own.Spec) ? dependenciesOf(own.Spec).map(({ service }) => service) : [];
+  const isJob = mustComplete(own, snapshot);
+  const named = isJob ? dependenciesOf(own.Spec).map(({ service }) => service) : [];
   return [...snapshot.services.values()].some((other) => {
     if (other === own || (watch.crashes.get(other.ID)?.length ?? 0) > 0) return false;
     if (named.length > 0 && !named.includes(other.Spec.Name ?? "")) return false;
     const isUnderWay = ({ Status: { State } }: StackTask): boolean =>
-      STARTING.includes(State) || (State === "running" && isJob(other.Spec) && !isJob(own.Spec));
+      STARTING.includes(State) || (State === "running" && !isJob && mustComplete(other, snapshot));
     return other.tasks.some((one) => isWanted(one) && isUnderWay(one));
   });
 }
