@@ -196,7 +196,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     "node-generic-resource",
     "pair",
     "kind=value",
-    "User-defined resource of this node: gpu=2, or gpu=UUID1 for a named one",
+    "User-defined resource of this node: gpu=2, gpu=UUID1 for a named one, or gpu=vendor.com/gpu=0 for a CDI device",
   ),
   defaultAddressPools: list(
     "default-address-pool",

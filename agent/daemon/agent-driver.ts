@@ -96,6 +96,10 @@ export async function startAgent(
     redescribe,
     doctor: () => runDoctor({ ...options, ...core, membership, runner }),
   });
+  // A task with devices may have failed because one is gone. Its successor must not come here then.
+  const failures = worker.onStatus((id, { state }) => {
+    if ((state === "failed" || state === "rejected") && worker.usesDevices(id)) redescribe();
+  });
   // A root rotation waits for the new description.
   identity.addIdentityCertificateListener(redescribe);
   identity.addCaCertificateListener(redescribe);
@@ -111,6 +115,7 @@ export async function startAgent(
       if (why === "leave") await worker.removeAll(AbortSignal.timeout(REMOVE_TIMEOUT_MS));
       else if (why !== "fallen-out") await presence.announceStop(why === "restart");
       metrics.close();
+      failures.close();
       options.showNetworks(undefined);
       identity.removeIdentityCertificateListener(redescribe);
       identity.removeCaCertificateListener(redescribe);

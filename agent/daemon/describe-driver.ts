@@ -10,6 +10,7 @@ import { SKEP_VERSION } from "../../shared/version.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { NodeNetwork } from "../network/network.ts";
+import { withCdiDevices } from "../runtime/devices/generic-devices.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 
 export interface DescribeOptions {
@@ -64,7 +65,10 @@ function describe(
     },
     resources: {
       ...ofRuntime.resources,
-      generic: [...ofRuntime.resources.generic, ...genericResources(config.genericResources)],
+      generic: withCdiDevices(
+        [...ofRuntime.resources.generic, ...genericResources(config.genericResources)],
+        ofRuntime.devices?.cdi ?? [],
+      ),
     },
     tls: {
       trustRootPem: rootPem,

@@ -61,6 +61,11 @@ export interface EngineInfo {
   readonly DockerRootDir?: string;
   /** The engine lists only pools that the operator configured. */
   readonly DefaultAddressPools?: readonly { readonly Base?: string }[] | null;
+  /** The list is empty or absent if the engine has no CDI. */
+  readonly CDISpecDirs?: readonly string[] | null;
+  /** Engines send this from API 1.50, and only if they have found a device. */
+  readonly DiscoveredDevices?: readonly { readonly Source?: string; readonly ID?: string }[] | null;
+  readonly Runtimes?: Readonly<Record<string, unknown>> | null;
   readonly GenericResources?:
     | readonly {
         readonly NamedResourceSpec?: { readonly Kind?: string; readonly Value?: string };

@@ -1,6 +1,7 @@
 /** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
 import { type Backoff, backoffMs } from "../../shared/backoff.ts";
 import type { Instant, Timer } from "../../shared/clock.ts";
+import { ownDevicesOf } from "../../shared/devices/node-devices.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import { NOT_HEALTHY_YET, START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
@@ -30,10 +31,11 @@ import {
   type Verdict,
   verdictOfError,
 } from "./next-step.ts";
+import { awaitOwnDevices, type DeviceHost } from "./own-devices-driver.ts";
 import type { TaskHooks } from "./task-hooks.ts";
 import { TaskVolumes, type VolumeHost } from "./volumes-driver.ts";
 
-export interface TaskHost extends VolumeHost {
+export interface TaskHost extends VolumeHost, DeviceHost {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
   /** Absent in simulations. */
@@ -297,7 +299,11 @@ export class TaskLoop {
         await this.#attach(signal);
         break;
       case "start": {
-        const ports = this.#host.attachable(this.id)?.task.endpointPorts ?? [];
+        const task = this.#host.attachable(this.id)?.task;
+        const devices = task === undefined ? [] : ownDevicesOf(task);
+        if (devices.length > 0 && !(await this.#awaitDevices(devices, signal)))
+          return this.observed;
+        const ports = task?.endpointPorts ?? [];
         if (ports.length === 0) break;
         if (await awaitHostPorts(this.#host, ports, () => !this.#ends, signal)) break;
         return this.observed;
@@ -322,6 +328,15 @@ export class TaskLoop {
       if (signal.aborted || this.#status.state !== "preparing") return;
       this.#become({ state: "preparing", message: "preparing", ...(err && { err }) });
     }, signal);
+  }
+
+  #awaitDevices(devices: readonly string[], signal: AbortSignal): Promise<boolean> {
+    const onReason = (err: string): void => {
+      this.#status = { ...this.#status, err };
+      this.#host.onStatus(this.id, this.#status);
+    };
+    const wait = { id: this.id, devices, isWanted: () => !this.#ends, onReason };
+    return awaitOwnDevices(this.#host, wait, signal);
   }
 
   async #attach(signal: AbortSignal): Promise<void> {

@@ -2,7 +2,9 @@
  * Runs all tasks of this node: applies assignments, stores them on disk, and watches the runtime.
  * Works without managers.
  */
+
 import type { Clock, Instant } from "../../shared/clock.ts";
+import { deviceNeedsOf, ownDevicesOf } from "../../shared/devices/node-devices.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type Driver, type ServiceSpec } from "../../shared/domain/spec.ts";
@@ -110,6 +112,7 @@ export class TaskWorker {
       }),
       checksOf: (id) => this.#assignment.tasks.get(id)?.task.volumes ?? [],
       writerOf: (id, volume) => this.#writerOf(id, volume),
+      userOf: (id, devices) => this.#userOf(id, devices),
       stopOf: (id) => {
         const remembered = this.#stopping.get(id);
         if (remembered !== undefined) return remembered;
@@ -147,6 +150,25 @@ export class TaskWorker {
       if (volumes.some(({ name, writes }) => writes && name === volume)) return loop.id;
     }
     return undefined;
+  }
+
+  /** A task that is no longer assigned may have had any device. */
+  async #userOf(id: TaskId, devices: readonly string[]): Promise<TaskId | undefined> {
+    await this.#sweeping;
+    for (const loop of this.#loops.values()) {
+      if (loop.id === id || !loop.lingers) continue;
+      const task = this.#assignment.tasks.get(loop.id)?.task;
+      if (task === undefined || ownDevicesOf(task).some((one) => devices.includes(one))) {
+        return loop.id;
+      }
+    }
+    return undefined;
+  }
+
+  usesDevices(id: TaskId): boolean {
+    const { task, spec } = this.#host.attachable(id) ?? {};
+    const shared = deviceNeedsOf(spec?.TaskTemplate?.ContainerSpec?.FromLabels);
+    return shared !== undefined || (task !== undefined && ownDevicesOf(task).length > 0);
   }
 
   /** Continues the tasks on disk until `signal` aborts. */

@@ -312,6 +312,7 @@ export class LeaderLoop {
       this.#networks.note(change);
       this.#noteChange(change);
     }
+    this.#reports.levelMayHaveRisen();
     this.#window.add(this.#assigned.values());
     this.#assigned.clear();
   }
@@ -379,6 +380,7 @@ export class LeaderLoop {
     }
     this.#liveness.forget(id);
     this.#incoming.forget(id);
+    this.#reports.forget(id);
     this.#reports.settleAgain([]);
     const session = this.#sessions.get(id);
     if (session !== undefined) {

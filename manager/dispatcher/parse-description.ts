@@ -16,6 +16,7 @@ import { parseSubnet } from "../../shared/network/subnet.ts";
 import { parsePort, parseWireguardKey } from "../../shared/network/values.ts";
 import { networkHostId } from "../../shared/node/network-host.ts";
 import { parseHostname, plainLine } from "../../shared/plain-text.ts";
+import { parseDevices } from "./parse-devices.ts";
 
 type Wire = skep.v1.NodeDescription.$Properties;
 
@@ -60,11 +61,24 @@ export function parseDescription(wire: Wire): ParsedDescription {
     ...(metricsAddr !== "" && { metricsAddr }),
     ...(secret !== "" && { networkHost: parseNetworkHost(secret) }),
     ...(hostNetworks.length > 0 && { hostNetworks }),
+    ...(told.devices !== undefined && { devices: parseDevices(told.devices) }),
   };
   checkWireguard(description);
-  const bytes = skep.v1.NodeDescription.encode(encodeNodeDescription(description)).finish().length;
-  if (bytes > MAX_BYTES) refuse("description", `${bytes} bytes: expected at most ${MAX_BYTES}`);
+  // The devices have a limit of their own, so that they push no other field over the limit.
+  const { devices, ...rest } = description;
+  const restBytes = checkBytes("description", bytesOf(rest));
+  const bytes = devices === undefined ? restBytes : bytesOf(description);
+  checkBytes("devices", bytes - restBytes);
   return { description, bytes };
+}
+
+function bytesOf(description: NodeDescription): number {
+  return skep.v1.NodeDescription.encode(encodeNodeDescription(description)).finish().length;
+}
+
+function checkBytes(field: string, bytes: number): number {
+  if (bytes > MAX_BYTES) refuse(field, `${bytes} bytes: expected at most ${MAX_BYTES}`);
+  return bytes;
 }
 
 function checkCount(field: string, count: number): void {

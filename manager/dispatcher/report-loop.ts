@@ -31,6 +31,7 @@ export interface ReportOptions {
   readonly complain: (nodeId: NodeId, reason: string) => void;
 }
 
+const DEVICES_LEVEL = 3;
 const RETRY_MS = 100;
 const STATUSES = "task statuses";
 const NODES = "node states";
@@ -45,6 +46,8 @@ export class ReportLoop {
   readonly #contested = new Map<NodeId, NodeDescription | undefined>();
   /** The claims that may be refused. Only a session's first message has one. */
   readonly #claims = new Map<NodeId, AddressClaim>();
+  /** Descriptions as they were sent, of which the devices are not stored yet. */
+  readonly #withheld = new Map<NodeId, NodeDescription>();
   readonly #statusWriter: Reconciler;
   readonly #nodeWriter: Reconciler;
   readonly #orphanWriter: Reconciler;
@@ -62,7 +65,8 @@ export class ReportLoop {
     this.#statusWriter.wake();
   }
 
-  node(nodeId: NodeId, update: NodeUpdate): void {
+  node(nodeId: NodeId, told: NodeUpdate): void {
+    const update = this.#storable(nodeId, told);
     if (update.description !== undefined) this.#contested.delete(nodeId);
     const { addresses = this.#claims.get(nodeId), description, state } = update;
     const isDoubtful = addresses?.source !== undefined || addresses?.isGone === true;
@@ -74,6 +78,26 @@ export class ReportLoop {
     this.#nodeWriter.wake();
   }
 
+  /** Storing a node's devices would raise the level in use, and end the way back to 0.2.0 unasked. */
+  #storable(nodeId: NodeId, update: NodeUpdate): NodeUpdate {
+    if (update.description === undefined) return update;
+    this.#withheld.delete(nodeId);
+    const { devices, ...description } = update.description;
+    if (devices === undefined || this.#storesDevices()) return update;
+    this.#withheld.set(nodeId, update.description);
+    return { ...update, description };
+  }
+
+  #storesDevices(): boolean {
+    return this.#options.store.view((tx) => tx.level) >= DEVICES_LEVEL;
+  }
+
+  /** Stores the nodes' devices once a write, such as a service with a device, has raised the level. */
+  levelMayHaveRisen(): void {
+    if (this.#withheld.size === 0 || !this.#storesDevices()) return;
+    for (const [nodeId, description] of [...this.#withheld]) this.node(nodeId, { description });
+  }
+
   /**
    * Another node may have released the name, key or address.
    * @param also nodes whose address now lies within a cluster network
@@ -82,9 +106,15 @@ export class ReportLoop {
     const { store } = this.#options;
     for (const nodeId of new Set([...this.#contested.keys(), ...also])) {
       const description =
-        this.#contested.get(nodeId) ?? store.view((tx) => tx.get("node", nodeId))?.description;
+        this.#withheld.get(nodeId) ??
+        this.#contested.get(nodeId) ??
+        store.view((tx) => tx.get("node", nodeId))?.description;
       if (description !== undefined) this.node(nodeId, { description });
     }
+  }
+
+  forget(nodeId: NodeId): void {
+    this.#withheld.delete(nodeId);
   }
 
   orphans(): void {

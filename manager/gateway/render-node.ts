@@ -30,7 +30,7 @@ export function renderNode(node: Node, raft: RaftStatus): object {
 /** For nodes that have not connected yet. */
 function renderDescription(description: NodeDescription | undefined): object {
   if (description === undefined) return { Platform: {}, Resources: {}, Engine: {}, TLSInfo: {} };
-  const { resources, tls } = description;
+  const { resources, tls, devices } = description;
   return {
     Hostname: description.hostname,
     Platform: { Architecture: description.architecture, OS: description.os },
@@ -44,6 +44,9 @@ function renderDescription(description: NodeDescription | undefined): object {
       ...(Object.keys(description.engineLabels).length > 0 && { Labels: description.engineLabels }),
       Plugins: description.plugins.map(({ type, name }) => ({ Type: type, Name: name })),
     },
+    ...(devices !== undefined && {
+      Devices: { Paths: devices.paths, CDI: devices.cdi, Runtimes: devices.runtimes },
+    }),
     TLSInfo: {
       TrustRoot: tls.trustRootPem,
       CertIssuerSubject: toBase64(tls.certIssuerSubject),

@@ -1,8 +1,9 @@
 /**
  * The filters that decide whether a task may run on a node. Each is one entry of FILTERS: what a
  * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
- * `runtime`, `networks`, `address`, `encryption` and `level` are Skep's own.
+ * `runtime` and those after it are Skep's own.
  */
+import { GPU } from "../../shared/devices/node-devices.ts";
 import {
   type Constraint,
   matchesConstraint,
@@ -13,6 +14,7 @@ import { lacksAddress } from "../../shared/domain/data-address.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import { type Platform, platformFits } from "../../shared/domain/platform.ts";
 import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
+import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
 import { levelFilter } from "./level-filter.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
@@ -169,6 +171,8 @@ const FILTERS: readonly AnyFilter[] = [
     detail: () => "encrypted networks need WireGuard, which it lacks",
   }),
   filter(levelFilter(TASK_SPEC)),
+  filter(CONTAINER_FILTER),
+  filter(DEVICE_FILTER),
 ];
 
 /** What a spec demands: a value for each filter, undefined where every node meets it. */
@@ -244,9 +248,15 @@ function missingResources({ nanoCpus, memoryBytes, generic }: Room, node: Schedu
     missing.push(`${sizeOf(memoryBytes)} needed, ${sizeOf(node.freeMemoryBytes)} free`);
   }
   for (const need of generic.filter((one) => !hasEnough(node.freeGeneric, [one]))) {
-    missing.push(`${need.kind}: ${need.value ?? need.count} needed, not free`);
+    missing.push(`${need.kind}: ${need.value ?? need.count} needed, ${shortageOf(need, node)}`);
   }
   return missing.join("; ");
+}
+
+function shortageOf({ kind }: GenericNeed, { node }: SchedulerNode): string {
+  if (node.description?.resources.generic.some((one) => one.kind === kind)) return "not free";
+  const lacksCdi = kind === GPU && node.description?.devices?.hasCdi === false;
+  return lacksCdi ? "and its engine has no CDI" : "and it has none";
 }
 
 function sizeOf(bytes: number): string {

@@ -16,9 +16,14 @@ import type { Filter } from "./filters.ts";
 /** An older agent would mount the engine's own socket. */
 const READ_API: Feature = { name: "the label skep.api=read", level: 3, path: [] };
 
+/** Users know the labels, and not the field that managers write from them. */
+const FROM_LABELS = "a label for devices, privileges, shared memory or engine options";
+
 /** @param shape of a task's spec */
 export function levelFilter(shape: Shape): Filter<Feature> {
-  const newestFirst = featuresOfShape(shape).toSorted((a, b) => b.level - a.level);
+  const newestFirst = featuresOfShape(shape)
+    .map((one) => (one.path.at(-1) === "FromLabels" ? { ...one, name: FROM_LABELS } : one))
+    .toSorted((a, b) => b.level - a.level);
   return {
     name: "level",
     demand: (spec: TaskSpec, { readsApi }) =>

@@ -411,6 +411,61 @@ export namespace skep {
             type $Shape = skep.v1.Plugin.$Properties;
         }
 
+        interface INodeDevices extends skep.v1.NodeDevices.$Properties {
+        }
+
+        class NodeDevices {
+
+            constructor(properties?: skep.v1.NodeDevices.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            paths: string[];
+
+            unlistedFolders: string[];
+
+            missingPaths: string[];
+
+            hasCdi: boolean;
+
+            cdi: string[];
+
+            runtimes: string[];
+
+            static create(properties: skep.v1.NodeDevices.$Shape): skep.v1.NodeDevices & skep.v1.NodeDevices.$Shape;
+            static create(properties?: skep.v1.NodeDevices.$Properties): skep.v1.NodeDevices;
+
+            static encode(message: skep.v1.NodeDevices.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeDevices & skep.v1.NodeDevices.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace NodeDevices {
+
+            interface $Properties {
+
+                paths?: (string[]|null);
+
+                unlistedFolders?: (string[]|null);
+
+                missingPaths?: (string[]|null);
+
+                hasCdi?: (boolean|null);
+
+                cdi?: (string[]|null);
+
+                runtimes?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.NodeDevices.$Properties;
+        }
+
         interface INodeDescription extends skep.v1.NodeDescription.$Properties {
         }
 
@@ -461,6 +516,8 @@ export namespace skep {
             networkHostSecret: string;
 
             hostNetworks: string[];
+
+            devices?: (skep.v1.NodeDevices.$Properties|null);
 
             static create(properties: skep.v1.NodeDescription.$Shape): skep.v1.NodeDescription & skep.v1.NodeDescription.$Shape;
             static create(properties?: skep.v1.NodeDescription.$Properties): skep.v1.NodeDescription;
@@ -519,6 +576,8 @@ export namespace skep {
                 networkHostSecret?: (string|null);
 
                 hostNetworks?: (string[]|null);
+
+                devices?: (skep.v1.NodeDevices.$Properties|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -1305,6 +1305,216 @@ export const skep = $root.skep = (() => {
             return Plugin;
         })();
 
+        v1.NodeDevices = (function() {
+
+            const NodeDevices = function (properties) {
+                this.paths = [];
+                this.unlistedFolders = [];
+                this.missingPaths = [];
+                this.cdi = [];
+                this.runtimes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NodeDevices.prototype.paths = $util.emptyArray;
+
+            NodeDevices.prototype.unlistedFolders = $util.emptyArray;
+
+            NodeDevices.prototype.missingPaths = $util.emptyArray;
+
+            NodeDevices.prototype.hasCdi = false;
+
+            NodeDevices.prototype.cdi = $util.emptyArray;
+
+            NodeDevices.prototype.runtimes = $util.emptyArray;
+
+            NodeDevices.create = function(properties) {
+                return new NodeDevices(properties);
+            };
+
+            NodeDevices.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.paths != null && message.paths.length)
+                    for (let i = 0; i < message.paths.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.paths[i]);
+                if (message.unlistedFolders != null && message.unlistedFolders.length)
+                    for (let i = 0; i < message.unlistedFolders.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.unlistedFolders[i]);
+                if (message.missingPaths != null && message.missingPaths.length)
+                    for (let i = 0; i < message.missingPaths.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.missingPaths[i]);
+                if (message.hasCdi != null && $Object.hasOwnProperty.call(message, "hasCdi") && message.hasCdi !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.hasCdi);
+                if (message.cdi != null && message.cdi.length)
+                    for (let i = 0; i < message.cdi.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.cdi[i]);
+                if (message.runtimes != null && message.runtimes.length)
+                    for (let i = 0; i < message.runtimes.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.runtimes[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NodeDevices.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NodeDevices();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.paths && message.paths.length))
+                                message.paths = [];
+                            message.paths.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.unlistedFolders && message.unlistedFolders.length))
+                                message.unlistedFolders = [];
+                            message.unlistedFolders.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.missingPaths && message.missingPaths.length))
+                                message.missingPaths = [];
+                            message.missingPaths.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasCdi = value;
+                            else
+                                delete message.hasCdi;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.cdi && message.cdi.length))
+                                message.cdi = [];
+                            message.cdi.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.runtimes && message.runtimes.length))
+                                message.runtimes = [];
+                            message.runtimes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            NodeDevices.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.paths != null && $Object.hasOwnProperty.call(message, "paths")) {
+                    if (!$Array.isArray(message.paths))
+                        return "paths: array expected";
+                    for (let i = 0; i < message.paths.length; ++i)
+                        if (!$util.isString(message.paths[i]))
+                            return "paths: string[] expected";
+                }
+                if (message.unlistedFolders != null && $Object.hasOwnProperty.call(message, "unlistedFolders")) {
+                    if (!$Array.isArray(message.unlistedFolders))
+                        return "unlistedFolders: array expected";
+                    for (let i = 0; i < message.unlistedFolders.length; ++i)
+                        if (!$util.isString(message.unlistedFolders[i]))
+                            return "unlistedFolders: string[] expected";
+                }
+                if (message.missingPaths != null && $Object.hasOwnProperty.call(message, "missingPaths")) {
+                    if (!$Array.isArray(message.missingPaths))
+                        return "missingPaths: array expected";
+                    for (let i = 0; i < message.missingPaths.length; ++i)
+                        if (!$util.isString(message.missingPaths[i]))
+                            return "missingPaths: string[] expected";
+                }
+                if (message.hasCdi != null && $Object.hasOwnProperty.call(message, "hasCdi"))
+                    if (typeof message.hasCdi !== "boolean")
+                        return "hasCdi: boolean expected";
+                if (message.cdi != null && $Object.hasOwnProperty.call(message, "cdi")) {
+                    if (!$Array.isArray(message.cdi))
+                        return "cdi: array expected";
+                    for (let i = 0; i < message.cdi.length; ++i)
+                        if (!$util.isString(message.cdi[i]))
+                            return "cdi: string[] expected";
+                }
+                if (message.runtimes != null && $Object.hasOwnProperty.call(message, "runtimes")) {
+                    if (!$Array.isArray(message.runtimes))
+                        return "runtimes: array expected";
+                    for (let i = 0; i < message.runtimes.length; ++i)
+                        if (!$util.isString(message.runtimes[i]))
+                            return "runtimes: string[] expected";
+                }
+                return null;
+            };
+
+            NodeDevices.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.NodeDevices";
+            };
+
+            return NodeDevices;
+        })();
+
         v1.NodeDescription = (function() {
 
             const NodeDescription = function (properties) {
@@ -1358,6 +1568,8 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.networkHostSecret = "";
 
             NodeDescription.prototype.hostNetworks = $util.emptyArray;
+
+            NodeDescription.prototype.devices = null;
 
             NodeDescription.create = function(properties) {
                 return new NodeDescription(properties);
@@ -1415,6 +1627,8 @@ export const skep = $root.skep = (() => {
                 if (message.hostNetworks != null && message.hostNetworks.length)
                     for (let i = 0; i < message.hostNetworks.length; ++i)
                         writer.uint32(/* id 21, wireType 2 =*/170).string(message.hostNetworks[i]);
+                if (message.devices != null && $Object.hasOwnProperty.call(message, "devices"))
+                    $root.skep.v1.NodeDevices.encode(message.devices, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1659,6 +1873,12 @@ export const skep = $root.skep = (() => {
                             message.hostNetworks.push(reader.stringVerify());
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.devices = $root.skep.v1.NodeDevices.decode(reader, reader.size(), $undefined, _depth + 1, message.devices);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1762,6 +1982,11 @@ export const skep = $root.skep = (() => {
                     for (let i = 0; i < message.hostNetworks.length; ++i)
                         if (!$util.isString(message.hostNetworks[i]))
                             return "hostNetworks: string[] expected";
+                }
+                if (message.devices != null && $Object.hasOwnProperty.call(message, "devices")) {
+                    let error = $root.skep.v1.NodeDevices.verify(message.devices, _depth + 1);
+                    if (error)
+                        return "devices." + error;
                 }
                 return null;
             };

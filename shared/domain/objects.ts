@@ -22,6 +22,7 @@ export type {
   NetworkAttachment,
   Node,
   NodeDescription,
+  NodeDevices,
   Port,
   Rebalance,
   Resources,

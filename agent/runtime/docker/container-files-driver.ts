@@ -1,5 +1,6 @@
 /** Places a task's secrets and configs so that its container can read them, however it is confined. */
 import { existsSync } from "node:fs";
+import { engineOptionsOf } from "../../../shared/devices/engine-options.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import type { EngineContainer, EngineInfo } from "../../engine/engine-types.ts";
 import type { TaskFiles } from "../files-driver.ts";
@@ -53,7 +54,8 @@ export class ContainerFiles {
   ): Promise<{ readonly files: readonly PlacedFile[]; readonly labelsFiles: boolean }> {
     if (!hasFiles(runnable)) return { files: [], labelsFiles: false };
     const { ids, labelsFiles } = await this.#confinementOf(signal);
-    return { files: await this.#files.place(withOwners(runnable, ids)), labelsFiles };
+    const owned = withOwners(runnable, hasHostUsers(runnable) ? undefined : ids);
+    return { files: await this.#files.place(owned), labelsFiles };
   }
 
   /** Comes after the creation, because Podman then chooses the ids for `userns = "auto"`. */
@@ -80,6 +82,11 @@ export function requireBoundFiles({ HostConfig }: EngineContainer): void {
 
 function hasFiles({ secrets, configs }: RunnableTask): boolean {
   return secrets.length + configs.length > 0;
+}
+
+function hasHostUsers({ spec }: RunnableTask): boolean {
+  const { EngineOptions } = spec.TaskTemplate?.ContainerSpec?.FromLabels ?? {};
+  return engineOptionsOf(EngineOptions).UsernsMode === "host";
 }
 
 function withOwners(runnable: RunnableTask, ids: IdMap | undefined): RunnableTask {

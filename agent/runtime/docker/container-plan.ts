@@ -14,7 +14,7 @@ import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-l
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
-import { labelOptions } from "./label-options.ts";
+import { labelOptions, withOnlyTheseGpus } from "./label-options.ts";
 import { securityOptions } from "./security-options.ts";
 
 type Document = Readonly<Record<string, unknown>>;
@@ -33,6 +33,8 @@ export interface ContainerContext {
   readonly logDriver?: Driver;
   /** The engine's name of the image, if it differs from the spec's. */
   readonly image?: string;
+  /** The CDI names of the task's own and shared devices. */
+  readonly cdiDevices?: readonly string[];
 }
 
 export interface ContainerPlan {
@@ -74,7 +76,7 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
   // Ingress ports reach the container over its network.
   const ports = onHost ? [] : task.endpointPorts.filter((port) => port.publishMode === "host");
   const { body, host } = translate(spec, apiVersion);
-  const ofLabels = labelOptions(spec);
+  const ofLabels = labelOptions(spec, context.cdiDevices ?? []);
   return {
     name: taskName(task),
     connect: networks.slice(created.length),
@@ -82,7 +84,11 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
       ...body,
       ...ofLabels.body,
       Image: context.image ?? spec.Image,
-      Env: [...(spec.Env ?? []), ...genericResourceEnv(task), ...(runnable.networking?.env ?? [])],
+      Env: withOnlyTheseGpus(context.cdiDevices ?? [], [
+        ...(spec.Env ?? []),
+        ...genericResourceEnv(task),
+        ...(runnable.networking?.env ?? []),
+      ]),
       Labels: containerLabels(task, spec),
       ExposedPorts: Object.fromEntries(ports.map((port) => [portKey(port), {}])),
       ...(!takesAll && { MacAddress: first?.endpoint["MacAddress"] }),

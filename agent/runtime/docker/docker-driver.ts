@@ -20,6 +20,8 @@ import type {
 } from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
+import { EngineDevices } from "../devices/devices-driver.ts";
+import { hostFilesOf } from "../devices/host-files-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { ensureFolders, identityOfFolder } from "../folders-driver.ts";
 import { Kills } from "../kills.ts";
@@ -94,6 +96,7 @@ export class DockerRuntime implements Runtime {
   readonly #slots = new Slots(MAX_CALLS);
   readonly #networks: NodeLocalNetworks;
   readonly #files: ContainerFiles;
+  readonly #devices: EngineDevices;
   readonly #containerIds = new Map<TaskId, string>();
   /** Whether `#containerIds` has all of this node's: a search costs the engine a pass over all. */
   #knownIds: "some" | "all" | "never all" = "some";
@@ -113,6 +116,7 @@ export class DockerRuntime implements Runtime {
     this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
     this.#networks = new NodeLocalNetworks(this.#client);
     this.#files = new ContainerFiles(this.#client, options.files);
+    this.#devices = new EngineDevices(hostFilesOf(options.engine, options.logger));
   }
 
   close(): void {
@@ -127,7 +131,8 @@ export class DockerRuntime implements Runtime {
       this.#client.call<EnginePlugin[] | null>("GET", "/plugins", WITHOUT_PLUGINS, signal),
     ]);
     const hostNetworks = [...subnetsFrom(networks), ...poolsFrom(info)];
-    return { ...descriptionFrom(info, plugins ?? []), hostNetworks };
+    const devices = await this.#devices.report(info);
+    return { ...descriptionFrom(info, plugins ?? []), hostNetworks, devices };
   }
 
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
@@ -146,13 +151,17 @@ export class DockerRuntime implements Runtime {
 
   async #create(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
     const { id } = runnable.task;
-    const image = taskTemplate(runnable).ContainerSpec?.Image ?? "";
+    const { Image: image = "", FromLabels } = taskTemplate(runnable).ContainerSpec ?? {};
+    const cdiDevices = await this.#devices.namesFor(runnable.task, FromLabels, () =>
+      this.#client.call("GET", "/info", {}, signal),
+    );
     const known = image === "" ? image : await this.#puller.ensure({ image, ...runnable }, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
     const logDriver = runnable.defaultLogDriver;
     const plan = containerPlan(await this.#withFolders(runnable, signal), {
       apiVersion: await this.#client.version(signal),
       image: known,
+      cdiDevices,
       ...(await this.#files.place(runnable, signal)),
       ...(logDriver !== undefined && { logDriver }),
     });

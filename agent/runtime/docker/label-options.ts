@@ -1,6 +1,7 @@
-/** Translates what a service's labels ask for into fields of the engine's create request. */
-import { parseDevicePath } from "../../../shared/devices/device-names.ts";
+/** Translates what a service's labels ask for, and its devices, into fields of the engine's create request. */
+import { parseCdiName, parseDevicePath } from "../../../shared/devices/device-names.ts";
 import { engineOptionsOf } from "../../../shared/devices/engine-options.ts";
+import { GPU } from "../../../shared/devices/node-devices.ts";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
 import { securityOptions } from "./security-options.ts";
 
@@ -10,7 +11,10 @@ type Document = Readonly<Record<string, unknown>>;
 const SYSTEM_PATHS = /^systempaths[=:]unconfined$/;
 
 /** The result's `host` replaces fields that follow from the rest of the spec. */
-export function labelOptions({ FromLabels, Privileges = {} }: ContainerSpec): {
+export function labelOptions(
+  { FromLabels, Privileges = {} }: ContainerSpec,
+  cdiDevices: readonly string[],
+): {
   readonly body: Document;
   readonly host: Document;
 } {
@@ -26,6 +30,7 @@ export function labelOptions({ FromLabels, Privileges = {} }: ContainerSpec): {
       ...(ShmSize && { ShmSize }),
       ...(added.length > 0 && { SecurityOpt: [...securityOptions(Privileges), ...added] }),
       ...(added.length < SecurityOpt.length && { MaskedPaths: [], ReadonlyPaths: [] }),
+      ...(cdiDevices.length > 0 && { DeviceRequests: [{ Driver: "cdi", DeviceIDs: cdiDevices }] }),
       ...(paths.length > 0 && {
         Devices: paths.map(({ onHost, inContainer, permissions }) => ({
           PathOnHost: onHost,
@@ -35,4 +40,18 @@ export function labelOptions({ FromLabels, Privileges = {} }: ContainerSpec): {
       }),
     },
   };
+}
+
+const VISIBLE_GPUS = "NVIDIA_VISIBLE_DEVICES";
+
+/**
+ * NVIDIA's runtime adds the GPUs that a variable names, and CUDA's images set it to `all`. With the
+ * value `void` that runtime adds none, so the container has only the GPUs that came through CDI.
+ */
+export function withOnlyTheseGpus(
+  cdiDevices: readonly string[],
+  env: readonly string[],
+): readonly string[] {
+  if (!cdiDevices.some((name) => parseCdiName(name)?.deviceClass === GPU)) return env;
+  return [...env.filter((entry) => entry.split("=")[0] !== VISIBLE_GPUS), `${VISIBLE_GPUS}=void`];
 }

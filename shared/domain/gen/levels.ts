@@ -3,6 +3,9 @@ import type { Feature } from "../../feature-level.ts";
 
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
+  node: [
+    {"name":"the field NodeDescription.devices","level":3,"path":["description","devices"]},
+  ],
   service: [
     {"name":"the field Rebalance.chosen","level":3,"path":["rebalance","chosen"]},
   ],

@@ -690,6 +690,8 @@ export interface NodeDescription {
   readonly networkHostSecret?: string;
   /** IPv4 subnets of the machine and its engine, not Skep's */
   readonly hostNetworks?: readonly string[];
+  /** only of a node with an engine */
+  readonly devices?: NodeDevices;
   readonly tls: {
     readonly trustRootPem: string;
     readonly certIssuerSubject: Uint8Array;
@@ -721,6 +723,7 @@ export function encodeNodeDescription(value: NodeDescription): skep.v1.NodeDescr
   if (value.wireguardNextPort !== undefined) wire.wireguardNextPort = value.wireguardNextPort;
   if (value.networkHostSecret !== undefined) wire.networkHostSecret = value.networkHostSecret;
   if (value.hostNetworks !== undefined) wire.hostNetworks = value.hostNetworks.slice();
+  if (value.devices !== undefined) wire.devices = encodeNodeDevices(value.devices);
   return wire;
 }
 
@@ -749,6 +752,7 @@ export function decodeNodeDescription(wire: skep.v1.NodeDescription.$Properties)
   if (wire.wireguardNextPublicKey?.length) value.wireguardNextPublicKey = copyBytes(wire.wireguardNextPublicKey);
   if (wire.wireguardNextPort) value.wireguardNextPort = wire.wireguardNextPort;
   if (wire.hostNetworks?.length) value.hostNetworks = decodeList(wire.hostNetworks);
+  if (wire.devices) value.devices = decodeNodeDevices(wire.devices);
   return value;
 }
 
@@ -1386,6 +1390,46 @@ export function decodePlugin(wire: skep.v1.Plugin.$Properties): Plugin {
   const value: Draft<Plugin> = {
     type: wire.type ?? "",
     name: wire.name ?? "",
+  };
+  return value;
+}
+
+/** What a node's engine can give to containers. See shared/devices/node-devices.ts. */
+export interface NodeDevices {
+  /** the devices, links and folders below /dev */
+  readonly paths: readonly string[];
+  /** `paths` lacks what these hold */
+  readonly unlistedFolders: readonly string[];
+  /** tasks asked for these, and the node lacks them */
+  readonly missingPaths: readonly string[];
+  /** the engine reads specs of the Container Device Interface */
+  readonly hasCdi: boolean;
+  /** the usable devices of those specs, like nvidia.com/gpu=0 */
+  readonly cdi: readonly string[];
+  /** the engine's OCI runtimes */
+  readonly runtimes: readonly string[];
+}
+
+export function encodeNodeDevices(value: NodeDevices): skep.v1.NodeDevices.$Properties {
+  const wire: skep.v1.NodeDevices.$Properties = {
+    hasCdi: value.hasCdi,
+  };
+  if (value.paths.length > 0) wire.paths = value.paths.slice();
+  if (value.unlistedFolders.length > 0) wire.unlistedFolders = value.unlistedFolders.slice();
+  if (value.missingPaths.length > 0) wire.missingPaths = value.missingPaths.slice();
+  if (value.cdi.length > 0) wire.cdi = value.cdi.slice();
+  if (value.runtimes.length > 0) wire.runtimes = value.runtimes.slice();
+  return wire;
+}
+
+export function decodeNodeDevices(wire: skep.v1.NodeDevices.$Properties): NodeDevices {
+  const value: Draft<NodeDevices> = {
+    paths: decodeList(wire.paths),
+    unlistedFolders: decodeList(wire.unlistedFolders),
+    missingPaths: decodeList(wire.missingPaths),
+    hasCdi: wire.hasCdi ?? false,
+    cdi: decodeList(wire.cdi),
+    runtimes: decodeList(wire.runtimes),
   };
   return value;
 }

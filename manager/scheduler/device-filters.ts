@@ -1,0 +1,31 @@
+/** Keeps a task off nodes that can't give its container what the service's labels ask for. */
+import { type DeviceNeeds, deviceNeedsOf, lackOf } from "../../shared/devices/node-devices.ts";
+import type { Filter } from "./filters.ts";
+import type { SchedulerNode } from "./scheduler-node.ts";
+
+export const CONTAINER_FILTER: Filter<true> = {
+  name: "container",
+  demand: ({ ContainerSpec }) => (ContainerSpec?.FromLabels === undefined ? undefined : true),
+  refuses: (_wanted, { node }) => node.description?.runtime === "process",
+  phrase: (nodes) => `devices and engine options need a container engine, missing on ${nodes}`,
+  detail: () =>
+    "it runs tasks as processes, which can't have the labels for devices, privileges, " +
+    "shared memory or engine options",
+};
+
+export const DEVICE_FILTER: Filter<DeviceNeeds> = {
+  name: "devices",
+  demand: ({ ContainerSpec }) => deviceNeedsOf(ContainerSpec?.FromLabels),
+  refuses: (needs, node) => refusalOf(needs, node) !== undefined,
+  phrase: (nodes) => `missing device, GPU or runtime on ${nodes}`,
+  detail: (needs, node) => refusalOf(needs, node) ?? "",
+};
+
+function refusalOf(needs: DeviceNeeds, { node }: SchedulerNode): string | undefined {
+  const { devices, runtime } = node.description ?? {};
+  if (devices === undefined) {
+    return runtime === "fake" ? undefined : "the managers have no report of its devices yet";
+  }
+  const lack = lackOf(needs, devices);
+  return lack && `it lacks ${lack}`;
+}
