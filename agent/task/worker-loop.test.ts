@@ -131,7 +131,7 @@ function bench(): Bench {
     });
     worker.onStatus((id, status) => {
       const earlier = before.get(id);
-      const isRemark = status.err === NOT_HEALTHY_YET;
+      const isRemark = status.err === NOT_HEALTHY_YET || status.err?.startsWith("waits for");
       if (earlier && !isRemark)
         expect(compareTaskStates(status.state, earlier.state)).toBeGreaterThan(0);
       before.set(id, status);
@@ -261,6 +261,29 @@ test("a leaving node removes all its containers, orphans included", async () => 
   worker.apply(change([task("t3")], { specs: [specOf({})] }));
   await clock.advance(30_000);
   expect(left).toEqual([[]]);
+});
+
+test("a task starts only when the last container with its GPU has ended", async () => {
+  const { clock, worker: start, last } = bench();
+  const { worker } = await start();
+  const withCard = (id: string, card: number, desired?: DesiredState): Task => ({
+    ...task(id, desired),
+    assignedGeneric: [{ kind: "gpu", value: `v.com/gpu=${card}`, count: 1 }],
+  });
+  worker.apply(
+    change([withCard("old", 0)], { complete: true, specs: [specOf({ profile: "hang" })] }),
+  );
+  await clock.advance(1_000);
+  worker.apply(change([withCard("old", 0, "shutdown"), withCard("same", 0), withCard("other", 1)]));
+  await clock.advance(5_000);
+  expect(last.get("other")?.state).toBe("running");
+  expect(last.get("same")).toMatchObject({
+    state: "starting",
+    err: "waits for the end of task old, which may still use its device",
+  });
+  await clock.advance(6_000);
+  expect([last.get("old")?.state, last.get("same")?.state]).toEqual(["shutdown", "running"]);
+  expect(last.get("same")?.err).toBeUndefined();
 });
 
 describe("after a restart", () => {

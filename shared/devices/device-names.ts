@@ -40,8 +40,8 @@ export function parseDevicePath(text: string): DevicePath | undefined {
   const [, paths = text, permissions = "rwm"] = /^(.*):([rwm]{1,3})$/.exec(text) ?? [];
   const parts = paths.split(/:(?=\/)/).map((path) => path.replace(/(?<=.)\/$/, ""));
   const [onHost = "", inContainer = onHost] = parts;
-  // What follows a last colon is a misspelled target or permission, unless it looks like a bus.
-  const isMisspelled = parts.some((path) => /:[^\d]*$/.test(path));
+  // In a bus's address a digit follows the colon. Other text is a wrong target or permission.
+  const isMisspelled = parts.some((path) => /:(?:\D[^:/]*)?$/.test(path));
   if (parts.length > 2 || isMisspelled || !parts.every(isDevicePath)) return undefined;
   return { onHost, inContainer, permissions };
 }

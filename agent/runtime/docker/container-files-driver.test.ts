@@ -6,7 +6,7 @@ import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 
 const { signal } = new AbortController();
 const secret = { id: "s", target: "key", uid: 1000, gid: 2, mode: 0o400, data: new Uint8Array() };
-const runnable = { secrets: [secret], configs: [] } as unknown as RunnableTask;
+const runnable = { spec: {}, secrets: [secret], configs: [] } as unknown as RunnableTask;
 
 /** @param answers by path; with Podman's path, the engine is Podman */
 function filesOn(answers: Record<string, object>): { files: ContainerFiles; owners: string[] } {
@@ -32,6 +32,14 @@ test.each([
   expect(await files.place(runnable, signal)).toMatchObject({ labelsFiles });
   await files.handOver(runnable, "c", signal);
   expect(owners).toEqual([owner]);
+});
+
+test("a container with the host's users gets files with the ids that it asked for", async () => {
+  const info = { SecurityOptions: ["name=userns"], DockerRootDir: "/var/lib/docker/200000.100000" };
+  const { files, owners } = filesOn({ "/info": info });
+  const ContainerSpec = { FromLabels: { EngineOptions: '{"UsernsMode":"host"}' } };
+  await files.place({ ...runnable, spec: { TaskTemplate: { ContainerSpec } } }, signal);
+  expect(owners).toEqual(["1000:2"]);
 });
 
 test("an engine that was away is asked again", async () => {

@@ -1,0 +1,61 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
+import type { NodeDevices } from "../../shared/domain/objects.ts";
+import { silentLogger } from "../../shared/logger.ts";
+import { systemClock } from "../../shared/node/clock.ts";
+import { node, service } from "../../test/lib/objects.ts";
+import { storeForTest } from "../store/testing.ts";
+import { parseDescription } from "./parse-description.ts";
+import { ReportLoop } from "./report-loop.ts";
+
+const NODE = node("n1");
+const DEVICES: NodeDevices = {
+  paths: ["/dev/fuse"],
+  unlistedFolders: [],
+  missingPaths: [],
+  hasCdi: true,
+  cdi: ["v.com/gpu=0"],
+  runtimes: ["runc"],
+};
+const DESCRIPTION = { ...(NODE.description ?? expect.unreachable()), devices: DEVICES };
+
+const parsed = (more: Partial<NodeDevices>): NodeDevices | undefined =>
+  parseDescription(encodeNodeDescription({ ...DESCRIPTION, devices: { ...DEVICES, ...more } }))
+    .description.devices;
+
+test("names that no service can ask for are dropped", () => {
+  const paths = ["/dev/\u001b[2J", "fuse", "/dev/fuse", `/dev/${"a".repeat(999)}`];
+  expect(parsed({ paths, cdi: ["v.com/gpu=0", "a\nb"], runtimes: ["runc", "a b"] })).toEqual(
+    DEVICES,
+  );
+});
+
+test("a report with too many or too long names is refused", () => {
+  expect(() => parsed({ cdi: Array(201).fill("v.com/gpu=0") })).toThrow(
+    "devices.cdi: 201: expected at most 200",
+  );
+  expect(() => parsed({ paths: Array(600).fill(`/dev/${"a".repeat(200)}`) })).toThrow(
+    /^devices: \d+ bytes: expected at most 65536/,
+  );
+});
+
+test("a node's devices are stored only once something else has raised the level", async () => {
+  const { store } = storeForTest();
+  await store.update((tx) => tx.create("node", NODE));
+  const lead = new AbortController();
+  onTestFinished(() => lead.abort());
+  const complain = (_node: string, reason: string): never => expect.unreachable(reason);
+  const options = { store, clock: systemClock, logger: silentLogger, onWritten() {}, complain };
+  const reports = new ReportLoop(options, lead.signal);
+  const stored = () => store.view((tx) => tx.get("node", NODE.id))?.description;
+  const soon = { timeout: 20_000 };
+
+  reports.node(NODE.id, { description: { ...DESCRIPTION, engineVersion: "2" } });
+  await vi.waitFor(() => expect(stored()?.engineVersion).toBe("2"), soon);
+  expect([stored()?.devices, store.view((tx) => tx.level)]).toEqual([undefined, 2]);
+
+  const Labels = { "skep.device": "/dev/fuse" };
+  await store.update((tx) => tx.create("service", service("web", { Labels })));
+  reports.levelMayHaveRisen();
+  await vi.waitFor(() => expect(stored()?.devices).toEqual(DEVICES), soon);
+});
