@@ -174,6 +174,19 @@ test("forwards to the task's resolvers, else the host's, never to itself", async
   expect(forwarded).toEqual([["9.9.9.9"], ["192.0.2.53"], ["192.0.2.53"]]);
 });
 
+test("forwards from an internal network only to a resolver on that network", async () => {
+  const { service, forwarded } = serviceFor();
+  const subnets = [{ subnet: "10.0.1.0/24", gateway: "10.0.1.2" }];
+  service.apply(
+    networkUpdate({ networks: [{ id: "n1", name: "front", subnets, internal: true }] }),
+  );
+  service.know(T, { programmed: true, resolvers: ["192.0.2.9"] });
+  expect(read(await service.answer(question("example.com"), UDP)).rcode).toBe("NXDOMAIN");
+  service.know(T, { programmed: true, resolvers: ["192.0.2.9", "10.0.1.53"] });
+  await service.answer(question("example.com"), UDP);
+  expect(forwarded).toEqual([["10.0.1.53"]]);
+});
+
 test("answers SERVFAIL when no other resolver answers", async () => {
   const { service } = serviceFor();
   service.know(T, { programmed: true });

@@ -1,6 +1,7 @@
 /** Answers DNS queries from the index, or forwards them. */
 import type { Clock } from "../../shared/clock.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
+import { isWithin } from "../../shared/network/segments.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { NetworkUpdate } from "../network/model.ts";
 import type { DnsTransport, Resolver } from "./forward-driver.ts";
@@ -106,7 +107,9 @@ export class NameResolver {
     // The asker is looked up again, since tasks may have changed during the wait.
     const asker = this.#askerAt(place);
     const limit = place.transport === "udp" ? query.udpSize : undefined;
-    const verdict = resolve(this.#index, asker, query, this.#options.turn());
+    // A container on internal networks may still ask a name server that is on one of them.
+    const confined = asker.confined && this.#resolversOf(asker).length === 0;
+    const verdict = resolve(this.#index, { ...asker, confined }, query, this.#options.turn());
     switch (verdict.kind) {
       case "answer":
         return writeReply(query, "NOERROR", verdict.records, limit);
@@ -175,9 +178,13 @@ export class NameResolver {
     }
   }
 
-  #resolversOf({ taskId }: Asker): readonly Resolver[] {
+  #resolversOf({ taskId, confined, networks }: Asker): readonly Resolver[] {
     const chosen = taskId === "" ? [] : (this.#tasks.get(taskId)?.resolvers ?? []);
-    const servers = chosen.length > 0 ? chosen : this.#options.hostResolvers();
+    const isInside = (host: string): boolean =>
+      networks.some(({ subnets }) => subnets.some((one) => isWithin(one, plainAddress(host))));
+    const outside = (): readonly string[] =>
+      chosen.length > 0 ? chosen : this.#options.hostResolvers();
+    const servers = confined ? chosen.filter(isInside) : outside();
     const own = new Set(this.#gateways());
     // The bridges' addresses are left out, because only containers get answers there.
     return servers

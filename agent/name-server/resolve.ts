@@ -15,7 +15,7 @@ export interface Asker extends Self {
   /** The networks are in the order in which they are searched. */
   readonly networks: readonly OverlayNetwork[];
   readonly local: readonly LocalNetwork[];
-  /** True if all the asker's networks are internal. Its queries are then never forwarded. */
+  /** True if all the asker's networks are internal. Its queries then never leave them. */
   readonly confined: boolean;
 }
 

@@ -6,6 +6,7 @@ import type { Port } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import type { IpAddress } from "../../shared/ip.ts";
+import type { BindAddress } from "../../shared/network/bind-address.ts";
 import type { IpSubnet } from "../../shared/network/subnet.ts";
 import type { WireguardKey } from "../../shared/network/values.ts";
 
@@ -86,11 +87,19 @@ export interface NetworkService {
   readonly name: string;
   /** Empty for dnsrr services. */
   readonly virtualIps: readonly { readonly networkId: NetworkId; readonly addr: IpAddress }[];
+  /** These ports have no entry in the label `skep.publish.bind`. */
   readonly ports: readonly Port[];
+  readonly boundPorts: readonly BoundPorts[];
   readonly aliases: readonly ServiceAliases[];
   /** Only labels with the prefix `skep.`. */
   readonly labels: Labels;
   readonly networkIds: readonly NetworkId[];
+}
+
+/** Ingress ports that answer at one address. A port with several addresses is listed for each. */
+export interface BoundPorts {
+  readonly address: BindAddress;
+  readonly ports: readonly Port[];
 }
 
 export interface ServiceAliases {

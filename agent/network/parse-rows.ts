@@ -6,6 +6,7 @@ import type { Port } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { type IpAddress, parseIpAddress } from "../../shared/ip.ts";
+import { parseBindAddress } from "../../shared/network/bind-address.ts";
 import { isWithin } from "../../shared/network/segments.ts";
 import { parseSubnet } from "../../shared/network/subnet.ts";
 import {
@@ -247,6 +248,11 @@ function parseService(row: Unchecked<NetworkService>): NetworkService {
       addr: parseBare(addr) ?? refuse("virtual address", addr, "an IP address"),
     })),
     ports: parsePorts(row.ports),
+    boundPorts: (row.boundPorts ?? []).map(({ address, ports }) => ({
+      address:
+        parseBindAddress(address ?? "") ?? refuse("address of ports", address, "an IP address"),
+      ports: parsePorts(ports),
+    })),
     aliases: (row.aliases ?? []).map(({ networkId, names }) => ({
       networkId: (networkId ?? "") as NetworkId,
       names: names ?? [],

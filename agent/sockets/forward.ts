@@ -8,11 +8,17 @@ export interface Backend {
 export interface Forward {
   readonly protocol: "tcp" | "udp";
   readonly port: number;
+  /** The port listens at this address alone. */
+  readonly address?: string;
   readonly service: string;
   /** Sorted; empty if no task is ready. */
   readonly backends: readonly Backend[];
 }
 
-export function forwardKey({ protocol, port }: Pick<Forward, "protocol" | "port">): string {
-  return `${port}/${protocol}`;
+export function forwardKey({
+  protocol,
+  port,
+  address,
+}: Pick<Forward, "protocol" | "port" | "address">): string {
+  return `${port}/${protocol}${address === undefined ? "" : ` at ${address}`}`;
 }

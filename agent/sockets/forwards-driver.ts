@@ -9,6 +9,7 @@ import { forwardTcp } from "./tcp-driver.ts";
 import { forwardUdp } from "./udp-driver.ts";
 
 export interface ForwardsOptions {
+  /** A port without an address of its own listens at these. */
   readonly hosts: readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -57,8 +58,9 @@ export class Forwards {
     // Nodes start with different backends, to spread first clients.
     let turn = process.pid;
     const choose: Choose = () => inTurn(this.#wanted.get(key)?.backends ?? [], turn++);
-    const { hosts, clock } = this.#options;
-    const { protocol, port } = forward;
+    const { clock } = this.#options;
+    const { protocol, port, address } = forward;
+    const hosts = address === undefined ? this.#options.hosts : [address];
     return await listenOnEach(hosts, (host) =>
       protocol === "tcp" ? forwardTcp(host, port, choose) : forwardUdp(host, port, choose, clock),
     );

@@ -1,19 +1,17 @@
 /** Asks the kernel which ports of this machine are in use. */
 import { readFile } from "node:fs/promises";
-import type { Port } from "../../shared/domain/objects.ts";
-import { listeningPorts } from "./listening-ports.ts";
+import type { BoundPort } from "../../shared/network/port-bindings.ts";
+import { isListening, listeningPorts } from "./listening-ports.ts";
 
 /** True if a program listens on one of the published ports. */
-export async function isAnyPortTaken(ports: readonly Port[]): Promise<boolean> {
+export async function isAnyPortTaken(ports: readonly BoundPort[]): Promise<boolean> {
   const protocols = [...new Set(ports.map(({ protocol }) => protocol))];
   const files = protocols.flatMap((protocol) => [
     `/proc/net/${protocol}`,
     `/proc/net/${protocol}6`,
   ]);
   const listening = listeningPorts((await Promise.all(files.map(linesOf))).join("\n"));
-  return ports.some(({ protocol, publishedPort }) =>
-    listening.has(`${protocol} . ${publishedPort}`),
-  );
+  return ports.some((port) => isListening(listening, port));
 }
 
 async function linesOf(file: string): Promise<string> {

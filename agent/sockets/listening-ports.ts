@@ -1,19 +1,46 @@
 /** Finds the host's listening ports in the kernel's socket tables. */
+import { cached } from "../../shared/cached.ts";
+import { portKey } from "../../shared/domain/published-ports.ts";
+import { formatIp } from "../../shared/ip.ts";
+import { type BindAddress, collide, parseBindAddress } from "../../shared/network/bind-address.ts";
+import type { BoundPort } from "../../shared/network/port-bindings.ts";
 
 const STATE: Readonly<Record<string, string>> = { tcp: "0A", udp: "07" };
 const SOCKET =
-  /^\/proc\/net\/(tcp|udp)6?:\s*\d+: [0-9A-F]+:([0-9A-F]{4}) [0-9A-F]+:([0-9A-F]{4}) ([0-9A-F]{2}) /;
+  /^\/proc\/net\/(tcp|udp)6?:\s*\d+: ([0-9A-F]+):([0-9A-F]{4}) [0-9A-F]+:([0-9A-F]{4}) ([0-9A-F]{2}) /;
 
-/**
- * Returns keys such as `tcp . 8080`.
- * @param tables lines of `/proc/net/tcp` and similar files, each after its file's name
- */
-export function listeningPorts(tables: string): ReadonlySet<string> {
-  const ports = tables.split("\n").flatMap((line) => {
-    const [, protocol = "", port = "", peer, state] = SOCKET.exec(line) ?? [];
+/** Holds the addresses of the sockets on each port, by keys such as `8080/tcp`. */
+export type ListeningPorts = ReadonlyMap<string, readonly BindAddress[]>;
+
+/** @param tables lines of `/proc/net/tcp` and similar files, each after its file's name */
+export function listeningPorts(tables: string): ListeningPorts {
+  const ports = new Map<string, BindAddress[]>();
+  for (const line of tables.split("\n")) {
+    const [, protocol = "", address = "", port = "", peer, state] = SOCKET.exec(line) ?? [];
     // A connected datagram socket is not a server.
-    if (peer !== "0000" || state !== STATE[protocol]) return [];
-    return [`${protocol} . ${Number.parseInt(port, 16)}`];
-  });
-  return new Set(ports);
+    if (peer !== "0000" || state !== STATE[protocol]) continue;
+    const key = portKey(Number.parseInt(port, 16), protocol);
+    cached(ports, key, () => []).push(...addressesOf(address));
+  }
+  return ports;
+}
+
+/** True if a socket has the port at its address, or anywhere if the port has no address. */
+export function isListening(
+  listening: ListeningPorts,
+  { protocol, publishedPort, address }: Pick<BoundPort, "protocol" | "publishedPort" | "address">,
+): boolean {
+  const sockets = listening.get(portKey(publishedPort, protocol));
+  if (sockets === undefined || address === undefined) return sockets !== undefined;
+  return sockets.some((one) => collide(one, address));
+}
+
+/** The kernel prints words of 32 bits in the machine's byte order, which is little-endian. */
+function addressesOf(hex: string): readonly BindAddress[] {
+  const words = (hex.match(/.{8}/g) ?? []).map((word) => word.match(/../g)?.reverse().join(""));
+  const bits = BigInt(`0x0${words.join("")}`);
+  const address = parseBindAddress(formatIp({ bits, width: words.length === 1 ? 32 : 128 }));
+  // The tables do not tell whether a socket on `::` takes IPv4 too. Most do.
+  if (address === "::") return ["0.0.0.0", "::"];
+  return address === undefined ? [] : [address];
 }

@@ -13,6 +13,7 @@ import {
 import { messageOf } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
+import { hostPortsOfTask } from "../../shared/network/port-bindings.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
@@ -299,11 +300,11 @@ export class TaskLoop {
         await this.#attach(signal);
         break;
       case "start": {
-        const task = this.#host.attachable(this.id)?.task;
-        const devices = task === undefined ? [] : ownDevicesOf(task);
+        const assigned = this.#host.attachable(this.id);
+        const devices = assigned === undefined ? [] : ownDevicesOf(assigned.task);
         if (devices.length > 0 && !(await this.#awaitDevices(devices, signal)))
           return this.observed;
-        const ports = task?.endpointPorts ?? [];
+        const ports = assigned === undefined ? [] : hostPortsOfTask(assigned.task, assigned.spec);
         if (ports.length === 0) break;
         if (await awaitHostPorts(this.#host, ports, () => !this.#ends, signal)) break;
         return this.observed;

@@ -1,8 +1,9 @@
 /** Tracks taken addresses of the cluster's networks, and finds free ones. */
 import type { Network } from "../../shared/domain/objects.ts";
 import type { NetworkId } from "../../shared/ids.ts";
-import { type IpNumber, parseCidr } from "../../shared/ip.ts";
+import { type IpAddress, type IpNumber, parseCidr } from "../../shared/ip.ts";
 import { segmentsOf } from "../../shared/network/segments.ts";
+import { tally } from "../../shared/tally.ts";
 import { AddressPool, bareAddress } from "./address-pool.ts";
 
 export type WantedAddress = "free" | "taken" | "outside";
@@ -12,6 +13,8 @@ type Segment = readonly AddressPool[];
 
 export class AddressBook {
   readonly #networks: Map<NetworkId, readonly Segment[]> = new Map();
+  /** Subnets never overlap, so a fixed address needs no network here, and may come before it. */
+  readonly #reserved: Map<IpAddress, number> = new Map();
 
   has(id: NetworkId): boolean {
     return this.#networks.has(id);
@@ -32,6 +35,38 @@ export class AddressBook {
     for (const { AuxiliaryAddresses } of network.spec.IPAM?.Config ?? []) {
       for (const address of Object.values(AuxiliaryAddresses ?? {})) this.hold(network.id, address);
     }
+    for (const address of this.#reserved.keys()) this.hold(network.id, address);
+  }
+
+  /** Keeps a service's fixed address out of the rotation, also while no task has it. */
+  reserve(address: IpAddress): void {
+    if (tally(this.#reserved, address, 1) > 1) return;
+    for (const id of this.#networks.keys()) this.hold(id, address);
+  }
+
+  /** Returns the networks on which the address is free now. */
+  unreserve(address: IpAddress): readonly NetworkId[] {
+    if (tally(this.#reserved, address, -1) > 0) return [];
+    return [...this.#networks.keys()].filter((id) => this.release(id, address));
+  }
+
+  isReserved(address: IpAddress): boolean {
+    return this.#reserved.has(address);
+  }
+
+  /**
+   * Returns the fixed addresses (CIDR), and the next address of each other family of their segment.
+   * Returns undefined if such a family has no room.
+   */
+  completed(id: NetworkId, fixed: readonly IpAddress[]): readonly string[] | undefined {
+    const segment = (this.#networks.get(id) ?? []).find((pools) =>
+      pools.some((pool) => ownIn(pool, fixed) !== undefined),
+    );
+    const found = (segment ?? []).flatMap((pool) => {
+      const own = ownIn(pool, fixed);
+      return own === undefined ? nextIn(pool) : [this.judge(id, own).cidr];
+    });
+    return found.length === segment?.length ? found : undefined;
   }
 
   removeNetwork(id: NetworkId): void {

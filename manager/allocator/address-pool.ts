@@ -8,6 +8,7 @@
 import {
   contains,
   formatIp,
+  type IpAddress,
   type IpNetwork,
   type IpNumber,
   lastOf,
@@ -117,4 +118,9 @@ export function memberRange(subnet: IpNetwork): readonly [IpNumber, IpNumber] {
 export function bareAddress(text: string): IpNumber | undefined {
   const slash = text.indexOf("/");
   return parseIp(slash < 0 ? text : text.slice(0, slash));
+}
+
+/** @param cidrs as the allocator writes them */
+export function isAmong(address: IpAddress, cidrs: readonly string[]): boolean {
+  return cidrs.some((cidr) => cidr.startsWith(`${address}/`));
 }

@@ -5,8 +5,10 @@
 import { cached } from "../../shared/cached.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import type { Endpoint, Port, Service } from "../../shared/domain/objects.ts";
-import { portKey } from "../../shared/domain/published-ports.ts";
-import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { portKey, portOf } from "../../shared/domain/published-ports.ts";
+import type { EndpointSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import { boundAddresses } from "../../shared/network/port-bindings.ts";
+import { isSame } from "../is-same.ts";
 import { needsAllocation } from "./needs.ts";
 
 export const PENDING_MESSAGE = "pending task scheduling";
@@ -23,41 +25,70 @@ const MANY_PORTS = 1_000;
 
 const NONE: readonly never[] = Object.freeze([]);
 
-export function planAllocation(service: Pick<Service, "endpoint" | "spec">): TaskAllocation {
+type Stored = Pick<Service, "endpoint" | "spec">;
+
+export function planAllocation(service: Stored): TaskAllocation {
   if (needsAllocation(service.spec)) {
     return { state: "new", message: NEW_MESSAGE, endpointPorts: NONE };
   }
-  const endpoint = service.endpoint ?? endpointOf(service.spec.EndpointSpec, undefined);
-  return { state: "pending", message: PENDING_MESSAGE, endpointPorts: endpoint.ports };
+  const endpoint = service.endpoint ?? endpointOf(service.spec.EndpointSpec);
+  const endpointPorts = withOwnHostPorts(service.spec, endpoint.ports);
+  return { state: "pending", message: PENDING_MESSAGE, endpointPorts };
 }
 
 /**
  * A service's endpoint under a new spec. Keeps earlier choices that still fit; the allocator fills
  * in the rest.
  */
-export function endpointOf(spec: EndpointSpec | undefined, before: Endpoint | undefined): Endpoint {
-  const chosen = new Map<string, Port[]>();
-  for (const port of before?.ports ?? NONE) {
-    if (port.publishMode !== "ingress" || port.publishedPort === 0) continue;
-    cached(chosen, portKey(port.targetPort, port.protocol), () => []).push(port);
-  }
+export function endpointOf(spec: EndpointSpec | undefined, stored?: Stored): Endpoint {
+  const ports = portsOf(spec);
+  const chosen = reusablePorts(ports, stored ?? { spec: {} });
   const { Ports = NONE, ...withoutPorts } = spec ?? {};
   return {
     // The API shows those of the service's spec then.
     spec: Ports.length > MANY_PORTS ? withoutPorts : (spec ?? {}),
-    ports: portsOf(spec).map((port) => keepPort(port, chosen)),
+    ports: ports.map((port) => keepPort(port, chosen)),
     // The allocator releases addresses on networks that the service has left.
-    virtualIps: spec?.Mode === "dnsrr" ? NONE : (before?.virtualIps ?? NONE),
+    virtualIps: spec?.Mode === "dnsrr" ? NONE : (stored?.endpoint?.virtualIps ?? NONE),
   };
 }
 
 /** The ports that a task gets. A container's node needs only those of host mode. */
-export function portsForTask(
-  { TaskTemplate }: ServiceSpec,
-  ports: readonly Port[],
-): readonly Port[] {
-  if (ports.length <= MANY_PORTS || isHostImage(TaskTemplate?.ContainerSpec?.Image)) return ports;
-  return ports.filter(({ publishMode }) => publishMode === "host");
+export function portsForTask(spec: ServiceSpec, ofService: readonly Port[]): readonly Port[] {
+  const ports = withOwnHostPorts(spec, ofService);
+  const isProcess = isHostImage(spec.TaskTemplate?.ContainerSpec?.Image);
+  return ports.length <= MANY_PORTS || isProcess ? ports : ports.filter(isInHostMode);
+}
+
+const isInHostMode = ({ publishMode }: Port): boolean => publishMode === "host";
+
+/**
+ * A task of an earlier spec, as beside a canary, keeps that spec's host-mode ports. Its spec lacks
+ * the addresses of a newer port, so its node would open that port to all.
+ */
+function withOwnHostPorts(spec: ServiceSpec, ofService: readonly Port[]): readonly Port[] {
+  const listed = spec.EndpointSpec?.Ports ?? NONE;
+  const own = listed.filter(({ PublishMode }) => PublishMode === "host").map(portOf);
+  if (isSame(own, ofService.filter(isInHostMode))) return ofService;
+  return [...ofService.filter((port) => !isInHostMode(port)), ...own];
+}
+
+/** Lists, by their target, the earlier ports whose numbers a port without a number may keep. */
+function reusablePorts(wanted: readonly Port[], { spec, endpoint }: Stored): Map<string, Port[]> {
+  const named = new Set(
+    wanted.map(({ publishedPort, protocol }) => portKey(publishedPort, protocol)),
+  );
+  const byTarget = new Map<string, Port[]>();
+  for (const [at, port] of (endpoint?.ports ?? NONE).entries()) {
+    const { publishMode, publishedPort, targetPort, protocol } = port;
+    if (publishMode !== "ingress" || publishedPort === 0) continue;
+    if (named.has(portKey(publishedPort, protocol))) continue;
+    // Another service may have the number of a bound port at another address.
+    const given = spec.EndpointSpec?.Ports?.[at];
+    if (given?.PublishedPort && boundAddresses(spec, given) !== undefined) continue;
+    cached(byTarget, portKey(targetPort, protocol), () => []).push(port);
+  }
+  return byTarget;
 }
 
 /** @param chosen earlier ports by their target */
@@ -68,11 +99,5 @@ function keepPort(port: Port, chosen: ReadonlyMap<string, Port[]>): Port {
 }
 
 export function portsOf(spec: EndpointSpec | undefined): readonly Port[] {
-  return (spec?.Ports ?? []).map((port) => ({
-    name: port.Name ?? "",
-    protocol: port.Protocol ?? DEFAULTS.port.Protocol,
-    targetPort: port.TargetPort ?? 0,
-    publishedPort: port.PublishedPort ?? 0,
-    publishMode: port.PublishMode ?? DEFAULTS.port.PublishMode,
-  }));
+  return (spec?.Ports ?? []).map(portOf);
 }

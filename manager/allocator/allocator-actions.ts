@@ -1,8 +1,9 @@
 /** Writes the allocator's decisions, except those whose objects have changed since. */
 import { allocatedAt } from "../../shared/domain/milestones.ts";
-import type { Task } from "../../shared/domain/objects.ts";
+import type { NetworkAttachment, Task } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
+import type { ServiceId } from "../../shared/ids.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { AllocatorAction } from "./plan.ts";
 
@@ -23,20 +24,18 @@ function writeService(tx: WriteTx, { before, after }: Of<"service">): boolean {
   const current = tx.get("service", before.id);
   if (current?.meta.versionIndex !== before.meta.versionIndex) return false;
   // Another service may have taken the port in this very entry.
-  const taken = publishedPorts(after).some((key) =>
-    tx.by("service", "port", key).some(({ id }) => id !== after.id),
+  const had = new Set(publishedPorts(before));
+  const taken = publishedPorts(after).some(
+    (key) => !had.has(key) && tx.by("service", "port", key).length > 0,
   );
   const gone = after.endpoint?.virtualIps.some(
     ({ networkId }) => tx.get("network", networkId) === undefined,
   );
-  if (taken && !samePorts(before, after)) return false;
-  if (gone === true) return false;
+  if (taken || gone === true) return false;
+  const [was, is] = [before, after].map((one) => one.endpoint?.virtualIps.map(({ addr }) => addr));
+  if (takesFixed(tx, was, is)) return false;
   tx.update("service", after);
   return true;
-}
-
-function samePorts(a: Of<"service">["before"], b: Of<"service">["after"]): boolean {
-  return publishedPorts(a).join() === publishedPorts(b).join();
 }
 
 function writeNode(tx: WriteTx, { before, after }: Of<"node">): boolean {
@@ -45,6 +44,7 @@ function writeNode(tx: WriteTx, { before, after }: Of<"node">): boolean {
   if (current.description?.networkHost !== before.description?.networkHost) return false;
   const { attachments } = after;
   if (attachments === undefined) return false;
+  if (takesFixed(tx, addressesOf(before.attachments), addressesOf(attachments))) return false;
   tx.update("node", { ...current, attachments });
   return true;
 }
@@ -63,11 +63,29 @@ function writeTask(tx: WriteTx, { before, after, endpoint }: Of<"task">): boolea
   const service = current.serviceId === "" ? undefined : tx.get("service", current.serviceId);
   if (service !== undefined && service.endpoint !== endpoint) return false;
   const { networks, endpointPorts, status } = after;
+  if (takesFixed(tx, [], addressesOf(networks), current.serviceId)) return false;
   tx.update("task", {
     ...{ ...current, networks, endpointPorts, status },
     ...(status.state === "pending" && { milestonesMs: allocatedAt(current, status.timestampMs) }),
   });
   return true;
+}
+
+function addressesOf(attachments: readonly NetworkAttachment[] = []): readonly string[] {
+  return attachments.flatMap(({ addresses }) => addresses);
+}
+
+/** True if a service has asked for one of the new addresses (CIDR) since the plan was made. */
+function takesFixed(
+  tx: WriteTx,
+  before: readonly string[] = [],
+  after: readonly string[] = [],
+  owner?: ServiceId,
+): boolean {
+  return after.some((cidr) => {
+    const askers = tx.by("service", "address", cidr.slice(0, cidr.indexOf("/")));
+    return askers.length > 0 && !before.includes(cidr) && !askers.some(({ id }) => id === owner);
+  });
 }
 
 function stillWaits(task: Task | undefined, decided: Task): task is Task {

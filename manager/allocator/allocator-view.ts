@@ -23,8 +23,11 @@ import {
   specRevisionId,
   type TaskId,
 } from "../../shared/ids.ts";
+import type { IpAddress } from "../../shared/ip.ts";
+import { fixedAddressesOf } from "../../shared/network/fixed-addresses.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AddressBook } from "./address-book.ts";
+import { isAmong } from "./address-pool.ts";
 import { type Needs, needsOfSpec, overlaysOf, publishesIngress } from "./needs.ts";
 import { attachmentsOf, NetworkHosts } from "./network-hosts.ts";
 import type { AllocatorAction } from "./plan.ts";
@@ -46,6 +49,8 @@ export class AllocatorView {
   readonly networkHosts: NetworkHosts = new NetworkHosts();
   readonly waitingServices: RetryQueue<ServiceId> = new RetryQueue();
   readonly waitingTasks: RetryQueue<TaskId> = new RetryQueue();
+  /** These tasks wait until another holder leaves their fixed address. */
+  readonly awaitingHolder: Set<TaskId> = new Set();
   readonly waitingHosts: RetryQueue<string> = new RetryQueue();
   /** Since when a network host is on a network that it does not need. */
   readonly idle: Map<string, ReadonlyMap<NetworkId, number>> = new Map();
@@ -53,6 +58,7 @@ export class AllocatorView {
   ingressId: NetworkId | undefined;
   readonly #revisions: Map<string, SpecRevision> = new Map();
   readonly #held: Map<string, readonly Held[]> = new Map();
+  readonly #holdingTasks: Map<string, Task> = new Map();
   readonly #placed: Map<TaskId, { nodeId: NodeId; networks: readonly Held[] }> = new Map();
   #publishing = 0;
 
@@ -136,11 +142,13 @@ export class AllocatorView {
   putNode(node: Node): void {
     this.networkHosts.put(node);
     this.#hold(`node ${node.id}`, attachmentsOf(node));
+    this.#holdersChanged();
   }
 
   removeNode(id: NodeId): void {
     this.networkHosts.remove(id);
     this.#hold(`node ${id}`, NONE);
+    this.#holdersChanged();
   }
 
   putService(service: Service): void {
@@ -148,6 +156,7 @@ export class AllocatorView {
     this.services.set(service.id, service);
     if (before?.endpoint === service.endpoint && before?.spec === service.spec) return;
     this.#holdPorts(before, service);
+    this.#reserve(before, service);
     this.#hold(`service ${service.id}`, virtualIpsOf(service));
     this.waitingServices.enter(service.id);
   }
@@ -158,6 +167,7 @@ export class AllocatorView {
     this.services.delete(id);
     this.shortages.delete(id);
     this.#holdPorts(before, undefined);
+    this.#reserve(before, undefined);
     this.#hold(`service ${id}`, NONE);
     this.waitingServices.leave(id);
   }
@@ -172,6 +182,9 @@ export class AllocatorView {
     }
     const holds = holdsAddresses(task);
     this.#hold(id, holds ? task.networks : NONE);
+    if (holds && task.networks.length > 0) this.#holdingTasks.set(id, task);
+    else this.#holdingTasks.delete(id);
+    this.#holdersChanged();
     this.#place(id, task.networks, holds ? task.nodeId : NOWHERE);
     if (fresh && holds) {
       const known = this.newTasks.get(id);
@@ -186,6 +199,8 @@ export class AllocatorView {
   removeTask(id: TaskId): void {
     this.#place(id, NONE, NOWHERE);
     this.#hold(id, NONE);
+    this.#holdingTasks.delete(id);
+    this.#holdersChanged();
     this.newTasks.delete(id);
     this.abandoned.delete(id);
     this.waitingTasks.leave(id);
@@ -227,6 +242,27 @@ export class AllocatorView {
 
   nameOf(id: NetworkId): string {
     return this.networks.get(id)?.spec.Name ?? id;
+  }
+
+  /** Lists the tasks that have the address, and "other" for a node or a virtual address. */
+  holdersOf(address: IpAddress): readonly (Task | "other")[] {
+    return [...this.#held]
+      .filter(([, held]) => held.some(({ addresses }) => isAmong(address, addresses)))
+      .map(([owner]) => this.#holdingTasks.get(owner) ?? "other");
+  }
+
+  #holdersChanged(): void {
+    if (this.awaitingHolder.size === 0) return;
+    for (const id of this.awaitingHolder) if (this.newTasks.has(id)) this.waitingTasks.enter(id);
+    this.awaitingHolder.clear();
+  }
+
+  #reserve(before: Service | undefined, after: Service | undefined): void {
+    for (const { address } of fixedAddressesOf(after?.spec ?? {})) this.addresses.reserve(address);
+    for (const { address } of fixedAddressesOf(before?.spec ?? {})) {
+      for (const id of this.addresses.unreserve(address)) this.#freed(id);
+    }
+    this.#holdersChanged();
   }
 
   #removeNetwork({ id }: Network): void {

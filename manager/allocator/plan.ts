@@ -16,6 +16,7 @@ import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import type { NetworkId } from "../../shared/ids.ts";
 import { PENDING_MESSAGE, portsForTask } from "./allocation.ts";
 import type { AllocatorView } from "./allocator-view.ts";
+import { fixedOn, whyHeld } from "./fixed-address-plan.ts";
 import { hasVirtualIp, needsOfSpec } from "./needs.ts";
 import { LINGER_MS, type NodeAction, planNetworkHost } from "./network-host-plan.ts";
 import { FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT } from "./port-book.ts";
@@ -193,10 +194,20 @@ function planTask(
     tell(shortage);
     return endpointOfService(service);
   }
+  const held = whyHeld(view, task);
+  if (held !== undefined) {
+    tell(held);
+    view.awaitingHolder.add(task.id);
+    return `holder ${task.id}`;
+  }
   const networks: NetworkAttachment[] = [];
   for (const networkId of view.wantedNetworks(needs)) {
     const config = task.ownSpec?.Networks?.find(({ Target }) => Target === networkId);
-    const found = addressesFor(view, networkId, config?.Addresses ?? []);
+    const fixed = fixedOn(view, task, networkId);
+    const found =
+      fixed.length === 0
+        ? addressesFor(view, networkId, config?.Addresses ?? [])
+        : (view.addresses.completed(networkId, fixed) ?? noAddress(view, networkId));
     if (typeof found === "string") {
       tell(found);
       return networkId;
@@ -207,7 +218,7 @@ function planTask(
   write({
     ...task,
     networks,
-    endpointPorts: portsForTask(service?.spec ?? {}, endpoint?.ports ?? NO_PORTS),
+    endpointPorts: portsForTask(view.specOf(task) ?? {}, endpoint?.ports ?? NO_PORTS),
     status: attachment
       ? // Its container exists already.
         { state: "running", timestampMs: now, message: "attached" }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ClusterError } from "../../shared/errors.ts";
-import { parseNetworkSpec } from "./network-rules.ts";
+import { networkWarnings, parseNetworkSpec } from "./network-rules.ts";
 
 function refusal(document: object): string {
   try {
@@ -115,4 +115,13 @@ describe("refused network specs", () => {
   ])("%s", (_name, document, expected) => {
     expect(refusal(document)).toMatch(expected);
   });
+});
+
+it.each<[object, readonly string[]]>([
+  [{ Options: { encrypted: "", "com.docker.network.driver.mtu": "1300" } }, []],
+  [pool({ IPRange: "10.1.0.128/25", AuxiliaryAddresses: { router: "10.1.0.9" } }), []],
+  [{ Options: { icc: "false" }, IPAM: { Options: { a: "b" } } }, ["has no option icc, a"]],
+  [pool({ Gateway: "10.1.0.254" }), ["gateway 10.1.0.254, but nothing answers there"]],
+])("warns of what has no effect in %j", (spec, parts) => {
+  expect(networkWarnings(spec)).toEqual(parts.map((part) => expect.stringContaining(part)));
 });

@@ -49,6 +49,23 @@ export function parseNetworkSpec(document: unknown): NetworkSpec {
   return { ...given, Driver: DRIVER, Scope: "swarm" };
 }
 
+/** Names what a valid overlay network's spec asks for in vain. */
+export function networkWarnings({ Options = {}, IPAM = {} }: NetworkSpec): readonly string[] {
+  const unused = [
+    ...Object.keys(Options).filter((name) => name !== MTU_OPTION && name !== "encrypted"),
+    ...Object.keys(IPAM.Options ?? {}),
+  ];
+  const gateways = (IPAM.Config ?? []).flatMap(({ Gateway }) => Gateway || []);
+  return [
+    ...(unused.length === 0 ? [] : [`an overlay network has no option ${unused.join(", ")}`]),
+    ...gateways.map(
+      (gateway) =>
+        `no container gets the gateway ${gateway}, but nothing answers there: each node has a ` +
+        "gateway address of its own",
+    ),
+  ];
+}
+
 export function isNodeLocalSpec(document: unknown): boolean {
   const { Driver: driver, Ingress: ingress } = Object(document) as NetworkSpec;
   return ingress !== true && NODE_LOCAL_DRIVERS.has(driver ?? "");

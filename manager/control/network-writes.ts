@@ -13,6 +13,7 @@ import { type NetworkPlan, planNetwork } from "../allocator/network-plan.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
+import { networkWarnings } from "./network-rules.ts";
 import { onlyCluster } from "./node-writes.ts";
 
 export const INGRESS_SPEC: NetworkSpec = {
@@ -22,13 +23,16 @@ export const INGRESS_SPEC: NetworkSpec = {
   Ingress: true,
 };
 
-/** @param hostNetworks this machine's networks (CIDR) */
+/**
+ * @param hostNetworks this machine's networks (CIDR)
+ * @returns warnings for the client
+ */
 export function createNetwork(
   tx: WriteTx,
   id: NetworkId,
   spec: NetworkSpec,
   hostNetworks: readonly string[],
-): void {
+): readonly string[] {
   const name = spec.Name ?? "";
   if (tx.by("network", "name", name).length > 0) {
     refuse("", `network with name ${name} already exists`, "ALREADY_EXISTS");
@@ -40,7 +44,7 @@ export function createNetwork(
   }
   if (isNodeLocal(id)) {
     tx.create("network", { id, meta: newMeta(), spec, pendingDelete: false });
-    return;
+    return [];
   }
   const cluster = onlyCluster(tx);
   const plan = planNetwork(spec, {
@@ -54,6 +58,7 @@ export function createNetwork(
   const { driverState, pools } = plan;
   const ipam = { pools };
   tx.create("network", { id, meta: newMeta(), spec, driverState, ipam, pendingDelete: false });
+  return networkWarnings(spec);
 }
 
 function refusePlan(

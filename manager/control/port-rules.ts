@@ -1,11 +1,10 @@
 /** Limits the ports of a service, and warns of what long ranges do. */
 import { refuse } from "../../shared/document.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
+import type { PortConfig } from "../../shared/domain/published-ports.ts";
 import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT } from "../allocator/port-book.ts";
-
-type PortConfig = NonNullable<EndpointSpec["Ports"]>[number];
 
 /** A quarter of all ports by TCP and UDP, and some more. */
 export const MAX_PORTS = 36_000;

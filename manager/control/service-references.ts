@@ -1,7 +1,7 @@
 /** Validates a service against the cluster's secrets, configs, networks and ports. */
 import { cached } from "../../shared/cached.ts";
 import { refuse } from "../../shared/document.ts";
-import type { Network, Service } from "../../shared/domain/objects.ts";
+import type { Network, PublishMode, Service } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
 import {
   DEFAULTS,
@@ -9,6 +9,9 @@ import {
   type ServiceSpec,
 } from "../../shared/domain/spec.ts";
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/ids.ts";
+import type { BindAddress } from "../../shared/network/bind-address.ts";
+import { collide } from "../../shared/network/bind-address.ts";
+import { boundAddresses } from "../../shared/network/port-bindings.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { isPredefined, publishesIngress } from "../allocator/needs.ts";
 import type { FileKind } from "../secret-rollouts/versions.ts";
@@ -39,11 +42,11 @@ export function checkNameIsFree(tx: ReadTx, name: string): void {
 }
 
 /**
- * A port published through the mesh is taken on every node. In host mode two services may share
- * one; the scheduler keeps them apart.
+ * A port published through the mesh is taken on every node, at the addresses that it is bound to.
+ * In host mode two services may share one; the scheduler keeps them apart.
  */
 export function checkPorts(tx: ReadTx, spec: ServiceSpec, self: ServiceId | undefined): void {
-  const known = new Map<Service, ReadonlySet<string>>();
+  const known = new Map<Service, PublishedAt>();
   for (const port of spec.EndpointSpec?.Ports ?? []) {
     const { PublishedPort: number = 0, Protocol: protocol = "tcp" } = port;
     if (number === 0) continue;
@@ -52,8 +55,11 @@ export function checkPorts(tx: ReadTx, spec: ServiceSpec, self: ServiceId | unde
     for (const other of tx.by("service", "port", key)) {
       if (other.id === self) continue;
       const modes = cached(known, other, () => publishedModes(other));
-      if (modes.has(`${key} ingress`)) conflict(number, other, "an ingress port");
-      if (ingress && modes.has(`${key} host`)) conflict(number, other, "a host-published port");
+      const own = boundAddresses(spec, port) ?? EVERYWHERE;
+      const isTaken = (mode: PublishMode): boolean =>
+        (modes.get(`${key} ${mode}`) ?? []).some((its) => own.some((one) => collide(one, its)));
+      if (isTaken("ingress")) conflict(number, other, "an ingress port");
+      if (ingress && isTaken("host")) conflict(number, other, "a host-published port");
     }
   }
 }
@@ -97,11 +103,23 @@ export function findNetwork(tx: ReadTx, target: string): Network | undefined {
   return tx.get("network", target as NetworkId) ?? tx.by("network", "name", target)[0];
 }
 
-/** Such as `80/tcp ingress`. Includes ports that the allocator chose. */
-function publishedModes({ spec, endpoint }: Service): ReadonlySet<string> {
-  const ports = [...portsOf(spec.EndpointSpec), ...(endpoint?.ports ?? [])];
-  return new Set(
-    ports.map((one) => `${portKey(one.publishedPort, one.protocol)} ${one.publishMode}`),
+/** Holds the addresses of each port, by keys such as `80/tcp ingress`. */
+type PublishedAt = ReadonlyMap<string, readonly BindAddress[]>;
+
+const EVERYWHERE: readonly BindAddress[] = ["0.0.0.0", "::"];
+
+/** Includes ports that the allocator chose, whose numbers no other service may have anywhere. */
+function publishedModes({ spec, endpoint }: Service): PublishedAt {
+  const ports = [...portsOf(spec.EndpointSpec).entries(), ...(endpoint?.ports ?? []).entries()];
+  return new Map(
+    ports.map(([at, one]) => {
+      const given = spec.EndpointSpec?.Ports?.[at];
+      const bound = given?.PublishedPort ? boundAddresses(spec, given) : undefined;
+      return [
+        `${portKey(one.publishedPort, one.protocol)} ${one.publishMode}`,
+        bound ?? EVERYWHERE,
+      ];
+    }),
   );
 }
 

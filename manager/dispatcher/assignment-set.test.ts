@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Config, Secret, Service, Task } from "../../shared/domain/objects.ts";
+import { portOf } from "../../shared/domain/published-ports.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import { META, revision, service, task } from "../../test/lib/objects.ts";
 import { AssignmentSet, type AssignmentSource } from "./assignment-set.ts";
@@ -41,6 +42,18 @@ function names(message: ReturnType<AssignmentSet["next"]>): Record<string, unkno
 const at = (id: string, state: Task["status"]["state"], more: Partial<Task> = {}): Task => ({
   ...task(id, "web", { nodeId: "n1", state }),
   ...more,
+});
+
+test("a task's bound host-mode port is not among the ports that a 0.2.0 agent opens", () => {
+  const Ports = [80, 81].map((n) => ({ TargetPort: n, PublishedPort: n, PublishMode: "host" }));
+  const Labels = { "skep.publish.bind": "127.0.0.1:81:81" };
+  const web = service("web", { Labels, EndpointSpec: { Ports } });
+  const set = new AssignmentSet();
+  const one = at("t1", "assigned", { endpointPorts: Ports.map(portOf) });
+  set.note(one.id, one);
+  expect(set.next(source(web))?.tasks?.[0]?.task?.endpointPorts).toMatchObject([
+    { targetPort: 80 },
+  ]);
 });
 
 function told(from: AssignmentSource, ...tasks: Task[]): AssignmentSet {

@@ -18,6 +18,7 @@ import {
   specRevisionId,
   type TaskId,
 } from "../../shared/ids.ts";
+import { withoutBoundHostPorts } from "../../shared/network/port-bindings.ts";
 
 type Assignments = skep.v1.Assignments.$Properties;
 
@@ -143,7 +144,11 @@ export class AssignmentSet {
     } else {
       const after = this.#acquire(task, source);
       this.#sent.set(id, after);
-      tasks.push({ task: encodeTask(task), specRevision: after.revision ?? "" });
+      const spec = (after.revision && source.spec(after.revision)?.spec) ?? {};
+      // The agent takes bound ports from the spec. One that was downgraded meanwhile opens none.
+      const endpointPorts = withoutBoundHostPorts(spec, task.endpointPorts);
+      const sent = endpointPorts === task.endpointPorts ? task : { ...task, endpointPorts };
+      tasks.push({ task: encodeTask(sent), specRevision: after.revision ?? "" });
     }
     if (before === undefined) return;
     this.#releaseFiles(before);

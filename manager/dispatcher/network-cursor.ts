@@ -230,7 +230,7 @@ function partsOf(state: NetworkState): NetworkState[] {
   for (const row of services ?? []) {
     place(
       [...(row.aliases ?? []).flatMap(({ names }) => names ?? []), ...labelsOf(row)],
-      row.ports?.length,
+      [row, ...(row.boundPorts ?? [])].reduce((sum, { ports }) => sum + (ports?.length ?? 0), 0),
     );
     part.services?.push(row);
   }

@@ -21,6 +21,7 @@ import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
 import { MemberNames } from "./member-names.ts";
 import { NetworkCursor, type NetworkRows } from "./network-cursor.ts";
+import type { HostEntry, NetworkEntry, ServiceEntry } from "./network-entries.ts";
 import { attachmentsOf, networkHostOf, sameNode, samePlace } from "./network-nodes.ts";
 import {
   isLeaving,
@@ -31,31 +32,11 @@ import {
   networkRow,
   networksOfService,
   peerRow,
-  type ServiceRow,
   serviceRow,
 } from "./network-wire.ts";
 import { ServingTasks } from "./serving-tasks.ts";
 import { SetMap } from "./set-map.ts";
-
-interface NetworkEntry {
-  /** Undefined until it is allocated. */
-  network: Network | undefined;
-  readonly members: Map<string, MemberRow>;
-  readonly services: Set<ServiceId>;
-  readonly networkHosts: Set<string>;
-}
-
-interface HostEntry {
-  readonly nodes: Set<NodeId>;
-  readonly cursors: Set<NetworkCursor>;
-  networks: Map<NetworkId, NetworkAttachment>;
-}
-
-interface ServiceEntry {
-  readonly service: Service;
-  readonly row: ServiceRow;
-  readonly networkIds: readonly NetworkId[];
-}
+import { SharedAddresses } from "./shared-addresses.ts";
 
 const NONE: readonly never[] = [];
 /**
@@ -77,6 +58,7 @@ export class NetworkView {
   readonly #tasksByNode = new SetMap<NodeId, TaskId>();
   readonly #names = new MemberNames();
   readonly #serving = new ServingTasks();
+  readonly #shared = new SharedAddresses(this.#tasks, this.#nodes);
   /** Of tasks that are about to stop. */
   readonly #drains = new Map<TaskId, Confirmation>();
   /** Keys that may not have reached all peers. */
@@ -241,26 +223,31 @@ export class NetworkView {
   }
 
   #noteMembers(id: TaskId, before: Task | undefined, after: Task | undefined): void {
-    const node = after && this.#nodes.get(after.nodeId);
     const known = after ?? before;
-    for (const otherId of known ? this.#serving.put(known, after, node) : NONE) {
+    const node = after && this.#nodes.get(after.nodeId);
+    const serving = known ? this.#serving.put(known, after, node) : NONE;
+    for (const otherId of [...serving, ...this.#shared.put(id, before, after)]) {
       const other = this.#tasks.get(otherId);
-      this.#noteMembers(otherId, other, other);
+      if (other !== undefined) this.#setMembers(other);
     }
     for (const { networkId } of before?.networks ?? NONE) {
       const stays = after?.networks.some((one) => one.networkId === networkId) ?? false;
       if (!stays) this.#setMember(networkId, memberIdOf(id, networkId));
     }
-    if (after === undefined) return;
-    const ready = this.#serving.isReady(after);
-    const names = node && this.#names.of(after, node);
-    for (const attachment of after.networks) {
+    if (after !== undefined) this.#setMembers(after);
+  }
+
+  #setMembers(task: Task): void {
+    const node = this.#nodes.get(task.nodeId);
+    const ready = this.#serving.isReady(task);
+    const names = node && this.#names.of(task, node);
+    for (const attachment of task.networks) {
       // A node without a network host is unreachable.
       const row =
-        node === undefined || networkHostOf(node) === ""
+        node === undefined || networkHostOf(node) === "" || this.#shared.isHidden(task, attachment)
           ? undefined
-          : { ...memberRow(after, attachment, node, this.#addresses.of(node), ready), ...names };
-      this.#setMember(attachment.networkId, memberIdOf(id, attachment.networkId), row);
+          : { ...memberRow(task, attachment, node, this.#addresses.of(node), ready), ...names };
+      this.#setMember(attachment.networkId, memberIdOf(task.id, attachment.networkId), row);
     }
   }
 

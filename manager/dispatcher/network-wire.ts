@@ -3,12 +3,14 @@
  * receiver and are added per network host.
  */
 import type { skep } from "../../proto/messages.ts";
+import { cached } from "../../shared/cached.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
 import type {
   Network,
   NetworkAttachment,
   Node,
+  Port,
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
@@ -16,6 +18,7 @@ import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NetworkId, TaskId } from "../../shared/ids.ts";
 import { NETWORK_LABELS } from "../../shared/network/labels.ts";
+import { boundAddresses } from "../../shared/network/port-bindings.ts";
 import { isWithin } from "../../shared/network/segments.ts";
 import { networksOf, overlaysOf } from "../allocator/needs.ts";
 
@@ -98,12 +101,33 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
     id: service.id,
     name: spec.Name ?? "",
     virtualIps: (endpoint?.virtualIps ?? NONE).map((one) => ({ ...one })),
-    ports: (endpoint?.ports ?? NONE).map(encodePort),
+    ...portsOfRow(service),
     aliases: networksOf(spec)
       .filter(({ Aliases }) => (Aliases ?? NONE).length > 0)
       .map(({ Target, Aliases }) => ({ networkId: Target ?? "", names: [...(Aliases ?? NONE)] })),
     labels: Object.fromEntries(labels),
     networkIds: [...networkIds],
+  };
+}
+
+/** Sends the ports that have addresses apart, because a 0.2.0 agent would open them to all. */
+function portsOfRow({ spec, endpoint }: Service): Pick<ServiceRow, "ports" | "boundPorts"> {
+  const unbound: Port[] = [];
+  const byAddress = new Map<string, Port[]>();
+  for (const [at, port] of (endpoint?.ports ?? NONE).entries()) {
+    // The endpoint lists the spec's ports in their order, with the numbers that the allocator chose.
+    const addresses = boundAddresses(spec, spec.EndpointSpec?.Ports?.[at]);
+    if (addresses === undefined) unbound.push(port);
+    else if (port.publishMode === "ingress") {
+      for (const address of addresses) cached(byAddress, address, () => []).push(port);
+    }
+  }
+  return {
+    ports: unbound.map(encodePort),
+    boundPorts: [...byAddress].map(([address, ports]) => ({
+      address,
+      ports: ports.map(encodePort),
+    })),
   };
 }
 

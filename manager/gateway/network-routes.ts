@@ -76,11 +76,11 @@ function predefined(name: (typeof PREDEFINED_NETWORKS)[number]): object {
 
 const createNetwork: Handler = async ({ body: specJson, signal }, ports) => {
   const asked = { kind: "network", specJson, registryAuth: NO_BYTES } as const;
-  const { id } = await ports.control.create(asked, signal).catch((error: unknown) => {
+  const { id, warnings } = await ports.control.create(asked, signal).catch((error: unknown) => {
     // dockerd adds no "rpc error" here.
     throw error instanceof ClusterError && error.code === "NOT_FOUND" ? error : asRpcError(error);
   });
-  return json({ Id: id, Warning: "" }, 201);
+  return json({ Id: id, Warning: warnings.join("; ") }, 201);
 };
 
 const removeNetwork: Handler = async (request, ports) => {

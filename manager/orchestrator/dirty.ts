@@ -8,6 +8,8 @@ import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isInStack } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { fixedAddressesOf } from "../../shared/network/fixed-addresses.ts";
+import { boundHostPorts } from "../../shared/network/port-bindings.ts";
 
 export type SpecChange = "none" | "restart" | "placement" | "task";
 
@@ -15,6 +17,9 @@ export function compareSpecs(task: ServiceSpec, current: ServiceSpec): SpecChang
   if (!deepEqual(task.EndpointSpec ?? {}, current.EndpointSpec ?? {})) return "task";
   // A container keeps the socket that it was created with.
   if (apiAccessOf(task) !== apiAccessOf(current)) return "task";
+  // A container keeps its addresses too. The mesh changes those of ingress ports in place.
+  if (!deepEqual(boundHostPorts(task), boundHostPorts(current))) return "task";
+  if (!deepEqual(fixedAddressesOf(task), fixedAddressesOf(current))) return "task";
   const { Placement: was, RestartPolicy: oldRestart, ...old } = task.TaskTemplate ?? {};
   const { Placement: is, RestartPolicy: restart, ...wanted } = current.TaskTemplate ?? {};
   // A template without networks uses the service's.

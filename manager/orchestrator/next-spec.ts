@@ -32,7 +32,7 @@ export function newService(
     meta: newMeta(),
     spec,
     specVersion: 1,
-    endpoint: endpointOf(spec.EndpointSpec, undefined),
+    endpoint: endpointOf(spec.EndpointSpec),
   };
   return withRevision(service, registryAuth, now);
 }
@@ -131,7 +131,7 @@ function moved(
     ...fields,
     spec,
     specVersion: service.specVersion + 1,
-    endpoint: endpointOf(spec.EndpointSpec, service.endpoint),
+    endpoint: endpointOf(spec.EndpointSpec, service),
   };
   const moved = withRevision(next, registryAuth, now);
   return cause === undefined ? moved : { ...moved, revision: { ...moved.revision, cause } };

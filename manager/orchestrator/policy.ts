@@ -1,10 +1,10 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
-
 import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
@@ -112,7 +112,8 @@ export function updateRulesOf(service: Service, waitsForVolumes = false): Update
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
     startFirst:
       (config.Order ?? DEFAULTS.update.Order) === "start-first" &&
-      !hasOneWriter(service, waitsForVolumes),
+      !hasOneWriter(service, waitsForVolumes) &&
+      !hasFixedAddress(service.spec),
     timeoutMs: labelOf(service.spec, UPDATE_TIMEOUT_LABEL),
   };
 }

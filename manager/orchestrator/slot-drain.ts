@@ -2,10 +2,10 @@
  * Moves the tasks of a drained node as a start-first update would: a new task runs elsewhere before
  * the old one stops, so that the service never has too few.
  */
-
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
@@ -19,6 +19,7 @@ export function runsUntilReplaced({ view, context }: Plan, service: Service, tas
     view.mode === "replicated" &&
     service.spec.UpdateConfig?.Order === "start-first" &&
     !hasOneWriter(service, context.waitsForVolumes) &&
+    !hasFixedAddress(service.spec) &&
     task.status.state === "running" &&
     !isUnreachable(context.nodes.get(task.nodeId)) &&
     restartRulesOf(service.spec).condition !== "none"

@@ -13,6 +13,7 @@ import {
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
+import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import { isLostRun } from "../cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
@@ -135,6 +136,8 @@ function startOf(plan: Plan, task: Task, slot: Slot): Instant {
   if (!isStopping) return now;
   // It can't run beside the task whose place it takes, however long that one needs to stop.
   if (slot.tasks.some((old) => takesPlaceOf(task, old) && mustStop(old, nodes))) return NEVER;
+  // The stopping task may have the same address.
+  if (hasFixedAddress(plan.view.specOf(task.specVersion) ?? {})) return NEVER;
   return Math.max(startAfter, Math.min(task.meta.updatedMs, now)) + MAX_STOP_WAIT_MS;
 }
 

@@ -1,11 +1,11 @@
 /** Decides which running replicas move, and says why some stay. */
-
 import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { ChosenMove, Node, Rebalance, Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
+import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
 import { newTask } from "../orchestrator/new-task.ts";
@@ -41,6 +41,7 @@ export function obstacleOf(tx: ReadTx, service: Service): string | undefined {
   if (modeOf(spec) !== "replicated") return "only replicated services can be rebalanced";
   if (restartRulesOf(spec).condition === "none") return "its tasks must run only once";
   if (staysAtHome(service, clusterWaits(tx))) return "its tasks run where their volumes are";
+  if (hasFixedAddress(spec)) return "a second task cannot start with its fixed address";
   const state = updateStatus?.state ?? "completed";
   // During an update, the scheduler places the tasks again anyway.
   return state.endsWith("completed") ? undefined : "its update has not ended";

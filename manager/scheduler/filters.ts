@@ -41,6 +41,8 @@ export interface Context {
   readonly encrypted: boolean;
   /** True if the service has the label `skep.api=read`. */
   readonly readsApi?: boolean;
+  /** True if the label `skep.publish.bind` names one of the service's host-mode ports. */
+  readonly bindsHostPort?: boolean;
 }
 
 export interface Filter<Demand> {

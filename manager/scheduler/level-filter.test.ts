@@ -39,3 +39,8 @@ test("skep.api=read keeps a task off workers that would give it the engine's soc
   ]);
   expect(filter.detail(demand, worker("0.2.0"))).toContain("the label skep.api=read needs");
 });
+
+test("a bound host-mode port keeps a task off workers that would not open it", () => {
+  const demand = filter.demand({}, { ...CONTEXT, bindsHostPort: true }) ?? expect.unreachable();
+  expect(filter.refuses(demand, worker("0.2.0"))).toBe(true);
+});

@@ -1,6 +1,6 @@
 /**
- * Keeps a task off agents that would ignore a field of its spec, or the label `skep.api=read`. Other
- * labels of services need no level of a worker, because managers act on them.
+ * Keeps a task off agents that would ignore a field of its spec, or a label that agents act on.
+ * Other labels of services need no level of a worker, because managers act on them.
  */
 import type { Shape } from "../../shared/document.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
@@ -15,6 +15,8 @@ import type { Filter } from "./filters.ts";
 
 /** An older agent would mount the engine's own socket. */
 const READ_API: Feature = { name: "the label skep.api=read", level: 3, path: [] };
+/** An older agent would not open the port. */
+const BOUND_PORT: Feature = { name: "a host-mode port in skep.publish.bind", level: 3, path: [] };
 
 /** Users know the labels, and not the field that managers write from them. */
 const FROM_LABELS = "a label for devices, privileges, shared memory or engine options";
@@ -26,9 +28,10 @@ export function levelFilter(shape: Shape): Filter<Feature> {
     .toSorted((a, b) => b.level - a.level);
   return {
     name: "level",
-    demand: (spec: TaskSpec, { readsApi }) =>
+    demand: (spec: TaskSpec, { readsApi, bindsHostPort }) =>
       newestFirst.find((feature) => valuesOf(spec, feature).length > 0) ??
-      (readsApi ? READ_API : undefined),
+      (readsApi ? READ_API : undefined) ??
+      (bindsHostPort ? BOUND_PORT : undefined),
     refuses: ({ level }, { node }) => levelOf(node) < level,
     phrase: (nodes) => `Skep is too old for this task on ${nodes}`,
     detail: ({ name, level }, { node }) =>

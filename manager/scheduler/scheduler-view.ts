@@ -4,7 +4,6 @@
  * A task is pending (waits for a node), preassigned (pending, but created for a node) or holding
  * (uses its node's resources). New and ended tasks are not kept.
  */
-
 import type { Instant } from "../../shared/clock.ts";
 import { apiAccessOf } from "../../shared/domain/api-access.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
@@ -14,6 +13,7 @@ import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-stat
 import { mayStartFirst } from "../../shared/domain/update-order.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { specRevisionId } from "../../shared/ids.ts";
+import { boundHostPorts } from "../../shared/network/port-bindings.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { publishesIngress } from "../allocator/needs.ts";
 import type { Change, ReadTx } from "../store/types.ts";
@@ -337,6 +337,7 @@ export class SchedulerView {
       encrypted:
         networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
       readsApi: service !== undefined && apiAccessOf(service) === "read",
+      bindsHostPort: service !== undefined && boundHostPorts(service).length > 0,
     });
   }
 

@@ -40,6 +40,7 @@ import {
   SWARM_SPEC,
 } from "../../shared/domain/spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import { fixedAddressesOf } from "../../shared/network/fixed-addresses.ts";
 import { parseWireguardKey } from "../../shared/network/values.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
 
@@ -149,6 +150,7 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
       config: ofSpec((spec) =>
         (spec.TaskTemplate?.ContainerSpec?.Configs ?? []).map((ref) => ref.ConfigID),
       ),
+      address: ofSpec((spec) => fixedAddressesOf(spec).map(({ address }) => address)),
       port: {
         keys: publishedPorts,
         same: (before, after) => before.spec === after.spec && before.endpoint === after.endpoint,

@@ -6104,6 +6104,8 @@ export namespace skep {
 
             networkIds: string[];
 
+            boundPorts: skep.v1.BoundPorts.$Properties[];
+
             static create(properties: skep.v1.NetworkService.$Shape): skep.v1.NetworkService & skep.v1.NetworkService.$Shape;
             static create(properties?: skep.v1.NetworkService.$Properties): skep.v1.NetworkService;
 
@@ -6134,10 +6136,51 @@ export namespace skep {
 
                 networkIds?: (string[]|null);
 
+                boundPorts?: (skep.v1.BoundPorts.$Properties[]|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.NetworkService.$Properties;
+        }
+
+        interface IBoundPorts extends skep.v1.BoundPorts.$Properties {
+        }
+
+        class BoundPorts {
+
+            constructor(properties?: skep.v1.BoundPorts.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            address: string;
+
+            ports: skep.v1.PortConfig.$Properties[];
+
+            static create(properties: skep.v1.BoundPorts.$Shape): skep.v1.BoundPorts & skep.v1.BoundPorts.$Shape;
+            static create(properties?: skep.v1.BoundPorts.$Properties): skep.v1.BoundPorts;
+
+            static encode(message: skep.v1.BoundPorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BoundPorts & skep.v1.BoundPorts.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace BoundPorts {
+
+            interface $Properties {
+
+                address?: (string|null);
+
+                ports?: (skep.v1.PortConfig.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.BoundPorts.$Properties;
         }
 
         interface IServiceAliases extends skep.v1.ServiceAliases.$Properties {

@@ -20547,6 +20547,7 @@ export const skep = $root.skep = (() => {
                 this.aliases = [];
                 this.labels = {};
                 this.networkIds = [];
+                this.boundPorts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -20566,6 +20567,8 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.labels = $util.emptyObject;
 
             NetworkService.prototype.networkIds = $util.emptyArray;
+
+            NetworkService.prototype.boundPorts = $util.emptyArray;
 
             NetworkService.create = function(properties) {
                 return new NetworkService(properties);
@@ -20597,6 +20600,9 @@ export const skep = $root.skep = (() => {
                 if (message.networkIds != null && message.networkIds.length)
                     for (let i = 0; i < message.networkIds.length; ++i)
                         writer.uint32(/* id 7, wireType 2 =*/58).string(message.networkIds[i]);
+                if (message.boundPorts != null && message.boundPorts.length)
+                    for (let i = 0; i < message.boundPorts.length; ++i)
+                        $root.skep.v1.BoundPorts.encode(message.boundPorts[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20716,6 +20722,14 @@ export const skep = $root.skep = (() => {
                             message.networkIds.push(reader.stringVerify());
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.boundPorts && message.boundPorts.length))
+                                message.boundPorts = [];
+                            message.boundPorts.push($root.skep.v1.BoundPorts.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -20788,6 +20802,15 @@ export const skep = $root.skep = (() => {
                         if (!$util.isString(message.networkIds[i]))
                             return "networkIds: string[] expected";
                 }
+                if (message.boundPorts != null && $Object.hasOwnProperty.call(message, "boundPorts")) {
+                    if (!$Array.isArray(message.boundPorts))
+                        return "boundPorts: array expected";
+                    for (let i = 0; i < message.boundPorts.length; ++i) {
+                        let error = $root.skep.v1.BoundPorts.verify(message.boundPorts[i], _depth + 1);
+                        if (error)
+                            return "boundPorts." + error;
+                    }
+                }
                 return null;
             };
 
@@ -20798,6 +20821,134 @@ export const skep = $root.skep = (() => {
             };
 
             return NetworkService;
+        })();
+
+        v1.BoundPorts = (function() {
+
+            const BoundPorts = function (properties) {
+                this.ports = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BoundPorts.prototype.address = "";
+
+            BoundPorts.prototype.ports = $util.emptyArray;
+
+            BoundPorts.create = function(properties) {
+                return new BoundPorts(properties);
+            };
+
+            BoundPorts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.address);
+                if (message.ports != null && message.ports.length)
+                    for (let i = 0; i < message.ports.length; ++i)
+                        $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            BoundPorts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.BoundPorts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ports && message.ports.length))
+                                message.ports = [];
+                            message.ports.push($root.skep.v1.PortConfig.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            BoundPorts.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address"))
+                    if (!$util.isString(message.address))
+                        return "address: string expected";
+                if (message.ports != null && $Object.hasOwnProperty.call(message, "ports")) {
+                    if (!$Array.isArray(message.ports))
+                        return "ports: array expected";
+                    for (let i = 0; i < message.ports.length; ++i) {
+                        let error = $root.skep.v1.PortConfig.verify(message.ports[i], _depth + 1);
+                        if (error)
+                            return "ports." + error;
+                    }
+                }
+                return null;
+            };
+
+            BoundPorts.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.BoundPorts";
+            };
+
+            return BoundPorts;
         })();
 
         v1.ServiceAliases = (function() {

@@ -1,5 +1,18 @@
 /** Lists a service's published ports as PORT/PROTOCOL. */
-import type { Service } from "./objects.ts";
+import type { Port, Service } from "./objects.ts";
+import { DEFAULTS, type EndpointSpec } from "./spec.ts";
+
+export type PortConfig = NonNullable<EndpointSpec["Ports"]>[number];
+
+export function portOf(port: PortConfig): Port {
+  return {
+    name: port.Name ?? "",
+    protocol: port.Protocol ?? DEFAULTS.port.Protocol,
+    targetPort: port.TargetPort ?? 0,
+    publishedPort: port.PublishedPort ?? 0,
+    publishMode: port.PublishMode ?? DEFAULTS.port.PublishMode,
+  };
+}
 
 export function portKey(port: number, protocol: string): string {
   return `${port}/${protocol}`;

@@ -1,14 +1,13 @@
 /** Reads the label `skep.publish.bind`, which limits published ports to addresses of the nodes. */
 import { isHostImage } from "../domain/host-image.ts";
 import { labelOf } from "../domain/label-values.ts";
-import { portKey } from "../domain/published-ports.ts";
+import type { Port, Task } from "../domain/objects.ts";
+import { type PortConfig, portKey, portOf } from "../domain/published-ports.ts";
 import type { Label } from "../domain/service-labels.ts";
-import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../domain/spec.ts";
+import { DEFAULTS, type ServiceSpec } from "../domain/spec.ts";
 import { respellList } from "../typed-text.ts";
 import { type BindAddress, parseBindAddress, withoutCovered } from "./bind-address.ts";
 import { parsePort, parseProtocol } from "./values.ts";
-
-export type PortConfig = NonNullable<EndpointSpec["Ports"]>[number];
 
 /** The addresses of each port that has an entry, by the port's `mappingOf`. */
 export type PortBindings = ReadonlyMap<string, readonly BindAddress[]>;
@@ -41,9 +40,41 @@ export function boundAddresses(
   return port && labelOf(spec, BIND_LABEL)?.get(mappingOf(port));
 }
 
+/** A port with an entry in the label has one of these for each of its addresses. */
+export interface BoundPort extends Port {
+  readonly address?: BindAddress;
+}
+
+/** Lists the spec's host-mode ports that have an entry. */
+export function boundHostPorts(spec: ServiceSpec): readonly BoundPort[] {
+  if (labelOf(spec, BIND_LABEL) === undefined) return [];
+  const inHostMode = (spec.EndpointSpec?.Ports ?? []).filter((one) => one.PublishMode === "host");
+  return inHostMode.flatMap((port) =>
+    (boundAddresses(spec, port) ?? []).map((address) => ({ ...portOf(port), address })),
+  );
+}
+
+/** Leaves out the host-mode ports that have an entry in the spec's label. */
+export function withoutBoundHostPorts(spec: ServiceSpec, ports: readonly Port[]): readonly Port[] {
+  const bindings = labelOf(spec, BIND_LABEL);
+  if (bindings === undefined) return ports;
+  return ports.filter(({ publishMode, publishedPort, targetPort, protocol }) => {
+    const port = { PublishedPort: publishedPort, TargetPort: targetPort, Protocol: protocol };
+    return publishMode !== "host" || !bindings.has(mappingOf(port));
+  });
+}
+
+/** Lists the ports that a task's own node opens for it, each with its address if it has one. */
+export function hostPortsOfTask(task: Task, spec: ServiceSpec): readonly BoundPort[] {
+  const inHostMode = task.endpointPorts.filter(({ publishMode }) => publishMode === "host");
+  return [...withoutBoundHostPorts(spec, inHostMode), ...boundHostPorts(spec)];
+}
+
 const ENTRY = /^(?:\[([^\]]+)\]|([^:]+)):([\d-]*):([\d-]+)(?:\/(\w+))?$/;
 /** Ranges make a short label expensive, so the ports of all entries together have this limit. */
 const MAX_BOUND_PORTS = 2 ** 17;
+/** Each address of a port takes a rule on every node. */
+const MAX_ADDRESSES = 64;
 
 function parseBindings(text: string): PortBindings | undefined {
   const bindings = new Map<string, BindAddress[]>();
@@ -69,9 +100,6 @@ function parseBindings(text: string): PortBindings | undefined {
   if (bindings.size === 0) return undefined;
   return new Map([...bindings].map(([mapping, addresses]) => [mapping, withoutCovered(addresses)]));
 }
-
-/** Each address of a port takes a rule on every node. */
-const MAX_ADDRESSES = 64;
 
 /** Reads `80` or `8000-8009`. */
 function parseRange(text: string): { first: number; length: number } | undefined {

@@ -157,7 +157,8 @@ export function task({ id, node: nodeId, state, desired, withdrawn, on }: TaskPi
     status: { state, timestampMs: 0, message: "", ...(withdrawn && { withdrawn }) },
     networks: [...new Set(on)].map((one) => ({
       networkId: one as unknown as NetworkId,
-      addresses: [`10.0.${NETWORKS.indexOf(one)}.${(id % 190) + 2}/24`],
+      // Nodes hear of only one holder of an address, so tasks beyond the subnet have none.
+      addresses: id < 190 ? [`10.0.${NETWORKS.indexOf(one)}.${id + 2}/24`] : [],
       aliases: ["mine"],
     })),
     endpointPorts: [],
@@ -297,6 +298,7 @@ function serviceRow(
       name: spec.Name ?? "",
       virtualIps,
       ports: ports.map((port) => ({ ...port })),
+      boundPorts: [],
       aliases: attached
         .filter(({ Aliases = [] }) => Aliases.length > 0)
         .map(({ Target = "", Aliases = [] }) => ({ networkId: Target, names: [...Aliases] })),

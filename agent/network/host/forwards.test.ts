@@ -10,7 +10,7 @@ import { networkUpdate } from "../../../test/lib/network-values.ts";
 import type { Backend } from "../../sockets/forward.ts";
 import { Forwards } from "../../sockets/forwards-driver.ts";
 import { NetworkModel } from "../model.ts";
-import { planForwards, withinOpenFiles } from "./plan-forwards.ts";
+import { planForwards, unservedPorts, withinOpenFiles } from "./plan-forwards.ts";
 
 const ends: (() => void)[] = [];
 afterEach(() => {
@@ -43,6 +43,21 @@ test("the service with the most ports stays closed where open files are few", ()
       },
     ],
   });
+});
+
+test("a node without an engine opens no port wider than its labels say", () => {
+  const model = new NetworkModel();
+  const web = { id: "web", name: "web", networkIds: ["in"], ports: [port(80, 8080)] };
+  const labels = { "skep.publish.address": "127.0.0.1" };
+  const boundPorts = [{ address: "127.0.0.1", ports: [port(81, 8081)] }];
+  model.apply(
+    networkUpdate({
+      networks: [{ id: "in", name: "ingress", ingress: true }],
+      services: [{ ...web, labels, boundPorts }],
+    }),
+  );
+  expect(planForwards(model)).toMatchObject([{ port: 8080, address: "127.0.0.1" }]);
+  expect(unservedPorts(model)).toMatchObject([{ port: expect.stringContaining("web's ports") }]);
 });
 
 test("a port forwards to processes directly, and to containers through their node", () => {

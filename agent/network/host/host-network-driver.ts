@@ -2,7 +2,6 @@
  * Publishes ports, without root, on machines whose tasks are processes on the host's network. One
  * agent of the machine, the owner, holds the ports.
  */
-import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Clock } from "../../../shared/clock.ts";
@@ -11,13 +10,13 @@ import type { TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { makeOwnFolder } from "../../../shared/node/own-folder.ts";
 import type { ContainerNetworking } from "../../runtime/runtime.ts";
-import { Forwards } from "../../sockets/forwards-driver.ts";
 import { Ownership } from "../kernel/host/owner-driver.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
 import { Withdrawals } from "../withdrawals-loop.ts";
-import { type Budgeted, planForwards, withinOpenFiles } from "./plan-forwards.ts";
+import { planForwards, unservedPorts } from "./plan-forwards.ts";
+import { PublishedSockets } from "./published-sockets-driver.ts";
 
 export interface HostNetworkOptions {
   readonly nodeAddr: string;
@@ -29,22 +28,15 @@ export interface HostNetworkOptions {
 /** The runtime chooses ports when it starts a process. */
 const NOTHING: ContainerNetworking = { networks: [], nameServers: [], env: [], hostPorts: [] };
 
-/** Infinite where the system does not tell. */
-function openFilesLimit(): number {
-  const limits = process.platform === "linux" ? readFileSync("/proc/self/limits", "utf8") : "";
-  return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY);
-}
-
 export class HostNetwork implements NodeNetwork {
   readonly #model: NetworkModel;
   readonly #logger: Logger;
   readonly #networkHost: NetworkHost;
-  readonly #forwards: Forwards;
+  readonly #forwards: PublishedSockets;
   readonly #withdrawals: Withdrawals;
   /** Undefined: no lock is needed or available. */
   readonly #owner: Ownership | undefined;
-  readonly #openFiles = openFilesLimit();
-  #closed: Budgeted["closed"] = [];
+  readonly #isLoopback: boolean;
 
   constructor({ nodeAddr, model, clock, logger }: HostNetworkOptions) {
     this.#model = model;
@@ -52,8 +44,9 @@ export class HostNetwork implements NodeNetwork {
     this.#networkHost = networkHostOf("");
     // Nodes of a loopback cluster have different addresses.
     const isLoopback = nodeAddr.startsWith("127.") || nodeAddr === "::1";
+    this.#isLoopback = isLoopback;
     const hosts = isLoopback ? [nodeAddr] : ["0.0.0.0", "::"];
-    this.#forwards = new Forwards({ hosts, clock, logger });
+    this.#forwards = new PublishedSockets({ hosts, clock, logger });
     this.#withdrawals = new Withdrawals(clock);
     this.#owner = isLoopback ? undefined : this.#ownership(clock);
   }
@@ -95,13 +88,7 @@ export class HostNetwork implements NodeNetwork {
   }
 
   #update(): Promise<void> {
-    const { forwards, closed } = withinOpenFiles(planForwards(this.#model), this.#openFiles);
-    for (const one of closed) {
-      const isKnown = this.#closed.some(({ port }) => port === one.port);
-      if (!isKnown) this.#logger.warn(one, "published ports stay closed on this machine");
-    }
-    this.#closed = closed;
-    return this.#forwards.set(forwards);
+    return this.#forwards.set(planForwards(this.#model, this.#isLoopback));
   }
 
   async attach(): Promise<ContainerNetworking> {
@@ -124,7 +111,7 @@ export class HostNetwork implements NodeNetwork {
   }
 
   diagnose(): NetworkDiagnosis {
-    return { closedPorts: [...this.#closed, ...this.#forwards.problems()] };
+    return { closedPorts: [...this.#forwards.closedPorts, ...unservedPorts(this.#model)] };
   }
 
   async close(): Promise<void> {

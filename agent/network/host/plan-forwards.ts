@@ -2,8 +2,9 @@
  * Plans the published ports of a machine without a container engine. It is on no overlay, so it
  * reaches containers through a port that their node publishes.
  */
-
 import { groupBy } from "../../../shared/group-by.ts";
+import { isWildcard, parseBindAddress } from "../../../shared/network/bind-address.ts";
+import { ADDRESS_LABEL } from "../../../shared/network/labels.ts";
 import { type Backend, type Forward, forwardKey } from "../../sockets/forward.ts";
 import type { NetworkMember, NetworkModel } from "../model.ts";
 
@@ -37,11 +38,25 @@ export function withinOpenFiles(forwards: readonly Forward[], openFiles: number)
   };
 }
 
-export function planForwards(model: NetworkModel): readonly Forward[] {
+/** Lists the bound ports, which no node offers at an address that this machine could connect to. */
+export function unservedPorts(model: NetworkModel): Budgeted["closed"] {
+  return [...model.services()]
+    .filter(({ boundPorts }) => boundPorts.length > 0)
+    .map(({ name }) => ({
+      port: `each of ${name}'s ports in skep.publish.bind`,
+      reason: "only a node with a container engine serves them",
+    }));
+}
+
+/** @param isLoopback true if the node listens only at its own loopback address */
+export function planForwards(model: NetworkModel, isLoopback = false): readonly Forward[] {
   const ingress = model.ingress();
   if (ingress === undefined) return [];
   const forwards: Forward[] = [];
   for (const service of model.servicesOn(ingress.id)) {
+    const only = parseBindAddress(service.labels[ADDRESS_LABEL.name] || "0.0.0.0");
+    // A label that is no address publishes nowhere rather than everywhere.
+    if (only === undefined) continue;
     const ready = model.backends(service.id, ingress.id);
     for (const { publishMode, protocol, publishedPort, targetPort } of service.ports) {
       if (publishMode !== "ingress" || protocol === "sctp" || publishedPort === 0) continue;
@@ -53,6 +68,7 @@ export function planForwards(model: NetworkModel): readonly Forward[] {
       forwards.push({
         protocol,
         port: publishedPort,
+        ...(!isLoopback && !isWildcard(only) && { address: only }),
         service: service.name,
         backends: backends.toSorted(byPlace),
       });

@@ -12,6 +12,7 @@ import {
   type RunnableTask,
   TaskRejected,
 } from "../../runtime/runtime.ts";
+import { PublishedSockets } from "../host/published-sockets-driver.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
@@ -27,6 +28,7 @@ import { parseTaskAddresses, type TaskAddresses } from "./container/task-address
 import { HostPlane } from "./host/host-plane-driver.ts";
 import { Ownership } from "./host/owner-driver.ts";
 import { HostSurvey } from "./host/survey-driver.ts";
+import { planLoopbackPorts } from "./mesh/loopback-ports.ts";
 import { watchTakenPorts } from "./mesh/taken-ports-loop.ts";
 import type { NameServerLink } from "./name-path-driver.ts";
 import { containerPorts } from "./overlay/bridge-ports-driver.ts";
@@ -73,6 +75,7 @@ export class KernelNetwork implements NodeNetwork {
   readonly #end = new AbortController();
   readonly #reconciler: ReconcileLoop;
   readonly #takenPorts: Pick<Reconciler, "wake">;
+  readonly #loopbackPorts: PublishedSockets;
   readonly #troubles: Troubles;
   readonly #overlays: EngineOverlays;
   readonly #pass: DataPlanePass;
@@ -106,6 +109,7 @@ export class KernelNetwork implements NodeNetwork {
       logger,
     });
     this.#containers = new ContainerPlane(this.#engines, logger);
+    this.#loopbackPorts = new PublishedSockets({ hosts: [], clock, logger });
     this.#troubles = new Troubles(logger);
     this.#withdrawals = new Withdrawals(clock);
     this.#overlays = new EngineOverlays({
@@ -123,7 +127,7 @@ export class KernelNetwork implements NodeNetwork {
       containers: this.#containers,
       troubles: this.#troubles,
       begin: () => this.#begin(),
-      onApplied: () => this.#takenPorts.wake(),
+      onApplied: () => this.#applied(),
       lookAgain: (withinMs) => this.#reconciler.look("other", withinMs),
       clock,
     });
@@ -226,6 +230,7 @@ export class KernelNetwork implements NodeNetwork {
 
   async removeAll(signal: AbortSignal): Promise<void> {
     this.#end.abort(new DOMException("the node leaves its cluster", "AbortError"));
+    this.#loopbackPorts.close();
     await this.#containers.removeAll(signal).catch((error: unknown) => {
       this.#options.logger.warn(
         { err: messageOf(error) },
@@ -246,22 +251,30 @@ export class KernelNetwork implements NodeNetwork {
   }
 
   diagnose(): NetworkDiagnosis {
+    const reason = "something else on this host listens on it";
+    const taken = this.#host.taken.map((port) => ({ port, reason }));
     return {
       ...this.#troubles.diagnosis,
       encryption: this.#tunnels.status,
       containers: this.#containers.programmed,
-      closedPorts: this.#host.taken.map((port) => ({
-        port,
-        reason: "something else on this host listens on it",
-      })),
+      closedPorts: [...taken, ...this.#loopbackPorts.closedPorts],
     };
   }
 
   async close(): Promise<void> {
     this.#owner?.close();
+    this.#loopbackPorts.close();
     this.#tunnels.close();
     this.#engines.close();
     this.#end.abort(new DOMException("skepd stops", "AbortError"));
+  }
+
+  #applied(): void {
+    this.#takenPorts.wake();
+    // An agent outside the engine's namespace has another `::1`, and no route to the tasks.
+    const serves = this.#owner?.owned === true && this.#networkHost.pid === undefined;
+    if (!serves || this.#end.signal.aborted) this.#loopbackPorts.close();
+    else void this.#loopbackPorts.set(planLoopbackPorts(this.#pass.inForce.topology));
   }
 
   /** Joins the election of the network host's owner, and starts to watch for foreign changes. */

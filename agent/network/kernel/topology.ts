@@ -2,7 +2,7 @@
 import type { Port } from "../../../shared/domain/objects.ts";
 import type { IpAddress } from "../../../shared/ip.ts";
 import type { WireguardKey } from "../../../shared/network/values.ts";
-import type { NetworkMember, NetworkModel, NetworkPeer } from "../model.ts";
+import type { NetworkMember, NetworkModel, NetworkPeer, NetworkService } from "../model.ts";
 import { type Overlay, overlaysOf, SegmentIndex } from "../segments.ts";
 
 export interface Topology {
@@ -35,7 +35,7 @@ export interface TopologyMember
 
 export type PublishedPort = Omit<Port, "name">;
 
-export interface TopologyService {
+export interface TopologyService extends Partial<Pick<NetworkService, "boundPorts">> {
   readonly id: string;
   readonly name: string;
   readonly virtualIps: readonly { readonly networkId: string; readonly addr: IpAddress }[];

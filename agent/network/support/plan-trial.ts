@@ -87,6 +87,7 @@ function trialTopology(scope: TrialScope): Topology {
     networkIds: NETWORKS.map((network) => network.id),
     virtualIps: [{ networkId: "front", addr: `10.0.1.${100 + at}` }],
     ports: ports.flatMap((port) => protocols.map((protocol) => published(protocol, port))),
+    boundPorts: [{ address: "127.0.0.1", ports: [published("tcp", 90 + at)] }],
   }));
   const members = services.flatMap(({ id: serviceId }, at) =>
     NETWORKS.map(({ id: networkId, base }) => ({

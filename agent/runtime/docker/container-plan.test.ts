@@ -247,6 +247,19 @@ describe("containerPlan", () => {
     });
   });
 
+  test("a host-mode port is bound to each address of its entries, and to no other", () => {
+    const Ports = [{ TargetPort: 80, PublishedPort: 8080, PublishMode: "host" }];
+    const spec = {
+      Labels: { "skep.publish.bind": "127.0.0.1:8080:80,[::1]:8080:80" },
+      TaskTemplate: { ContainerSpec: { Image: "app" } },
+      EndpointSpec: { Ports },
+    };
+    const runnable = { task, spec };
+    const plan = containerPlan(runnable, { apiVersion: "1.52", files: [] });
+    const bindings = ["127.0.0.1", "::1"].map((HostIp) => ({ HostIp, HostPort: "8080" }));
+    expect(hostConfig(plan)).toMatchObject({ PortBindings: { "80/tcp": bindings } });
+  });
+
   const macAddress = "02:42:0a:00:01:05";
   const networking: ContainerNetworking = {
     networks: [

@@ -11,6 +11,7 @@ import {
 } from "../../../shared/domain/spec.ts";
 import { taskName } from "../../../shared/domain/task-name.ts";
 import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-local.ts";
+import { type BoundPort, hostPortsOfTask } from "../../../shared/network/port-bindings.ts";
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
@@ -74,7 +75,7 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
   const created = takesAll ? networks : networks.slice(0, 1);
   const onHost = first?.network === HOST_NETWORK;
   // Ingress ports reach the container over its network.
-  const ports = onHost ? [] : task.endpointPorts.filter((port) => port.publishMode === "host");
+  const ports = onHost ? [] : hostPortsOfTask(task, runnable.spec);
   const { body, host } = translate(spec, apiVersion);
   const ofLabels = labelOptions(spec, context.cdiDevices ?? []);
   return {
@@ -250,7 +251,7 @@ function requireApi(option: string, since: string, apiVersion: string): void {
 function hostConfig(
   runnable: RunnableTask,
   { Mounts: mounts, Dns: dns }: Document,
-  ports: readonly Port[],
+  ports: readonly BoundPort[],
   context: ContainerContext,
 ): Document {
   const template = taskTemplate(runnable);
@@ -333,12 +334,13 @@ function portKey(port: Port): string {
   return `${port.targetPort}/${port.protocol}`;
 }
 
-function portBindings(ports: readonly Port[]): Record<string, { HostPort: string }[]> {
-  const bindings: Record<string, { HostPort: string }[]> = {};
+function portBindings(ports: readonly BoundPort[]): Record<string, Document[]> {
+  const bindings: Record<string, Document[]> = {};
   for (const port of ports) {
     const list = bindings[portKey(port)] ?? [];
     // Empty: the engine chooses a free port.
-    list.push({ HostPort: port.publishedPort === 0 ? "" : String(port.publishedPort) });
+    const HostPort = port.publishedPort === 0 ? "" : String(port.publishedPort);
+    list.push({ HostPort, ...(port.address !== undefined && { HostIp: port.address }) });
     bindings[portKey(port)] = list;
   }
   return bindings;

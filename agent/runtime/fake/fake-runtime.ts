@@ -5,6 +5,7 @@
 import type { Clock, Timer } from "../../../shared/clock.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
+import { hostPortsOfTask } from "../../../shared/network/port-bindings.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Rng } from "../../../shared/rng.ts";
 import { applyProbe, type HealthPlan, planHealth, startHealth } from "../../health/health.ts";
@@ -103,7 +104,7 @@ export class FakeRuntime implements Runtime {
       nodeId: task.nodeId,
       profile,
       health: planHealth(template?.ContainerSpec?.Healthcheck),
-      ports: task.endpointPorts.filter((port) => port.publishMode === "host"),
+      ports: hostPortsOfTask(task, spec).map(({ address: _, ...port }) => port),
       memoryLimitBytes: template?.Resources?.Limits?.MemoryBytes ?? 0,
       observed: {
         taskId: task.id,

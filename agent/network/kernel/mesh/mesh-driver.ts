@@ -1,15 +1,18 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
 import type { Logger } from "../../../../shared/logger.ts";
-import { listeningPorts } from "../../../sockets/listening-ports.ts";
+import {
+  isListening,
+  type ListeningPorts,
+  listeningPorts,
+} from "../../../sockets/listening-ports.ts";
 import type { LeftOut } from "../../parse-rows.ts";
-import type { CommandText } from "../commands/command-text.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { HostConnections } from "../connections/connections-driver.ts";
 import { LiveNftTables, wholeScript } from "../nft/live-tables.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { Topology, TopologyService } from "../topology.ts";
 import { findRefused } from "./find-refused.ts";
-import { meshPorts } from "./mesh-ports.ts";
+import { type MeshPort, meshPorts } from "./mesh-ports.ts";
 import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
 
 /** Matches listening sockets in /proc/net, and skips connections, of which a busy host has many. */
@@ -24,7 +27,7 @@ export class Mesh {
   readonly #tables: LiveNftTables;
   #plan: MeshPlan = NO_MESH;
   #refused: ReadonlySet<string> = new Set();
-  #taken: ReadonlySet<CommandText> = new Set();
+  #taken: ReadonlyMap<string, MeshPort> = new Map();
 
   constructor(commands: NetCommands, networkHost: string, logger: Logger) {
     this.#commands = commands;
@@ -42,10 +45,11 @@ export class Mesh {
   ): Promise<readonly LeftOut[]> {
     if (overlays.length > 0) await this.connections.apply(signal);
     const known = this.#plan.ports;
-    if ([...meshPorts(topology)].some((port) => !known.has(port)))
+    if ([...meshPorts(topology).keys()].some((port) => !known.has(port)))
       await this.lookForPorts(topology, signal);
     const planFor = (services: readonly TopologyService[]): MeshPlan => {
-      const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken: this.#taken };
+      const taken = new Set(this.#taken.keys());
+      const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken };
       return planMesh({ ...here, topology: { ...topology, services }, overlays }, this.#plan);
     };
     const usable = (): readonly TopologyService[] =>
@@ -83,18 +87,18 @@ export class Mesh {
 
   /** Lists the published ports that other programs listen on, such as `80/tcp`. */
   get taken(): readonly string[] {
-    return [...this.#taken].map((key) => key.split(" . ").toReversed().join("/")).toSorted();
+    return [...this.#taken.keys()].toSorted();
   }
 
   /** Finds the published ports that other programs listen on. The mesh leaves those ports alone. */
   async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
     const wanted = meshPorts(topology);
-    const listening = wanted.size === 0 ? new Set() : await this.#listening(signal);
-    const taken = new Set([...wanted].filter((port) => listening.has(port)));
-    for (const port of taken) {
+    const listening = wanted.size === 0 ? new Map() : await this.#listening(signal);
+    const taken = new Map([...wanted].filter(([, port]) => isListening(listening, port)));
+    for (const port of taken.keys()) {
       if (this.#taken.has(port)) continue;
       this.#logger.warn(
-        { port: port.replace(" . ", "/") },
+        { port },
         "a published port is in use on this host: other nodes answer on it, this one does not",
       );
     }
@@ -105,12 +109,12 @@ export class Mesh {
   async lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
     const before = this.#taken;
     const listening = await this.#listening(signal);
-    const freed = new Set([...before].filter((port) => !listening.has(port)));
-    this.#taken = new Set([...this.#taken].filter((port) => !freed.has(port)));
+    const freed = new Map([...before].filter(([, port]) => !isListening(listening, port)));
+    this.#taken = new Map([...this.#taken].filter(([name]) => !freed.has(name)));
     return freed.size > 0;
   }
 
-  async #listening(signal: AbortSignal): Promise<ReadonlySet<string>> {
+  async #listening(signal: AbortSignal): Promise<ListeningPorts> {
     const { stdout } = await this.#commands.run("grep", [NO_PEER, ...SOCKETS], signal);
     return listeningPorts(stdout);
   }

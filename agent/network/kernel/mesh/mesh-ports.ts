@@ -2,35 +2,62 @@
 import { cached } from "../../../../shared/cached.ts";
 import { rangesOf } from "../../../../shared/domain/port-ranges.ts";
 import { groupBy } from "../../../../shared/group-by.ts";
-import { type CommandText, cmd } from "../commands/command-text.ts";
+import type { BindAddress } from "../../../../shared/network/bind-address.ts";
+import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
 
 export interface MeshPort extends PublishedPort {
   /** The key is the protocol and the published port in nft's syntax, such as `tcp . 80`. */
   readonly key: CommandText;
+  /** The label `skep.publish.bind` limits the port to this address. */
+  readonly address?: BindAddress;
+  /** The name tells the port from all others, such as `80/tcp` or `80/tcp at 127.0.0.1`. */
+  readonly name: string;
 }
 
-/** The ports of a group have the same service and the same protocol. */
+/** The ports of a group have the same service, protocol and address. */
 export type PortGroup = readonly [MeshPort, ...MeshPort[]];
 
-export function meshPorts({ services }: Topology): ReadonlySet<CommandText> {
-  const keys = new Set<CommandText>();
-  for (const group of services.flatMap(publishedBy)) for (const { key } of group) keys.add(key);
-  return keys;
+/** The kernel routes no reply from a bridge to this address, so loopback-ports.ts serves it. */
+export const IPV6_LOOPBACK = "::1";
+
+/** Lists all ports of the mesh by their names. */
+export function meshPorts({ services }: Topology): ReadonlyMap<string, MeshPort> {
+  const ports = new Map<string, MeshPort>();
+  for (const group of services.flatMap(publishedBy)) {
+    for (const port of group) ports.set(port.name, port);
+  }
+  return ports;
 }
 
 /**
- * Groups a service's ingress ports by protocol. The result is cached, because each start of a task
- * plans the mesh again, and most services are then the same objects as before.
+ * Groups a service's ingress ports by address and protocol. The result is cached, because each
+ * start of a task plans the mesh again, and most services are then the same objects as before.
  */
 export const publishedBy: (service: TopologyService) => readonly PortGroup[] = cachedByObject(
-  ({ ports }) => {
-    const published = ports
-      .filter((port) => port.publishMode === "ingress" && port.publishedPort > 0)
-      .map((port) => ({ ...port, key: cmd`${port.protocol} . ${port.publishedPort}` }));
-    return [...groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
-  },
+  ({ ports, boundPorts = [] }) => [
+    ...byProtocol(ports, undefined),
+    ...boundPorts
+      .filter(({ address }) => address !== IPV6_LOOPBACK)
+      .flatMap((bound) => byProtocol(bound.ports, bound.address)),
+  ],
 );
+
+function byProtocol(
+  ports: readonly PublishedPort[],
+  address: BindAddress | undefined,
+): readonly PortGroup[] {
+  const where = address === undefined ? "" : ` at ${address}`;
+  const published = ports
+    .filter((port) => port.publishMode === "ingress" && port.publishedPort > 0)
+    .map((port) => ({
+      ...port,
+      key: cmd`${port.protocol} . ${port.publishedPort}`,
+      name: `${port.publishedPort}/${port.protocol}${where}`,
+      ...(address !== undefined && { address }),
+    }));
+  return [...groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
+}
 
 export function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGroup[] {
   return first === undefined ? [] : [[first, ...rest]];
@@ -45,7 +72,7 @@ function cachedByObject<Key extends object, Value>(make: (key: Key) => Value): (
 const LONG_RANGE = 256;
 
 export interface PortLayout {
-  /** Each of these long ranges, such as `16384-32768`, gets a rule. */
+  /** Each of these gets a rule: a long range such as `16384-32768`, or a set of bound ports. */
   readonly ranges: readonly CommandText[];
   /** The other ports, which are elements of maps. */
   readonly listed: readonly MeshPort[];
@@ -60,13 +87,17 @@ export const layoutOf: (ports: PortGroup) => PortLayout = cachedByObject((ports)
   const isLong = (range: PortGroup): boolean => range.length >= LONG_RANGE;
   const isPlain = (range: PortGroup): boolean =>
     isLong(range) && range[0].publishedPort === range[0].targetPort;
-  const textOf = (range: PortGroup): CommandText =>
-    cmd`${range[0].publishedPort}-${range[0].publishedPort + range.length - 1}`;
+  // The maps have no key for an address, so bound ports take one rule together.
+  const isBound = ports[0].address !== undefined;
   const mapped = all.filter((range) => !isPlain(range)).flat();
   return {
-    ranges: all.filter(isLong).map(textOf),
-    listed: all.filter((range) => !isLong(range)).flat(),
+    ranges: isBound ? [cmd`{ ${joined(all.map(textOf), ", ")} }`] : all.filter(isLong).map(textOf),
+    listed: isBound ? [] : all.filter((range) => !isLong(range)).flat(),
     unshifted: all.filter(isPlain).map(textOf),
     targets: new Map(mapped.map((port) => [cmd`${port.publishedPort}`, cmd`${port.targetPort}`])),
   };
 });
+
+function textOf({ 0: { publishedPort: first }, length }: PortGroup): CommandText {
+  return length === 1 ? cmd`${first}` : cmd`${first}-${first + length - 1}`;
+}

@@ -6,6 +6,7 @@ import { zoneOf } from "../nft/balancer.ts";
 import { diffTable, emptyTable } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
+import { planLoopbackPorts } from "./loopback-ports.ts";
 import { meshPorts } from "./mesh-ports.ts";
 import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
 
@@ -134,13 +135,13 @@ test.each<[string, Topology, readonly string[]]>([
 });
 
 test("skips ports that are not in ingress mode", () => {
-  expect(meshPorts(topology([{ ...port("tcp"), publishMode: "host" }], []))).toEqual(new Set());
+  expect(meshPorts(topology([{ ...port("tcp"), publishMode: "host" }], []))).toEqual(new Map());
 });
 
 test("does not redirect a port that another program uses", () => {
-  const planned = plan(topology([port("tcp")], [member(5)]), NO_MESH, { taken: ["tcp . 8080"] });
+  const planned = plan(topology([port("tcp")], [member(5)]), NO_MESH, { taken: ["8080/tcp"] });
   expect(planned.table.sets.get(raw("ports"))?.elements.size).toBe(0);
-  expect([...planned.ports]).toEqual(["tcp . 8080"]);
+  expect([...planned.ports.keys()]).toEqual(["8080/tcp"]);
 });
 
 test.each<[string, Record<string, string>, string, string]>([
@@ -302,4 +303,55 @@ test("each port has its own backends once a process is among them", () => {
   const process = member(6, { hostAddr: ip("192.0.2.2"), hostPorts });
   const planned = plan(topology(ports, [member(5), process]));
   expect(targets(planned, "b_v4_tcp_8081")).toEqual(["10.0.0.5 . 81", "192.0.2.2 . 30081"]);
+});
+
+const boundAt = (address: string, ...ports: readonly PublishedPort[]): Topology => ({
+  ...topology([], [member(5)]),
+  networks: [INGRESS],
+  services: [{ ...service([port("tcp", 80)]), boundPorts: [{ address, ports }] }],
+});
+
+test.each([
+  ["127.0.0.1", "ip daddr 127.0.0.1 fib daddr type local goto p_tcp_8080_at_127_0_0_1"],
+  ["0.0.0.0", "meta nfproto ipv4 fib daddr type local goto p_tcp_8080_at_0_0_0_0"],
+])("a port bound to %s answers only there, beside an open port", (address, rule) => {
+  const planned = plan(boundAt(address, port("tcp")));
+  expect(rules(planned, "ranges")).toBe(`tcp dport { 8080 } ${rule}`);
+  expect([...planned.table.sets.get(raw("ports")).elements.keys()]).toEqual(["tcp . 80"]);
+});
+
+test("a packet from outside with a loopback address meets no published port", () => {
+  const planned = plan(boundAt("127.0.0.1", port("tcp")));
+  expect(rules(planned, "asked").split("\n")[0]).toBe("ip daddr 127.0.0.0/8 return");
+  expect(rules(planned, "asked_here")).not.toContain("127.0.0.0/8");
+});
+
+test("a thousand bound ports take one rule, and their zones another", () => {
+  const range = Array.from({ length: 1_000 }, (_, at) => ({
+    ...port("udp", 10_000 + at),
+    targetPort: 10_000 + at,
+  }));
+  const planned = plan(boundAt("127.0.0.1", ...range));
+  const match = "udp dport { 10000-10999 } ip daddr 127.0.0.1 fib daddr type local";
+  expect(rules(planned, "ranges")).toBe(`${match} goto p_udp_10000_etc_at_127_0_0_1`);
+  expect(rules(planned, "zones_of_ranges")).toBe(`${match} goto z_udp_10000_etc_at_127_0_0_1`);
+});
+
+test("only nodes reach a task with a bound port over the ingress network", () => {
+  const planned = plan(boundAt("127.0.0.1", port("tcp")));
+  const elements = (set: string): unknown[] => [
+    ...planned.table.sets.get(raw(set)).elements.keys(),
+  ];
+  expect([elements("bound_v4"), elements("nodes_v4")]).toEqual([["10.0.0.5"], ["10.0.0.3"]]);
+  expect(rules(planned, "neighbours")).toContain("ip saddr != @nodes_v4 drop");
+  expect(rules(plan(boundAt("0.0.0.0", port("tcp"))), "neighbours")).toBe("");
+});
+
+test("the agent serves a port bound to ::1, and the kernel does not", () => {
+  const bound = boundAt("::1", port("tcp"));
+  expect(rules(plan(bound), "ranges")).toBe("");
+  const backends = [{ host: "10.0.0.5", port: 80 }];
+  expect(planLoopbackPorts(bound)).toEqual([
+    { protocol: "tcp", port: 8080, address: "::1", service: "web", backends },
+  ]);
 });

@@ -4,7 +4,6 @@
  * The entry node rewrites only the destination, so that the task sees the client's address. Replies
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
-
 import { groupBy } from "../../../../shared/group-by.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
 import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/network/labels.ts";
@@ -35,20 +34,21 @@ import {
   type PortGroup,
   publishedBy,
 } from "./mesh-ports.ts";
+import { planNeighbours, sentTo, suffixOf } from "./plan-bound.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 
 export interface MeshPlan {
   readonly table: NftTable;
   readonly returns: NftTable;
   /** Holds all published ports, also those that other programs listen on. */
-  readonly ports: ReadonlySet<CommandText>;
+  readonly ports: ReadonlyMap<string, MeshPort>;
   readonly slots: BalancerSlots;
 }
 
 export interface DesiredMesh {
   readonly topology: Topology;
   readonly overlays: readonly OverlayPlan[];
-  /** Ports that other programs listen on. */
+  /** Names the ports that other programs listen on. */
   readonly taken: ReadonlySet<string>;
   readonly networkHost: string;
   readonly salt: string;
@@ -57,7 +57,7 @@ export interface DesiredMesh {
 export const NO_MESH: MeshPlan = {
   table: emptyTable(TABLE),
   returns: NO_RETURNS.table,
-  ports: new Set(),
+  ports: new Map(),
   slots: new Map(),
 };
 
@@ -70,6 +70,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const ready = topology.members.filter((one) => one.ready && one.networkId === ingress?.id);
   const open = openPorts(desired, ready, balancer);
   const returns = planReturnRoutes(ingress, topology, networkHost);
+  const neighbours = planNeighbours(ingress, topology);
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
     ...(zones.length === 0 ? [] : [[cmd`z_${name}`, { rules: zones }] as const]),
@@ -77,11 +78,17 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   return {
     table: {
       name: TABLE,
-      sets: new Map([...balancer.sets, ...hostSets(open, overlays, returns), ...readySets(ready)]),
+      sets: new Map([
+        ...balancer.sets,
+        ...hostSets(open, overlays, returns),
+        ...readySets(ready),
+        ...neighbours.sets,
+      ]),
       chains: new Map([
         ...chains,
         ...rangeChains(open),
         ...hostChains(overlays, ingress),
+        ...neighbours.chains,
         ...unansweredChains(overlays),
       ]),
     },
@@ -94,7 +101,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
 /** Published ports that have a ready task and share a chain. */
 interface OpenPorts {
   readonly ports: PortGroup;
-  /** If this is empty, the ports answer on all addresses of the host. */
+  /** The label `skep.publish.address` says this. Bound ports have an address of their own. */
   readonly at: IpAddress | "";
   /** Such as `tcp_80`, or `tcp_80_etc` for several. */
   readonly name: CommandText;
@@ -111,17 +118,17 @@ function openPorts(
   const backends = groupBy(ready, ({ serviceId }) => serviceId);
   return topology.services.flatMap((service) => {
     const at = addressOf(service);
-    // A label that is no address publishes nowhere rather than everywhere.
-    if (at === undefined) return [];
     const members = backends.get(service.id) ?? [];
-    const isFree = ({ key }: MeshPort): boolean => !taken.has(key);
+    const isFree = ({ name }: MeshPort): boolean => !taken.has(name);
     const free = publishedBy(service).flatMap((group) =>
       group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
     );
     return groupsOf(free, members).flatMap((ports) => {
+      // A label that is no address publishes nowhere rather than everywhere.
+      if (at === undefined && ports[0].address === undefined) return [];
       const open = planGroup(service, ports, members, balancer);
       // Without a ready task the ports get no rule, so the host itself refuses connections at once.
-      return open.rules.length === 0 ? [] : [{ ports, at, ...open }];
+      return open.rules.length === 0 ? [] : [{ ports, at: at ?? "", ...open }];
     });
   });
 }
@@ -147,7 +154,8 @@ function planGroup(
 ): Pick<OpenPorts, "name" | "rules" | "zones"> {
   const [port] = ports;
   const isShared = ports.length > 1;
-  const name = cmd`${port.protocol}_${port.publishedPort}${isShared ? cmd`_etc` : cmd``}`;
+  const suffixes = cmd`${isShared ? cmd`_etc` : cmd``}${suffixOf(port.address)}`;
+  const name = cmd`${port.protocol}_${port.publishedPort}${suffixes}`;
   const { unshifted, targets: elements } = layoutOf(ports);
   const portMap = cmd`type inet_service : inet_service`;
   if (isShared) balancer.sets.set(cmd`t_${name}`, { kind: "map", type: portMap, elements });
@@ -155,7 +163,7 @@ function planGroup(
   const mark = masked ? MARK_MASQUERADED : MARK_FORWARDED;
   const rules: CommandText[] = [];
   const zones: CommandText[] = [];
-  for (const family of FAMILIES) {
+  for (const family of port.address === undefined ? FAMILIES : [familyOf(port.address)]) {
     const targets = isShared ? addressesOf(members, family) : targetsOf(members, port, family);
     if (targets.length === 0) continue;
     const { nft, protocol, suffix } = WORDS[family];
@@ -195,12 +203,14 @@ function* jumps(
   }
 }
 
-/** Long ranges take a rule each instead of an element for each port. */
+/** Long ranges and bound ports take a rule each instead of an element for each port. */
 function rangeChains(groups: readonly OpenPorts[]): ReadonlyMap<CommandText, NftChain> {
   const rules = (some: readonly OpenPorts[], chain: CommandText): readonly CommandText[] =>
     some.flatMap(({ ports, at, name }) => {
-      const here =
+      const { address } = ports[0];
+      const unbound =
         at === "" ? cmd`fib daddr type local` : cmd`${WORDS[familyOf(at)].nft} daddr ${at}`;
+      const here = address === undefined ? unbound : sentTo(address);
       return layoutOf(ports).ranges.map(
         (range) => cmd`${ports[0].protocol} dport ${range} ${here} goto ${chain}_${name}`,
       );
@@ -265,6 +275,8 @@ function hostChains(
     cmd`fib daddr type local meta l4proto . th dport vmap @ports`,
     cmd`goto ranges`,
   ];
+  // Only a forged packet arrives with a loopback address. NAT would hide that from the kernel.
+  const forged = cmd`ip daddr 127.0.0.0/8 return`;
   const stale = markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`);
   // All packets pass here, so the cheapest match comes first.
   const zone = cmd`meta l4proto udp ct state != untracked fib daddr type local udp dport vmap @zones`;
@@ -278,7 +290,7 @@ function hostChains(
   const sources = [...(ingress ? leaving(ingress) : []), ...overlays.flatMap(egress)];
   return named({
     // This chain runs before the engine's, which is at -100.
-    asked: baseChain(cmd`nat hook prerouting priority -110`, lookups),
+    asked: baseChain(cmd`nat hook prerouting priority -110`, [forged, ...lookups]),
     asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
     early: baseChain(cmd`filter hook prerouting priority -300`, [zone, ...lockOut, inRanges]),
     early_here: baseChain(cmd`filter hook output priority -300`, [zone, inRanges]),
@@ -298,6 +310,8 @@ function hostChains(
 function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
   const forwarded = cmd`ct mark and ${MARK_MASK} != ${MARK_FORWARDED}`;
   return [
+    // Engines before Docker 28 lead forged packets to a host-mode port on a loopback address.
+    cmd`ct state new ct original ip daddr 127.0.0.0/8 drop`,
     // This rule keeps out machines on the LAN that route to containers through this host.
     cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
     // NAT skips an invalid reply, and the client would answer the unchanged packet with a reset.

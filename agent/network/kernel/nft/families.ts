@@ -1,5 +1,5 @@
 /** Lists nftables' keywords for the two address families. */
-import type { IpAddress } from "../../../../shared/ip.ts";
+import type { BindAddress } from "../../../../shared/network/bind-address.ts";
 import type { IpSubnet } from "../../../../shared/network/subnet.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { isIpv6 } from "../topology.ts";
@@ -24,4 +24,5 @@ export const WORDS: Readonly<Record<Family, FamilyWords>> = {
 export const eachFamily = (rule: (words: FamilyWords) => CommandText): readonly CommandText[] =>
   FAMILIES.map((family) => rule(WORDS[family]));
 
-export const familyOf = (address: IpAddress | IpSubnet): Family => (isIpv6(address) ? "v6" : "v4");
+export const familyOf = (address: BindAddress | IpSubnet): Family =>
+  isIpv6(address) ? "v6" : "v4";
