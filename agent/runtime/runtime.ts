@@ -4,7 +4,7 @@
  */
 import type { Instant } from "../../shared/clock.ts";
 import type { NodeDescription, Port, RuntimeName, Task } from "../../shared/domain/objects.ts";
-import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ContainerHook, Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 
 /** Templates are already expanded. */
@@ -151,6 +151,12 @@ export interface Runtime {
   inspect(taskId: TaskId, signal: AbortSignal): Promise<Observed | undefined>;
   /** Sends KILL after the grace period. Resolves after the exit. */
   stop(taskId: TaskId, stopSignal: string, graceMs: number, signal: AbortSignal): Promise<void>;
+  /** Runs a command in the container. Returns undefined if the container does not run. */
+  exec?(
+    taskId: TaskId,
+    command: ContainerHook,
+    signal: AbortSignal,
+  ): Promise<{ readonly exitCode: number; readonly output: string } | undefined>;
   /** Also removes anonymous volumes. */
   remove(taskId: TaskId, signal: AbortSignal): Promise<void>;
   /** Leaves out other nodes that share the engine. */

@@ -1,9 +1,11 @@
 /** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
+
 import { type Backoff, backoffMs } from "../../shared/backoff.ts";
 import type { Instant, Timer } from "../../shared/clock.ts";
 import { ownDevicesOf } from "../../shared/devices/node-devices.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
+import type { ContainerHook } from "../../shared/domain/spec.ts";
 import { NOT_HEALTHY_YET, START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
 import {
   compareTaskStates,
@@ -24,6 +26,7 @@ import {
   type RunnableTask,
   TaskRejected,
 } from "../runtime/runtime.ts";
+import { ContainerHooks } from "./container-hooks-driver.ts";
 import { awaitHostPorts } from "./host-ports-driver.ts";
 import {
   type EngineStep,
@@ -49,9 +52,15 @@ export interface TaskHost extends VolumeHost, DeviceHost {
   runnable(id: TaskId): RunnableTask;
   /** Undefined when the task is not assigned. */
   attachable(id: TaskId): AttachableTask | undefined;
-  stopOf(id: TaskId): { readonly signal: string; readonly graceMs: number };
+  stopOf(id: TaskId): StopRules;
   onStatus(id: TaskId, status: TaskStatus): void;
   onForgotten(id: TaskId): void;
+}
+
+interface StopRules {
+  readonly signal: string;
+  readonly graceMs: number;
+  readonly hooks?: readonly ContainerHook[] | undefined;
 }
 
 type SlottedStep = Exclude<EngineStep, { kind: "connect" | "release" }>;
@@ -81,6 +90,8 @@ export class TaskLoop {
   #attached: ContainerNetworking | undefined;
   /** Only for a task whose volumes have a home. */
   #volumes: TaskVolumes | undefined;
+  /** Only for a container that has hooks. */
+  #commands: ContainerHooks | undefined;
   #operation: { readonly kind: EngineStep["kind"]; readonly abort: AbortController } | undefined;
   /** For all steps that only the agent's stop ends, since a new signal costs more than a step. */
   readonly #untilClosed = new AbortController();
@@ -315,6 +326,7 @@ export class TaskLoop {
         if (step.because !== "gone" && this.#status.state === "running" && this.#hasNetworks) {
           await this.#withdraw(signal);
         }
+        await this.#beforeStop();
         break;
       default:
         break;
@@ -359,7 +371,20 @@ export class TaskLoop {
   async #connect(signal: AbortSignal): Promise<void> {
     if (this.#attached === undefined) await this.#attach(signal);
     await this.#host.network?.started(this.id, this.observed?.pid ?? 0, signal);
+    const container = this.#host.attachable(this.id)?.spec.TaskTemplate?.ContainerSpec;
+    const hooks = container?.FromLabels?.PostStart;
+    if (hooks !== undefined && this.#status.state === "starting") {
+      this.#commands ??= new ContainerHooks(this.#host, this.id);
+      await this.#commands.afterStart(hooks, signal);
+    }
     this.#networking = "connected";
+  }
+
+  async #beforeStop(): Promise<void> {
+    const { hooks, graceMs } = this.#host.stopOf(this.id);
+    if (hooks === undefined) return;
+    this.#commands ??= new ContainerHooks(this.#host, this.id);
+    await this.#commands.beforeStop(hooks, graceMs);
   }
 
   #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {

@@ -121,6 +121,7 @@ export class TaskWorker {
         return {
           signal: container?.StopSignal ?? "",
           graceMs: grace / MS,
+          hooks: container?.FromLabels?.PreStop,
         };
       },
       onStatus: (id, status) => {

@@ -3,9 +3,11 @@
  * effect. So a change replaces tasks like any change of the template, each stored spec keeps the
  * meaning that it had, and a label that an earlier release stored makes no container privileged.
  */
+
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { FromLabels, ServiceSpec } from "../../shared/domain/spec.ts";
+import { POST_START_LABEL, PRE_STOP_LABEL } from "./hook-labels.ts";
 import {
   DEVICE_LABEL,
   ENGINE_OPTIONS_LABEL,
@@ -41,6 +43,8 @@ const SOURCES: readonly Source[] = [
   source(ENGINE_OPTIONS_LABEL, "EngineOptions", (options) =>
     Object.keys(options).length === 0 ? undefined : JSON.stringify(options),
   ),
+  source(POST_START_LABEL, "PostStart", (hooks) => (hooks.length > 0 ? hooks : undefined)),
+  source(PRE_STOP_LABEL, "PreStop", (hooks) => (hooks.length > 0 ? hooks : undefined)),
 ];
 
 export const DEVICE_LABELS: readonly Label[] = SOURCES.map(({ label }) => label);

@@ -95,6 +95,15 @@ const PRIVILEGES = object({
 
 const ULIMIT = object({ Name: string, Hard: int64, Soft: int64 });
 
+/** The names are those of the engine's request for an exec. */
+const HOOK = object({
+  Cmd: list(string),
+  User: string,
+  Privileged: boolean,
+  WorkingDir: string,
+  Env: list(string),
+});
+
 /** Managers write this from the service's labels, and the API hides it. See manager/devices. */
 const FROM_LABELS = object({
   Privileged: boolean,
@@ -105,6 +114,8 @@ const FROM_LABELS = object({
   Gpus: list(string),
   /** This is JSON text, so that a comparison of specs tells an option of 0 from an absent one. */
   EngineOptions: string,
+  PostStart: list(HOOK),
+  PreStop: list(HOOK),
 });
 
 const CONTAINER = object({
@@ -311,6 +322,7 @@ export type SecretReference = TypeOf<typeof SECRET_REFERENCE>;
 export type ConfigReference = TypeOf<typeof CONFIG_REFERENCE>;
 export type Privileges = TypeOf<typeof PRIVILEGES>;
 export type Ulimit = TypeOf<typeof ULIMIT>;
+export type ContainerHook = TypeOf<typeof HOOK>;
 export type FromLabels = TypeOf<typeof FROM_LABELS>;
 export type ContainerSpec = TypeOf<typeof CONTAINER>;
 export type ResourceRequirements = TypeOf<typeof RESOURCES>;
@@ -328,6 +340,7 @@ export type SecretSpec = TypeOf<typeof SECRET>;
 export type ConfigSpec = TypeOf<typeof CONFIG>;
 
 export const SERVICE_SPEC: Shape<ServiceSpec> = SERVICE;
+export const CONTAINER_HOOK: Shape<ContainerHook> = HOOK;
 export const TASK_SPEC: Shape<TaskSpec> = TASK;
 export const NODE_SPEC: Shape<NodeSpec> = NODE;
 export const SWARM_SPEC: Shape<SwarmSpec> = SWARM;

@@ -1,7 +1,9 @@
 /** Runs tasks on Docker 20.10 and newer, or a compatible engine. */
+
 import { setMaxListeners } from "node:events";
 import { uptime } from "node:os";
 import type { Clock } from "../../../shared/clock.ts";
+import type { ContainerHook } from "../../../shared/domain/spec.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
@@ -46,6 +48,7 @@ import {
 } from "./container-plan.ts";
 import { EngineLife } from "./engine-life-driver.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
+import { execIn } from "./exec-driver.ts";
 import { HealthChecks } from "./health-checks-driver.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
@@ -254,6 +257,15 @@ export class DockerRuntime implements Runtime {
   async inspect(taskId: TaskId, signal: AbortSignal): Promise<Observed | undefined> {
     const container = await this.#containerOf(taskId, signal);
     return container && this.#see(taskId, container, signal);
+  }
+
+  async exec(
+    taskId: TaskId,
+    hook: ContainerHook,
+    signal: AbortSignal,
+  ): Promise<ProbeOutcome | undefined> {
+    const containerId = await this.#find(taskId, signal);
+    return containerId === undefined ? undefined : execIn(this.#client, containerId, hook, signal);
   }
 
   async #containerOf(taskId: TaskId, signal: AbortSignal): Promise<EngineContainer | undefined> {

@@ -1,0 +1,66 @@
+/**
+ * Runs the commands that a task's container has for after its start and before its stop. An agent
+ * runs them once. If it restarts before the task's state has moved on, they run again.
+ */
+import type { Clock } from "../../shared/clock.ts";
+import type { ContainerHook } from "../../shared/domain/spec.ts";
+import { messageOf } from "../../shared/errors.ts";
+import type { TaskId } from "../../shared/ids.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { bounded } from "../../shared/node/with-timeout.ts";
+import { plainLine } from "../../shared/plain-text.ts";
+import { type Runtime, TaskRejected } from "../runtime/runtime.ts";
+
+interface HooksHost {
+  readonly runtime: Pick<Runtime, "exec">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Aborts when the agent stops. */
+  readonly stopped: AbortSignal;
+}
+
+const MAX_ERROR_CHARACTERS = 600;
+
+export class ContainerHooks {
+  readonly #host: HooksHost;
+  readonly #id: TaskId;
+  #started: Promise<void> | undefined;
+  #stopped: Promise<void> | undefined;
+
+  constructor(host: HooksHost, id: TaskId) {
+    this.#host = host;
+    this.#id = id;
+  }
+
+  /** Rejects if a command fails. `signal` ends only the wait, which a later call takes up. */
+  async afterStart(hooks: readonly ContainerHook[], signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    this.#started ??= this.#run("post_start", hooks, this.#host.stopped);
+    const started = this.#started;
+    await new Promise((resolve, reject) => {
+      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+      started.then(resolve, reject);
+    });
+  }
+
+  /** A command that fails, or takes longer than `limitMs`, does not keep the container running. */
+  beforeStop(hooks: readonly ContainerHook[], limitMs: number): Promise<void> {
+    const { clock, logger, stopped } = this.#host;
+    this.#stopped ??= bounded(clock, limitMs, stopped, (signal) =>
+      this.#run("pre_stop", hooks, signal),
+    ).catch((error: unknown) =>
+      logger.warn({ task: this.#id, err: messageOf(error) }, "a pre_stop hook failed"),
+    );
+    return this.#stopped;
+  }
+
+  async #run(name: string, hooks: readonly ContainerHook[], signal: AbortSignal): Promise<void> {
+    for (const hook of hooks) {
+      const outcome = await this.#host.runtime.exec?.(this.#id, hook, signal);
+      if (outcome === undefined) return;
+      if (outcome.exitCode === 0) continue;
+      const message = `${name} hook ${hook.Cmd?.[0]} exited with ${outcome.exitCode}: ${outcome.output.trim()}`;
+      throw new TaskRejected(plainLine(message, MAX_ERROR_CHARACTERS));
+    }
+  }
+}
