@@ -1,5 +1,10 @@
 /** The API's fields that the commands read. */
-import type { NodeSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
+import type {
+  NodeSpec,
+  ResourceRequirements,
+  ServiceSpec,
+  TaskSpec,
+} from "../../shared/domain/spec.ts";
 
 export interface ApiNode {
   readonly ID: string;
@@ -7,6 +12,8 @@ export interface ApiNode {
   readonly Spec: NodeSpec;
   readonly Description?: {
     readonly Hostname?: string;
+    readonly Platform?: { readonly Architecture?: string };
+    readonly Resources?: ResourceRequirements["Reservations"];
     readonly Engine?: { readonly EngineVersion?: string };
   };
   /** Managers of 0.2.0 send neither. */

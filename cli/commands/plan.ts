@@ -1,26 +1,16 @@
 /** `skep plan`, `skep diff` and `skep why`. */
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
-import { buffer } from "node:stream/consumers";
 import type { Command } from "commander";
 import type { PlanReport, WhyReport } from "../../shared/domain/plan-report.ts";
-import { type CliContext, gather } from "../context.ts";
+import { type DiffOptions, diffOf } from "../compose/diff-driver.ts";
+import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
-import { environmentFor, refuseOwnServer } from "../plan/client-command.ts";
-import { openPlanSocket } from "../plan/plan-socket-server.ts";
+import { planOfCommand } from "../plan/plan-driver.ts";
 import { diffText, isService, planText, whyText } from "../plan/words.ts";
-
-/** Docker's hint that tasks start in the background. */
-const DETACH_NOTICE = /--detach=false/;
+import { withProjectOptions } from "./stack.ts";
 
 interface PlanOptions {
   readonly json?: boolean;
   readonly exitCode?: boolean;
-}
-
-interface DiffOptions extends PlanOptions {
-  readonly composeFile: readonly string[];
-  readonly resolveImage?: string;
 }
 
 export function registerPlan(program: Command, context: CliContext): void {
@@ -29,7 +19,7 @@ export function registerPlan(program: Command, context: CliContext): void {
     .argument("<command...>", "like: docker stack deploy -c shop.yml shop")
     .passThroughOptions()
     .action(async (command: readonly string[], options: PlanOptions) => {
-      const report = await planOf(context, command);
+      const report = await planOfCommand(context, command);
       context.write(options.json === true ? json(report) : planText(report));
       const waits = report.Objects.filter(isService).filter(({ Waiting }) => Waiting.length > 0);
       if (waits.length > 0) {
@@ -38,23 +28,13 @@ export function registerPlan(program: Command, context: CliContext): void {
       }
       tellChange(report, options);
     });
-  withExitCode(program.command("diff"))
-    .description("Show the fields in which a stack file differs from what runs")
-    .argument("<stack>")
-    .requiredOption("-c, --compose-file <file>", "Stack file; can be repeated", gather)
-    .option("--resolve-image <when>", "always, changed or never: ask the registry for digests")
-    .action(async (stack: string, { composeFile, resolveImage, ...options }: DiffOptions) => {
-      const report = await planOf(context, [
-        ...["docker", "stack", "deploy", "--prune"],
-        ...composeFile.flatMap((file) => ["--compose-file", file]),
-        ...(resolveImage === undefined ? [] : ["--resolve-image", resolveImage]),
-        stack,
-      ]);
-      const Objects = report.Objects.filter(({ Action }) => Action !== "none");
-      context.write(
-        options.json === true ? json(fieldsOf(Objects)) : diffText({ ...report, Objects }),
-      );
-      tellChange({ ...report, Objects }, options);
+  withExitCode(withProjectOptions(program.command("diff")))
+    .description("Show the fields in which a Compose file differs from what runs")
+    .argument("[stack]", "Default: the project's name, as for docker compose")
+    .action(async (stack: string | undefined, options: DiffOptions & PlanOptions) => {
+      const report = await diffOf(context, stack, options);
+      context.write(options.json === true ? json(fieldsOf(report.Objects)) : diffText(report));
+      tellChange(report, options);
     });
   program
     .command("why")
@@ -96,62 +76,4 @@ function fieldsOf(objects: PlanReport["Objects"]): readonly object[] {
 
 function json(value: unknown): string {
   return `${JSON.stringify(value, null, 2)}\n`;
-}
-
-async function planOf(context: CliContext, command: readonly string[]): Promise<PlanReport> {
-  refuseOwnServer(command);
-  const api = context.api();
-  const { signal } = context;
-  const { ID } = await api.call<{ readonly ID: string }>("/skep/v1/plans", {
-    method: "POST",
-    signal,
-  });
-  try {
-    await runClient(context, command, ID);
-    return await api.call<PlanReport>(`/skep/v1/plans/${ID}`, { signal });
-  } finally {
-    // The manager closes it after some minutes, too.
-    await api.call(`/skep/v1/plans/${ID}`, { method: "DELETE" }).catch(() => {});
-  }
-}
-
-async function runClient(
-  context: CliContext,
-  command: readonly string[],
-  planId: string,
-): Promise<void> {
-  const socket = await openPlanSocket(context.api(), planId);
-  try {
-    const [program = "", ...args] = command;
-    const client = spawn(program, args, {
-      env: environmentFor(process.env, socket.path),
-      stdio: ["inherit", "pipe", "pipe"],
-    });
-    const stop = (): void => {
-      context.finishFirst();
-      client.kill();
-    };
-    context.signal.addEventListener("abort", stop, { once: true });
-    const output = buffer(client.stdout);
-    const errors = createInterface({ input: client.stderr });
-    errors.on("line", (line) => {
-      if (!DETACH_NOTICE.test(line)) context.note(`${line}\n`);
-    });
-    const code = await new Promise<number | null>((resolve, reject) => {
-      client.on("error", (error) => {
-        reject(new CliError(EXIT.failed, `cannot run ${program}: ${error.message}`));
-      });
-      client.on("close", resolve);
-    });
-    if (context.signal.aborted) throw new CliError(EXIT.interrupted, "interrupted");
-    if (code === 0 && socket.refused.length === 0) return;
-    context.note(String(await output));
-    const why =
-      socket.refused.length > 0
-        ? "made a request that a plan does not support"
-        : `failed (${code})`;
-    throw new CliError(EXIT.failed, `${command.join(" ")}: ${why}; nothing was changed`);
-  } finally {
-    await socket.close();
-  }
 }

@@ -1,108 +1,89 @@
-/** `skep stack deploy` takes today's Compose files: Compose resolves and builds, Docker deploys. */
-import { spawn } from "node:child_process";
-import { text as readText } from "node:stream/consumers";
-import type { Command } from "commander";
-import { type CliContext, gather } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { toStackFile, unknownLabelWarnings, withImageIds } from "../stack/stack-file.ts";
+/** `skep up` and `skep stack deploy`, which deploy Compose files, and `skep stack`. */
+import { type Command, Option } from "commander";
+import { DEFAULT_TIMEOUT_MS } from "../compose/convert/lifecycle.ts";
+import { changeLine, deployProject, printStackFile } from "../compose/deploy-driver.ts";
+import { type ImageOptions, RESOLVE_CHOICES } from "../compose/images/images-driver.ts";
+import { type ProjectOptions, resolveProject } from "../compose/project/project-driver.ts";
+import { type CliContext, gather, parsed } from "../context.ts";
+import { awaitStack } from "../stack/await-stack.ts";
+import { registerStackCommands } from "../stack/commands.ts";
+import { usageError } from "../units.ts";
 
-interface DeployOptions {
-  readonly composeFile?: readonly string[];
-  readonly envFile?: readonly string[];
-  readonly profile?: readonly string[];
+interface CommandOptions extends ProjectOptions, ImageOptions {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
-  readonly withRegistryAuth?: boolean;
+  /** Nanoseconds. */
+  readonly timeout?: number;
+  readonly strict?: boolean;
+  readonly wait?: boolean;
+  readonly detach?: boolean;
 }
 
-const MISSING =
-  "skep stack deploy needs the docker CLI with its compose plugin (docker-compose-plugin)";
-
 export function registerStack(program: Command, context: CliContext): void {
-  program
-    .command("stack")
-    .description("Deploy Compose files, with the docker CLI")
-    .command("deploy")
+  withDeployOptions(program.command("up"))
+    .description("Run a Compose file on the cluster, and wait until it runs")
+    .argument("[stack]", "Default: the project's name, as for docker compose")
+    .addOption(new Option("-f, --file <file>", "The same as --compose-file").argParser(gather))
+    .option("-d, --detach", "Do not wait")
+    .action(
+      (
+        stack: string | undefined,
+        { file = [], ...options }: CommandOptions & { file?: string[] },
+      ) => {
+        const composeFile = [...(options.composeFile ?? []), ...file];
+        return deploy(
+          context,
+          stack,
+          { ...options, composeFile, strict: true, wait: !options.detach },
+          "changes",
+        );
+      },
+    );
+  const stacks = program.command("stack").description("Deploy, list and roll back stacks");
+  withDeployOptions(stacks.command("deploy"))
     .description("Create or change the services of a Compose file")
     .argument("<stack>")
+    .option("--wait", "Wait until the stack runs")
+    .option("--strict", "Refuse a file with a field that can't be applied")
+    .action((stack: string, options: CommandOptions) => deploy(context, stack, options, "all"));
+  registerStackCommands(stacks, context);
+}
+
+export function withProjectOptions(command: Command): Command {
+  const resolving = new Option("--resolve-image <when>", "Ask for the digests of images");
+  return command
     .option("-c, --compose-file <file>", "Default: as docker compose; can be repeated", gather)
     .option("--env-file <file>", "Default: .env; can be repeated", gather)
     .option("--profile <name>", "Enable a profile; can be repeated", gather)
-    .option("--dry-run", "Print what docker stack deploy would get, and change nothing")
+    .addOption(resolving.choices(RESOLVE_CHOICES));
+}
+
+function withDeployOptions(command: Command): Command {
+  return withProjectOptions(command)
+    .option("--dry-run", "Print the project as a stack file, and change nothing")
     .option("--prune", "Remove services that the file no longer has")
     .option("--with-registry-auth", "Send the nodes the credentials of docker login")
-    .action((stack: string, options: DeployOptions) => deploy(context, stack, options));
+    .addOption(parsed("--timeout <duration>", "How long the stack may take to run (default: 10m)"));
 }
 
-async function deploy(context: CliContext, stack: string, options: DeployOptions): Promise<void> {
-  const docker = (args: readonly string[], run: Run = {}): Promise<string> =>
-    runDocker([...context.dockerFlags(), ...args], context.signal, run);
-  await docker(["compose", "version"], { failure: MISSING });
-  const compose = [
-    ...["compose", "--project-name", stack],
-    ...(options.composeFile ?? []).flatMap((file) => ["--file", file]),
-    ...(options.envFile ?? []).flatMap((file) => ["--env-file", file]),
-    ...(options.profile ?? []).flatMap((name) => ["--profile", name]),
-  ];
-  const config = await docker([...compose, "config", "--format", "json"]);
-  const { file, ignored, refused, built } = toStackFile(stack, JSON.parse(config));
-  if (refused.length > 0) {
-    throw new CliError(EXIT.failed, `a cluster cannot do this:\n  ${refused.join("\n  ")}`);
+/** @param shown `docker stack deploy` also prints a line for a service that stays as it is */
+async function deploy(
+  context: CliContext,
+  stack: string | undefined,
+  options: CommandOptions,
+  shown: "all" | "changes",
+): Promise<void> {
+  const timeoutMs = options.timeout === undefined ? undefined : options.timeout / 1e6;
+  if (timeoutMs !== undefined && timeoutMs < 1_000) {
+    throw usageError("--timeout", `${timeoutMs}ms`, "at least 1s");
   }
-  if (ignored.length > 0) context.note(`A cluster ignores ${ignored.join(", ")}.\n`);
-  for (const warning of unknownLabelWarnings(file)) context.note(`warning: ${warning}\n`);
-  if (options.dryRun === true) {
-    context.write(`${JSON.stringify(file, null, 2)}\n`);
-    return;
-  }
-  const ids = new Map<string, string>();
-  if (built.size > 0) {
-    // With the containerd image store, attestations give each build another id, and every deploy
-    // would replace the tasks.
-    const env = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", ...process.env };
-    await docker([...compose, "build", ...built.keys()], { shown: true, env });
-    for (const [name, image] of built) {
-      const id = await docker(["image", "inspect", "--format", "{{.Id}}", image]);
-      ids.set(name, id.trim());
-    }
-  }
-  const flags = [
-    ...(options.prune === true ? ["--prune"] : []),
-    ...(options.withRegistryAuth === true ? ["--with-registry-auth"] : []),
-  ];
-  const input = JSON.stringify(withImageIds(file, ids));
-  await docker(["stack", "deploy", "--detach", ...flags, "-c", "-", stack], { input, shown: true });
-}
-
-interface Run {
-  readonly input?: string;
-  readonly env?: NodeJS.ProcessEnv;
-  /** The user sees its output. */
-  readonly shown?: boolean;
-  /** Instead of what docker says. */
-  readonly failure?: string;
-}
-
-/** Returns its output. Ends docker with this process, so that no later step follows. */
-async function runDocker(
-  args: readonly string[],
-  signal: AbortSignal,
-  { input = "", env, shown = false, failure }: Run,
-): Promise<string> {
-  const errors = failure === undefined ? "inherit" : "ignore";
-  const stdio = ["pipe", shown ? "inherit" : "pipe", errors] as const;
-  const child = spawn("docker", args, { stdio: [...stdio], env, signal });
-  const ended = new Promise<number>((resolve, reject) => {
-    child.on("error", () => {
-      reject(new CliError(EXIT.failed, signal.aborted ? "interrupted" : MISSING));
-    });
-    child.on("close", (code) => resolve(code ?? EXIT.interrupted));
-  });
-  // It may end before it has read everything; its exit code says why.
-  child.stdin?.on("error", () => {});
-  child.stdin?.end(input);
-  const [code, output] = await Promise.all([ended, child.stdout ? readText(child.stdout) : ""]);
-  // Without a failure of ours, docker has said why.
-  if (code !== 0) throw new CliError(EXIT.failed, failure ?? "");
-  return output;
+  const resolved = await resolveProject(context, stack, options);
+  if (options.dryRun === true) return printStackFile(context, resolved, options.strict === true);
+  // `skep plan` sets this variable. In a plan the end is reached at once, or never.
+  const isPlan = process.env["SKEP_PLAN"] !== undefined;
+  const result = await deployProject(context, resolved, { ...options, timeoutMs, isPlan });
+  const changes = result.Changes.filter(({ Action }) => shown === "all" || Action !== "none");
+  context.write(changes.map(changeLine).join(""));
+  if (options.wait !== true || isPlan) return;
+  await awaitStack(context, resolved.project.name, result, timeoutMs ?? DEFAULT_TIMEOUT_MS);
 }

@@ -17,6 +17,8 @@ export const LABELS = {
   ingressClientIp: { name: "skep.ingress.client-ip" },
   lbSticky: { name: "skep.lb.sticky" },
   paths: { name: "skep.paths" },
+  postStart: { name: "skep.post-start" },
+  preStop: { name: "skep.pre-stop" },
   privileged: { name: "skep.privileged" },
   publishAddress: { name: "skep.publish.address" },
   publishBind: { name: "skep.publish.bind" },

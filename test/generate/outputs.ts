@@ -24,4 +24,8 @@ export const OUTPUTS: readonly Output[] = [
     file: "docs/reference/skep.md",
     render: async () => (await import("./skep-reference.ts")).renderSkepReference(),
   },
+  {
+    file: "docs/reference/compose.md",
+    render: async () => (await import("./compose.ts")).renderComposeReference(),
+  },
 ];

@@ -1,11 +1,6 @@
 /** The fields of a Compose file that `docker stack deploy` takes, as in its schema 3.13. */
 export type KeptFields = Readonly<Record<string, unknown>>;
 
-export interface Lost {
-  readonly ignored: string[];
-  readonly refused: string[];
-}
-
 /**
  * `all` keeps a value as it is, `none` drops one without a word, and `number` reads text. Lists apply
  * to each item, and `*` to every name.
@@ -79,20 +74,20 @@ export const KEPT: Readonly<Record<Kind, Rules>> = {
 };
 
 /** Drops empty values too, because Compose prints what was never set. */
-export function keep(value: unknown, rule: Rule, at: string, lost: Lost): unknown {
+export function keep(value: unknown, rule: Rule, at: string, lacks: string[]): unknown {
   if (isEmpty(value) || rule === "none") return undefined;
   if (rule === "all") return value;
   if (rule === "number") return Number(value);
   if (rule === "octal") return typeof value === "string" ? Number.parseInt(value, 8) : value;
-  if (Array.isArray(value)) return value.map((item) => keep(item, rule, at, lost));
+  if (Array.isArray(value)) return value.map((item) => keep(item, rule, at, lacks));
   const kept: Record<string, unknown> = {};
   for (const [name, inner] of Object.entries(value as KeptFields)) {
     const path = `${at}.${name}`;
     const { [name]: own, "*": any } = rule;
     // A network without options is still a network.
-    if (any !== undefined) kept[name] = keep(inner, any, path, lost) ?? null;
-    else if (own !== undefined) kept[name] = keep(inner, own, path, lost);
-    else if (!isEmpty(inner) && !name.startsWith("x-")) lost.ignored.push(path);
+    if (any !== undefined) kept[name] = keep(inner, any, path, lacks) ?? null;
+    else if (own !== undefined) kept[name] = keep(inner, own, path, lacks);
+    else if (!isEmpty(inner) && !name.startsWith("x-")) lacks.push(path);
   }
   return Object.values(kept).every((one) => one === undefined) ? undefined : kept;
 }

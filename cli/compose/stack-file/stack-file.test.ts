@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { toStackFile, unknownLabelWarnings, withImageIds } from "./stack-file.ts";
+import { toStackFile, unknownLabelWarnings } from "./stack-file.ts";
 
 /** As `docker compose config --format json` prints it. */
 const CONFIG = {
@@ -36,7 +36,7 @@ const CONFIG = {
 
 describe("a Compose file becomes a stack file", () => {
   test("with the same meaning, and a name for what is lost", () => {
-    const { file, ignored, refused, built } = toStackFile("shop", CONFIG);
+    const { file, lacks } = toStackFile("shop", CONFIG);
     expect(JSON.parse(JSON.stringify(file))).toEqual({
       services: {
         web: {
@@ -70,39 +70,23 @@ describe("a Compose file becomes a stack file", () => {
       networks: { default: { name: "shop_default" } },
       secrets: { key: { name: "shop_key", file: "/key" } },
     });
-    expect(ignored).toEqual(["web.container_name", "db.privileged"]);
-    expect(refused).toEqual([]);
-    expect([...built]).toEqual([["web", "shop-web"]]);
+    expect(lacks).toEqual(["web.container_name", "db.privileged"]);
   });
 
-  const rows: readonly [string, object, string][] = [
-    ["network_mode", { network_mode: "host" }, "web.network_mode: host"],
-    ["a range", { ports: [{ target: 80, published: "80-90" }] }, "web.ports.published: 80-90"],
-    [
-      "an address of a port",
-      { ports: [{ target: 80, published: "80", host_ip: "127.0.0.1" }] },
-      "web.ports.host_ip: 127.0.0.1",
-    ],
-    ["volumes_from", { volumes_from: ["db"] }, "web.volumes_from"],
-  ];
-  test.each(rows)("refuses %s", (_, service, reason) => {
-    const { refused } = toStackFile("shop", { services: { web: { image: "i", ...service } } });
-    expect(refused).toEqual([expect.stringContaining(reason)]);
+  test.each([
+    [{ network_mode: "host" }, "web.network_mode"],
+    [{ ports: [{ target: 80, published: "80-90" }] }, "web.ports.published"],
+    [{ ports: [{ target: 80, published: "80", host_ip: "127.0.0.1" }] }, "web.ports.host_ip"],
+    [{ volumes_from: ["db"] }, "web.volumes_from"],
+    [{ tmpfs: ["/tmp"] }, "web.tmpfs"],
+  ])("which lacks %j and opens no port for it", (service, field) => {
+    const { file, lacks } = toStackFile("shop", { services: { web: { image: "i", ...service } } });
+    expect([lacks, file.services.web.ports]).toEqual([[field], undefined]);
   });
 
-  test("refuses a config's content by its name", () => {
+  test("which lacks a config's content", () => {
     const config = { services: {}, configs: { motd: { name: "shop_motd", content: "hi" } } };
-    expect(toStackFile("shop", config).refused).toEqual(["configs.motd.content: use file"]);
-  });
-});
-
-test("a rebuilt image changes its service only", () => {
-  const file = { services: { web: { image: "w", labels: { a: "b" } }, db: { image: "d" } } };
-  expect(withImageIds(file, new Map([["web", "sha256:1"]]))).toEqual({
-    services: {
-      web: { image: "w", labels: { a: "b", "skep.image-id": "sha256:1" } },
-      db: { image: "d" },
-    },
+    expect(toStackFile("shop", config).lacks).toEqual(["configs.motd.content"]);
   });
 });
 

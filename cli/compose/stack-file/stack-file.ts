@@ -1,21 +1,13 @@
-/**
- * Turns a Compose file, as `docker compose config` resolves it, into a file that `docker stack deploy`
- * takes: Compose's own format has gone on since, and Swarm lacks some of it.
- */
-
-import type { StartCondition } from "../../shared/domain/start-condition.ts";
-import { isUnknownLabel, unknownLabelWarning } from "../../shared/domain/unknown-labels.ts";
-import { LABELS } from "../../shared/gen/labels.ts";
-import { KEPT, type KeptFields, keep, type Lost } from "./kept-fields.ts";
+/** Writes a resolved Compose project as a file that `docker stack deploy` takes, for `--dry-run`. */
+import type { StartCondition } from "../../../shared/domain/start-condition.ts";
+import { isUnknownLabel, unknownLabelWarning } from "../../../shared/domain/unknown-labels.ts";
+import { LABELS } from "../../../shared/gen/labels.ts";
+import { KEPT, type KeptFields, keep } from "./kept-fields.ts";
 
 export interface StackFile {
   readonly file: KeptFields;
-  /** Fields without an effect in a cluster, such as `web.privileged`. */
-  readonly ignored: readonly string[];
-  /** Why the application would not be the same. */
-  readonly refused: readonly string[];
-  /** The services whose image `docker compose build` makes, and the image. */
-  readonly built: ReadonlyMap<string, string>;
+  /** The fields that a stack file has no place for, such as `web.privileged`. */
+  readonly lacks: readonly string[];
 }
 
 const CONDITIONS: Readonly<Record<string, StartCondition>> = {
@@ -25,23 +17,21 @@ const CONDITIONS: Readonly<Record<string, StartCondition>> = {
 };
 
 export function toStackFile(stack: string, config: KeptFields): StackFile {
-  const lost: Lost = { ignored: [], refused: [] };
-  const built = new Map<string, string>();
+  const lacks: string[] = [];
   const services = fieldsOf(config["services"]);
   const awaited = completedServices(services);
   const converted = Object.entries(services).map(([name, given]) => {
     const service = fieldsOf(given);
     const image = service["image"] ?? `${stack}-${name}`;
-    if (service["build"] !== undefined) built.set(name, String(image));
     const whole = {
       ...service,
       image,
-      ports: listOf(service["ports"]).map((port) => portOf(name, fieldsOf(port), lost)),
+      ports: listOf(service["ports"]).flatMap((port) => portOf(name, fieldsOf(port), lacks)),
       extra_hosts: listOf(service["extra_hosts"]).map((host) => String(host).replace("=", ":")),
       deploy: deployOf(service, services, awaited.has(name)),
     };
-    refuseModes(name, service, lost);
-    return [name, keep(whole, KEPT.service, name, lost)];
+    lacks.push(...droppedFields(service).map((field) => `${name}.${field}`));
+    return [name, keep(whole, KEPT.service, name, lacks)];
   });
   const file: Record<string, unknown> = { services: Object.fromEntries(converted) };
   for (const kind of ["networks", "volumes", "secrets", "configs"] as const) {
@@ -49,13 +39,13 @@ export function toStackFile(stack: string, config: KeptFields): StackFile {
       const object = fieldsOf(given);
       const at = `${kind}.${name}`;
       for (const source of ["environment", "content"]) {
-        if (object[source] !== undefined) lost.refused.push(`${at}.${source}: use file`);
+        if (object[source] !== undefined) lacks.push(`${at}.${source}`);
       }
-      return [name, keep(overlay(kind, object), KEPT[kind], at, lost)];
+      return [name, keep(overlay(kind, object), KEPT[kind], at, lacks)];
     });
     if (objects.length > 0) file[kind] = Object.fromEntries(objects);
   }
-  return { file, ...lost, built };
+  return { file, lacks: [...new Set(lacks)] };
 }
 
 /** `docker stack deploy` does not print the manager's warnings for a service that it creates. */
@@ -68,17 +58,6 @@ export function unknownLabelWarnings(file: KeptFields): readonly string[] {
   );
 }
 
-/** A container label, so that a new image of the same name replaces the tasks. */
-export function withImageIds(file: KeptFields, ids: ReadonlyMap<string, string>): KeptFields {
-  const services = Object.entries(fieldsOf(file["services"])).map(([name, given]) => {
-    const service = fieldsOf(given);
-    const id = ids.get(name);
-    const labels = { ...fieldsOf(service["labels"]), "skep.image-id": id };
-    return [name, id === undefined ? service : { ...service, labels }];
-  });
-  return { ...file, services: Object.fromEntries(services) };
-}
-
 /** The driver that Compose has by default reaches one machine only. */
 function overlay(kind: string, object: KeptFields): KeptFields {
   if (kind !== "networks" || object["driver"] !== "bridge") return object;
@@ -86,27 +65,21 @@ function overlay(kind: string, object: KeptFields): KeptFields {
   return others;
 }
 
-function refuseModes(name: string, service: KeptFields, { refused }: Lost): void {
-  const mode = service["network_mode"];
-  if (mode !== undefined && mode !== "bridge") {
-    refused.push(`${name}.network_mode: ${mode}: tasks have networks of their own`);
-  }
-  if (service["volumes_from"] !== undefined) {
-    refused.push(`${name}.volumes_from: name the volume in both services`);
-  }
+/** The fields that `keep` does not name, and that `docker stack deploy` would not apply. */
+function droppedFields(service: KeptFields): readonly string[] {
+  const hasMode = (service["network_mode"] ?? "bridge") !== "bridge";
+  const others = ["volumes_from", "tmpfs"].filter((field) => service[field] !== undefined);
+  return [...(hasMode ? ["network_mode"] : []), ...others];
 }
 
-function portOf(name: string, port: KeptFields, { refused }: Lost): KeptFields {
-  const { published, host_ip: address, ...others } = port;
-  if (address !== undefined) {
-    // Ignoring it would open the port to everyone.
-    const instead = "a cluster publishes on all addresses; see the label skep.publish.address";
-    refused.push(`${name}.ports.host_ip: ${address}: ${instead}`);
-  }
-  if (published === undefined || published === "") return others;
-  const number = Number(published);
-  if (!Number.isInteger(number)) refused.push(`${name}.ports.published: ${published}: a range`);
-  return { ...others, published: number };
+/** Leaves out a port on one address, which the stack file would open to everyone. */
+function portOf(name: string, port: KeptFields, lacks: string[]): readonly KeptFields[] {
+  const { published, host_ip: address = "0.0.0.0", ...others } = port;
+  const number = Number(published ?? 0);
+  if (address !== "0.0.0.0") lacks.push(`${name}.ports.host_ip`);
+  else if (!Number.isInteger(number)) lacks.push(`${name}.ports.published`);
+  else return [number === 0 ? others : { ...others, published: number }];
+  return [];
 }
 
 function deployOf(service: KeptFields, services: KeptFields, isAwaited: boolean): KeptFields {

@@ -1,0 +1,441 @@
+import { describe, expect, test } from "vitest";
+import { expandSpec } from "../../../shared/domain/expand-spec.ts";
+import { convertWeb } from "../testing.ts";
+
+const STACK = { "com.docker.stack.namespace": "shop" };
+const saying = (pattern) => [expect.stringMatching(pattern)];
+const running = (spec) => ({ cluster: { running: [{ Name: "shop_web", ...spec }] } });
+const fileWith = (text, isExecutable = false) => ({ data: Buffer.from(text), isExecutable });
+
+test("a service gets the spec that docker stack deploy gives it", () => {
+  const { spec, said } = convertWeb(
+    {
+      restart: "unless-stopped",
+      environment: { b: "1", B: "", A: null },
+      cap_add: ["net_admin", "CAP_CHOWN"],
+      cap_drop: ["chown", "mknod"],
+      extra_hosts: ["six=::1"],
+      ulimits: { nproc: 5, core: {} },
+      cpus: 0.3,
+      networks: { front: { aliases: ["www"] }, back: null },
+      ports: [{ mode: "ingress", target: 80, published: "8080", protocol: "tcp" }],
+      secrets: [{ source: "key", target: "/run/secrets/key" }],
+      volumes: [{ type: "volume", source: "data", target: "/d", volume: {} }],
+      deploy: { update_config: { delay: "1m30s" } },
+    },
+    {
+      networks: {
+        front: { name: "shop_front", driver: "bridge" },
+        back: { name: "back", external: true },
+      },
+      volumes: { data: { name: "shop_data" } },
+      secrets: { key: { name: "shop_key", file: "/key" } },
+    },
+    { files: new Map([["/key", fileWith("k")]]) },
+  );
+  expect(said).toEqual([]);
+  expect(spec).toEqual({
+    Networks: [{ Name: "shop_front", Driver: "overlay", Labels: STACK }],
+    Secrets: [{ Name: "shop_key", Data: "aw==", Labels: STACK }],
+    Configs: [],
+    Services: [
+      {
+        Name: "shop_web",
+        Labels: { ...STACK, "com.docker.stack.image": "web", "skep.start.timeout": "10m" },
+        Mode: { Replicated: {} },
+        UpdateConfig: { Parallelism: 1, Delay: 90e9 },
+        EndpointSpec: {
+          Ports: [{ Protocol: "tcp", TargetPort: 80, PublishedPort: 8080, PublishMode: "ingress" }],
+        },
+        TaskTemplate: {
+          Resources: { Limits: { NanoCPUs: 300_000_000 } },
+          Networks: [
+            { Target: "back", Aliases: ["web"] },
+            { Target: "shop_front", Aliases: ["www", "web"] },
+          ],
+          ContainerSpec: {
+            Image: "web",
+            Labels: STACK,
+            Env: ["A", "B=", "b=1"],
+            CapabilityAdd: ["CAP_CHOWN", "CAP_NET_ADMIN"],
+            CapabilityDrop: ["CAP_MKNOD"],
+            Hosts: ["::1 six"],
+            Ulimits: [
+              { Name: "core", Soft: 0, Hard: 0 },
+              { Name: "nproc", Soft: 5, Hard: 5 },
+            ],
+            Secrets: [
+              {
+                SecretName: "shop_key",
+                File: { Name: "/run/secrets/key", UID: "0", GID: "0", Mode: 0o444 },
+              },
+            ],
+            Mounts: [
+              {
+                Type: "volume",
+                Source: "shop_data",
+                Target: "/d",
+                VolumeOptions: { Labels: STACK },
+              },
+            ],
+          },
+        },
+      },
+    ],
+  });
+});
+
+describe("the process", () => {
+  test.each([
+    ["{{range .}}{{.Message}}{{end}}", "{{range .}}{{.Message}}{{end}}"],
+    ['{"a":{"b":1}} {{', '{"a":{"b":1}} {{'],
+    ["{{{ name }}}", "{{{ name }}}"],
+    ["peer{{.Task.Slot}}", "peer3"],
+  ])("sees the value %s as %s", (A, seen) => {
+    const { service, said } = convertWeb({ environment: { A } });
+    const context = { service: { labels: {} }, node: {}, task: { slot: 3 } };
+    expect(expandSpec(service, context).TaskTemplate.ContainerSpec.Env).toEqual([`A=${seen}`]);
+    expect(said).toEqual([]);
+  });
+
+  test("a mistyped placeholder is named", () => {
+    const { said } = convertWeb({ environment: { A: "{{.Task.Slott}}" } });
+    expect(said).toEqual(saying("^notice services.web.environment.A"));
+  });
+
+  test("an empty entrypoint drops the image's", () => {
+    expect(convertWeb({ entrypoint: [], command: ["a"] }).container.Command).toEqual([""]);
+    expect(convertWeb({ entrypoint: [] }).said).toEqual(saying("^lost services.web.entrypoint"));
+  });
+
+  test.each([
+    [["no-new-privileges:true"], { NoNewPrivileges: true }, undefined],
+    [["no-new-privileges=false"], undefined, undefined],
+    [
+      ["seccomp:unconfined", "apparmor=unconfined"],
+      { Seccomp: { Mode: "unconfined" }, AppArmor: { Mode: "disabled" } },
+      undefined,
+    ],
+    [
+      ["label:user:a", "label=level:s0:c1"],
+      { SELinuxContext: { User: "a", Level: "s0:c1" } },
+      undefined,
+    ],
+    [["seccomp=./own.json"], { Seccomp: { Mode: "custom", Profile: "e30=" } }, undefined],
+    [
+      ["apparmor:own", "systempaths=unconfined"],
+      undefined,
+      ["apparmor=own", "systempaths=unconfined"],
+    ],
+  ])("security_opt %j", (security_opt, privileges, others) => {
+    const files = new Map([["/srv/shop/own.json", fileWith("{}")]]);
+    const { container, engine } = convertWeb({ security_opt }, {}, { files });
+    expect([container.Privileges, engine.SecurityOpt]).toEqual([privileges, others]);
+  });
+});
+
+describe("restarts and order", () => {
+  test.each([
+    [{}, { Condition: "on-failure" }],
+    [{ restart: "no" }, { Condition: "none" }],
+    [{ restart: "always" }, undefined],
+    [{ restart: "on-failure:3" }, { Condition: "on-failure", MaxAttempts: 3 }],
+    [{ deploy: { mode: "replicated-job" } }, undefined],
+    [{ restart: "no", deploy: { restart_policy: { delay: "1s" } } }, { Delay: 1e9 }],
+  ])("%j restarts with %j", (service, policy) => {
+    expect(convertWeb(service).task.RestartPolicy).toEqual(policy);
+  });
+
+  test("dependencies hold at every deploy, without those that no profile enables", () => {
+    const depends_on = {
+      migrate: { condition: "service_completed_successfully" },
+      debug: { condition: "service_started", required: false },
+    };
+    const { labels, said } = convertWeb({ depends_on }, { services: { migrate: { image: "m" } } });
+    expect(labels).toMatchObject({ "skep.after": "migrate:completed", "skep.after.updates": "on" });
+    expect(said).toEqual([]);
+  });
+
+  test("a service keeps its time to start unless the deploy has one", () => {
+    const stored = running({ Labels: { "skep.start.timeout": "30m" } });
+    expect(convertWeb({}, {}, stored).labels["skep.start.timeout"]).toBe("30m");
+    const given = { ...stored, startTimeoutMs: 90_000 };
+    expect(convertWeb({}, {}, given).labels["skep.start.timeout"]).toBe("90s");
+  });
+
+  test("a platform chooses nodes", () => {
+    const { task } = convertWeb({ platform: "linux/amd64" });
+    expect(task.Placement.Constraints).toEqual(["node.platform.arch == x86_64"]);
+    expect(convertWeb({ platform: "linux/arm64/v8" }).said).toEqual(saying("^lost .*no node has"));
+  });
+});
+
+describe("ports", () => {
+  const port = (published, host_ip) => ({ target: 80, published, protocol: "tcp", host_ip });
+
+  test.each([
+    [[port("80")], 1, undefined],
+    [[port("80", "0.0.0.0"), port("80", "::")], 1, undefined],
+    [[port("80", "127.0.0.1"), port("81")], 2, "127.0.0.1:80:80/tcp"],
+    [[port("80", "127.0.0.1"), port("80", "::1")], 1, "127.0.0.1:80:80/tcp,[::1]:80:80/tcp"],
+    [[port(undefined, "127.0.0.1")], 1, "127.0.0.1::80/tcp"],
+  ])("%j are %i with the addresses %s", (ports, count, addresses) => {
+    const { service, labels } = convertWeb({ ports });
+    expect([service.EndpointSpec.Ports.length, labels["skep.publish.bind"]]).toEqual([
+      count,
+      addresses,
+    ]);
+  });
+
+  test("a bridge's address for ports holds for each port", () => {
+    const driver_opts = { "com.docker.network.bridge.host_binding_ipv4": "127.0.0.1" };
+    const { labels, spec } = convertWeb(
+      { ports: [port("80")] },
+      { networks: { default: { driver_opts } } },
+    );
+    expect(labels["skep.publish.bind"]).toBe("127.0.0.1:80:80/tcp");
+    expect(spec.Networks[0].Options).toBeUndefined();
+  });
+
+  test("a range gives its first port that the file leaves free", () => {
+    const other = { image: "other", ports: [port("9000")] };
+    const { service, said } = convertWeb({ ports: [port("9000-9005")] }, { services: { other } });
+    expect(service.EndpointSpec.Ports[0].PublishedPort).toBe(9001);
+    expect(said).toEqual(saying("^notice .*port 9001"));
+  });
+
+  test("keep the order that the service has", () => {
+    const Ports = [443, 80].map((PublishedPort) => ({ TargetPort: 80, PublishedPort }));
+    const { service } = convertWeb(
+      { ports: [port("80"), port("443")] },
+      {},
+      running({ EndpointSpec: { Ports } }),
+    );
+    expect(service.EndpointSpec.Ports).toMatchObject(Ports);
+  });
+
+  test("are not published from the host's network", () => {
+    const { service, task, spec, said } = convertWeb({ network_mode: "host", ports: [port("80")] });
+    expect([service.EndpointSpec, task.Networks, spec.Networks]).toEqual([
+      {},
+      [{ Target: "host" }],
+      [],
+    ]);
+    expect(said).toEqual(saying("^no-effect services.web.ports"));
+  });
+});
+
+describe("names", () => {
+  const aliasesOf = ({ task }) => task.Networks[0].Aliases;
+  const linking = (...links) => ({ image: "a", links });
+
+  test("container_name and links are aliases", () => {
+    const converted = convertWeb(
+      { container_name: "front" },
+      { services: { a: linking("web:www") } },
+    );
+    expect(aliasesOf(converted)).toEqual(["web", "front", "www"]);
+  });
+
+  test.each(["web", "shop_web"])("container_name %s resolves already", (container_name) => {
+    expect(aliasesOf(convertWeb({ container_name }))).toEqual(["web"]);
+  });
+
+  test("Compose's name of a container is an alias where the file uses it", () => {
+    const a = { image: "a", environment: { URL: "http://shop-web-1" } };
+    expect(aliasesOf(convertWeb({}, { services: { a } }))).toEqual(["web", "shop-web-1"]);
+  });
+
+  test("an alias for two services is given to neither", () => {
+    const converted = convertWeb({}, { services: { a: linking("web:db"), b: linking("a:db") } });
+    expect(aliasesOf(converted)).toEqual(["web"]);
+    expect(converted.said).toEqual([
+      ...saying("^lost services.a.links.0"),
+      ...saying("^lost services.b"),
+    ]);
+  });
+
+  test("a fixed address needs one task", () => {
+    const networks = { n: { ipv4_address: "172.31.7.53" } };
+    expect(convertWeb({ networks }).labels["skep.address"]).toBe("shop_n=172.31.7.53");
+    expect(convertWeb({ networks, scale: 2 }).said).toEqual(saying("^lost .*ipv4_address"));
+  });
+});
+
+describe("mounts", () => {
+  const anonymous = { volumes: [{ type: "volume", target: "/data" }] };
+
+  test("an anonymous volume outlasts its task", () => {
+    const [{ Source }] = convertWeb(anonymous).container.Mounts;
+    expect(Source).toMatch(/^shop_web_\w{8}_\{\{\.Task\.Slot\}\}$/);
+  });
+
+  test("a task is not parted from the anonymous volume that it has", () => {
+    const Mounts = [{ Type: "volume", Target: "/data" }];
+    const { container, said } = convertWeb(
+      anonymous,
+      {},
+      running({ TaskTemplate: { ContainerSpec: { Mounts } } }),
+    );
+    expect(container.Mounts).toEqual(Mounts);
+    expect(said).toEqual(saying("^notice .*anonymous"));
+  });
+
+  test("volumes_from mounts the other service's volumes", () => {
+    const { spec } = convertWeb(
+      { volumes_from: ["app:ro"] },
+      { services: { app: { image: "a", ...anonymous } } },
+    );
+    const [borrowed, lent] = spec.Services.map((one) => one.TaskTemplate.ContainerSpec.Mounts[0]);
+    expect(borrowed).toEqual({
+      ...lent,
+      Source: lent.Source.replace("{{.Task.Slot}}", "1"),
+      ReadOnly: true,
+    });
+  });
+
+  test.each(["container:app", "app"])("volumes_from %s has nothing to mount", (from) => {
+    const { said } = convertWeb({ volumes_from: [from] }, { services: { app: { image: "a" } } });
+    expect(said).toEqual(saying("^refused services.web.volumes_from.0: .*Name the volume"));
+  });
+
+  test("tmpfs keeps its options", () => {
+    const { container, engine } = convertWeb({ tmpfs: ["/tmp", "/run:size=1m,uid=1"] });
+    expect(container.Mounts).toEqual([{ Type: "tmpfs", Target: "/tmp" }]);
+    expect(engine.Tmpfs).toEqual({ "/run": "size=1m,uid=1" });
+  });
+});
+
+describe("secrets and configs", () => {
+  test("come from the file's text and from the environment", () => {
+    const objects = { configs: { c: { content: "a=1" } }, secrets: { s: { environment: "S" } } };
+    const { spec } = convertWeb({}, objects, { variables: new Map([["S", "x\ny"]]) });
+    expect([atob(spec.Configs[0].Data), atob(spec.Secrets[0].Data)]).toEqual(["a=1", "x\ny"]);
+  });
+
+  test("are refused without their data", () => {
+    const secrets = { s: { environment: "S" }, t: { file: "/t" } };
+    const { said } = convertWeb(
+      {},
+      { secrets },
+      { files: new Map([["/t", { error: "no such file" }]]) },
+    );
+    expect(said).toEqual([
+      ...saying("^refused secrets.s.environment: S is not set"),
+      "refused secrets.t.file: /t: no such file",
+    ]);
+  });
+
+  test("a script stays executable", () => {
+    const files = new Map([["/s", fileWith("#!/bin/sh", true)]]);
+    const { container } = convertWeb(
+      { configs: [{ source: "c" }] },
+      { configs: { c: { file: "/s" } } },
+      { files },
+    );
+    expect(container.Configs[0].File.Mode).toBe(0o555);
+  });
+});
+
+describe("devices", () => {
+  const reserving = (...devices) => ({ deploy: { resources: { reservations: { devices } } } });
+
+  test("a count gives each task GPUs of its own", () => {
+    const { task, labels } = convertWeb(
+      reserving({ driver: "nvidia", capabilities: ["gpu"], count: 2 }),
+    );
+    expect(task.Resources.Reservations.GenericResources).toEqual([
+      { DiscreteResourceSpec: { Kind: "gpu", Value: 2 } },
+    ]);
+    expect(labels["skep.gpus"]).toBeUndefined();
+  });
+
+  test.each([
+    [{ gpus: [{ count: -1 }] }, { "skep.gpus": "all" }],
+    [reserving({ capabilities: ["gpu"], device_ids: ["0", "3"] }), { "skep.gpus": "0,3" }],
+    [reserving({ driver: "cdi", device_ids: ["a.com/b=c"] }), { "skep.device": "a.com/b=c" }],
+    [
+      { devices: [{ source: "/dev/a", target: "/dev/a", permissions: "rwm" }, "/dev/b:/dev/c"] },
+      { "skep.device": "/dev/a,/dev/b:/dev/c" },
+    ],
+  ])("%j are shared", (service, labels) => {
+    expect(convertWeb(service).labels).toMatchObject(labels);
+  });
+
+  test("a GPU that no node has is named, and no task waits for it", () => {
+    const nodes = [{ architecture: "x86_64", hasGpu: false }];
+    const { task, said } = convertWeb({ gpus: [{ count: 1 }] }, {}, { cluster: { nodes } });
+    expect([task.Resources, said]).toEqual([
+      undefined,
+      saying("^lost services.web.gpus.0: no node"),
+    ]);
+  });
+});
+
+describe("labels", () => {
+  test("a container's labels are the service's too, and Skep's only the service's", () => {
+    const given = {
+      caddy: "a.test",
+      "skep.cron": "@daily",
+      "skep.owner": "a",
+      "com.docker.a": "b",
+    };
+    const { labels, container } = convertWeb({ labels: given });
+    const { "skep.cron": _, ...others } = given;
+    expect(container.Labels).toEqual({ ...STACK, ...others });
+    expect(Object.keys(given).filter((name) => name in labels)).toEqual(["caddy", "skep.cron"]);
+  });
+
+  test("a program's labels in both places stay apart", () => {
+    const { labels } = convertWeb({
+      labels: { "traefik.a": "1" },
+      deploy: { labels: { "traefik.b": "2" } },
+    });
+    expect([labels["traefik.a"], labels["traefik.b"]]).toEqual([undefined, "2"]);
+  });
+
+  test("Traefik is told the port", () => {
+    const labels = { "traefik.http.routers.web.rule": "Host(`a.test`)" };
+    const told = convertWeb({ labels, expose: ["8080/tcp"] }).labels;
+    expect(told["traefik.http.services.shop-web.loadbalancer.server.port"]).toBe("8080");
+    expect(convertWeb({ labels }).said).toEqual(saying("^notice .*Add expose"));
+  });
+
+  test.each([
+    [{ command: ["--providers.docker=true"] }, 1],
+    [{ environment: { TRAEFIK_PROVIDERS_DOCKER: "true" } }, 1],
+    [{ command: ["--providers.docker", "--providers.docker.swarmMode=true"] }, 0],
+    [{ command: ["--providers.swarm"] }, 0],
+  ])("Traefik with %j gets %i refusals", (service, count) => {
+    expect(convertWeb(service).said.filter((line) => line.startsWith("lost"))).toHaveLength(count);
+  });
+
+  test("a label does not replace the address of a port", () => {
+    const deploy = { labels: { "skep.publish.bind": "127.0.0.1:1:1/tcp" } };
+    const { said } = convertWeb({
+      deploy,
+      ports: [{ target: 2, published: "2", host_ip: "127.0.0.1" }],
+    });
+    expect(said).toEqual(saying("^refused .*skep.publish.bind"));
+  });
+});
+
+test("managers of 0.2.0 get no label that they lack, and no port that they would open", () => {
+  const service = {
+    privileged: true,
+    pid: "host",
+    depends_on: { db: {} },
+    ports: [{ target: 80, host_ip: "127.0.0.1" }],
+  };
+  const { labels, said } = convertWeb(
+    service,
+    { services: { db: { image: "db" } } },
+    { cluster: { level: 2 } },
+  );
+  expect(Object.keys(labels).filter((name) => name.startsWith("skep."))).toEqual(["skep.after"]);
+  expect(said.map((line) => line.split(":")[0])).toEqual([
+    "lost services.web.privileged",
+    "refused services.web.ports",
+    "lost services.web.pid",
+  ]);
+});

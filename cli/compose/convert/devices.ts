@@ -1,0 +1,90 @@
+/** Converts `devices`, `gpus` and the devices that a service reserves. */
+import { LABELS } from "../../../shared/gen/labels.ts";
+import type { Device, DeviceRequest } from "../project/model.ts";
+import type { Remark } from "../remark.ts";
+import type { FieldLabel, Part, ServiceScope } from "./scope.ts";
+
+export interface DevicesPart extends Part {
+  /** How many GPUs of its own each task gets. */
+  readonly gpus: number;
+}
+
+interface Request extends DeviceRequest {
+  readonly path: Remark["path"];
+}
+
+const RESERVED = ["deploy", "resources", "reservations", "devices"] as const;
+
+export function devicesOf(scope: ServiceScope): DevicesPart {
+  const { service } = scope;
+  const reserved = service.deploy?.resources?.reservations?.devices ?? [];
+  const requests: readonly Request[] = [
+    ...(service.gpus ?? []).map((one, at) => ({
+      ...one,
+      capabilities: ["gpu"],
+      path: ["gpus", at],
+    })),
+    ...reserved.map((one, at) => ({ ...one, path: [...RESERVED, at] })),
+  ];
+  const byName = requests.filter(({ driver }) => driver === "cdi");
+  const gpus = requests.filter((one) => one.driver !== "cdi" && isGpuOfCluster(one, scope));
+  const ids = gpus.flatMap((one) => one.device_ids ?? (countOf(one) === "all" ? ["all"] : []));
+  const names = byName.flatMap(({ device_ids = [] }) => device_ids);
+  const devices = [...(service.devices ?? []).map(deviceText), ...names];
+  const counts = gpus.filter(({ device_ids }) => device_ids === undefined).map(countOf);
+  return {
+    gpus: counts.reduce<number>((sum, count) => sum + (count === "all" ? 0 : count), 0),
+    labels: [
+      ...listLabel(LABELS.device.name, devices, service.devices ? ["devices"] : byName[0]?.path),
+      ...listLabel(LABELS.gpus.name, ids.includes("all") ? ["all"] : ids, gpus[0]?.path),
+    ],
+    engine: [
+      {
+        field: "device_cgroup_rules",
+        name: "DeviceCgroupRules",
+        value: service.device_cgroup_rules,
+      },
+    ],
+  };
+}
+
+/** A deploy must not stop a service that runs for a task that no node can take. */
+function isGpuOfCluster(
+  { capabilities = [], driver, path }: Request,
+  { cluster, say }: ServiceScope,
+): boolean {
+  if (!capabilities.includes("gpu") && driver !== "nvidia") {
+    const instead = "Use the driver cdi, with the devices' names as device_ids";
+    say(
+      "lost",
+      path,
+      `nodes report GPUs and CDI devices, but not ${capabilities.join(", ")}. ${instead}`,
+    );
+    return false;
+  }
+  if (cluster.nodes?.some(({ hasGpu }) => hasGpu) !== false) return true;
+  const instead =
+    "Write its CDI specification on a node that has one (nvidia-ctk cdi generate), or remove the request";
+  say("lost", path, `no node reports a GPU. ${instead}`);
+  return false;
+}
+
+function countOf({ count = "all" }: DeviceRequest): number | "all" {
+  return count === "all" || Number(count) < 0 ? "all" : Number(count);
+}
+
+function deviceText(device: Device | string): string {
+  if (typeof device === "string") return device;
+  const { source, target = source, permissions = "rwm" } = device;
+  if (permissions !== "rwm") return `${source}:${target}:${permissions}`;
+  return target === source ? source : `${source}:${target}`;
+}
+
+function listLabel(
+  name: string,
+  items: readonly string[],
+  path: Remark["path"] = [],
+): readonly FieldLabel[] {
+  if (items.length === 0) return [];
+  return [{ name, value: [...new Set(items)].join(","), field: { path, verdict: "lost" } }];
+}

@@ -1,0 +1,107 @@
+/** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
+import type { StackChange, StackResult } from "../../shared/domain/stack.ts";
+import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
+import type { CliContext } from "../context.ts";
+import { CliError, EXIT } from "../exit.ts";
+import { sendStack } from "../stack/send-stack.ts";
+import { clusterFacts, externalNetworkRemarks } from "./cluster-driver.ts";
+import { convert } from "./convert/convert.ts";
+import {
+  buildImages,
+  builtServices,
+  type ImageOptions,
+  pinImages,
+} from "./images/images-driver.ts";
+import { placePaths } from "./paths/place-paths-driver.ts";
+import { placesIn } from "./project/lines.ts";
+import type { ResolvedProject } from "./project/project-driver.ts";
+import type { Remark } from "./remark.ts";
+import { fromManager, reportOn } from "./remarks-text.ts";
+import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
+
+export interface DeployOptions extends ImageOptions {
+  readonly prune?: boolean;
+  /** Refuses a file that would lose a field. */
+  readonly strict?: boolean;
+  /** How long a task may take to become healthy. Without one, a service keeps its time. */
+  readonly timeoutMs?: number | undefined;
+  /** The requests go to a plan, so no image is built and no folder is made. */
+  readonly isPlan: boolean;
+}
+
+export async function deployProject(
+  context: CliContext,
+  resolved: ResolvedProject,
+  options: DeployOptions,
+): Promise<StackResult> {
+  const { project, folder } = resolved;
+  const { name: stack } = project;
+  const { prune: Prune = false, strict = false, isPlan } = options;
+  const cluster = await clusterFacts(context, stack);
+  const { running } = cluster;
+  const converted = convert({ ...resolved, cluster, startTimeoutMs: options.timeoutMs });
+  const paths = { stack, folder, spec: converted.spec, running };
+  const tried = await placePaths(context, { ...paths, dryRun: true });
+  const networks = await externalNetworkRemarks(context, project);
+  const remarks = [...converted.remarks, ...tried.remarks, ...networks];
+  // The manager would only repeat what is refused already, in the words of specs.
+  if (!remarks.some(({ verdict }) => verdict === "refused")) {
+    const { Refusals } = await sendStack(context, stack, { Spec: tried.spec, Prune, Check: true });
+    remarks.push(...Refusals.map((refusal) => fromManager(project, "refused", refusal)));
+  }
+  report(context, resolved, remarks, strict);
+
+  if (!isPlan) await buildImages(resolved);
+  else if (builtServices(resolved).length > 0) context.note("A plan builds no image.\n");
+  const { spec } = isPlan ? tried : await placePaths(context, { ...paths, dryRun: false });
+  const { services, logins } = await pinImages(
+    context,
+    resolved,
+    { wanted: spec.Services, running },
+    options,
+  );
+  const Spec = { ...spec, Services: services };
+  const result = await sendStack(context, stack, { Spec, Prune, RegistryAuth: logins });
+  report(
+    context,
+    resolved,
+    result.Warnings.map((warning) => fromManager(project, "notice", warning)),
+    false,
+  );
+  return result;
+}
+
+/** Prints the project as a file for `docker stack deploy`. Needs no cluster. */
+export function printStackFile(
+  context: CliContext,
+  resolved: ResolvedProject,
+  isStrict: boolean,
+): void {
+  const cluster = { level: FEATURE_LEVEL, nodes: undefined, running: [] };
+  const { remarks } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
+  report(context, resolved, remarks, isStrict);
+  const { file, lacks } = toStackFile(resolved.project.name, JSON.parse(resolved.printed));
+  if (lacks.length > 0) context.note(`A stack file cannot express ${lacks.join(", ")}.\n`);
+  for (const warning of unknownLabelWarnings(file)) context.note(`warning: ${warning}\n`);
+  context.write(`${JSON.stringify(file, null, 2)}\n`);
+}
+
+function report(
+  context: CliContext,
+  { sources }: ResolvedProject,
+  remarks: readonly Remark[],
+  isStrict: boolean,
+): void {
+  if (remarks.length === 0) return;
+  const { notes, refusal } = reportOn(remarks, isStrict, placesIn(sources));
+  if (refusal !== undefined) throw new CliError(EXIT.failed, refusal);
+  context.note(notes);
+}
+
+/** The lines of `docker stack deploy`, which scripts read. */
+export function changeLine({ Kind, Name, ID, Action }: StackChange): string {
+  if (Action === "create") return `Creating ${Kind} ${Name}\n`;
+  if (Action === "remove") return `Removing ${Kind} ${Name}\n`;
+  if (Kind === "service") return `Updating service ${Name} (id: ${ID})\n`;
+  return Action === "update" ? `Updating ${Kind} ${Name}\n` : "";
+}
