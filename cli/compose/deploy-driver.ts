@@ -10,7 +10,7 @@ import {
   buildImages,
   builtServices,
   type ImageOptions,
-  pinImages,
+  nameImages,
 } from "./images/images-driver.ts";
 import { placePaths } from "./paths/place-paths-driver.ts";
 import { placesIn } from "./project/lines.ts";
@@ -54,14 +54,10 @@ export async function deployProject(
   if (!isPlan) await buildImages(resolved);
   else if (builtServices(resolved).length > 0) context.note("A plan builds no image.\n");
   const { spec } = isPlan ? tried : await placePaths(context, { ...paths, dryRun: false });
-  const { services, logins } = await pinImages(
-    context,
-    resolved,
-    { wanted: spec.Services, running },
-    options,
-  );
+  const { services, logins } = await nameImages(context, resolved, spec.Services, cluster, options);
   const Spec = { ...spec, Services: services };
-  const result = await sendStack(context, stack, { Spec, Prune, RegistryAuth: logins });
+  const resolves = options.resolveImage === "never" ? "never" : "always";
+  const result = await sendStack(context, stack, { Spec, Prune, RegistryAuth: logins }, resolves);
   report(
     context,
     resolved,

@@ -1,4 +1,5 @@
 /** Sends a whole stack to the managers, which commit it at once or refuse it. */
+import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import type { StackDeploy, StackResult } from "../../shared/domain/stack.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
@@ -19,16 +20,20 @@ const NO_VERSION =
 /**
  * Returns the warnings for the caller to print. A `Check` also returns its refusals, and a deploy
  * throws them as one CliError.
+ *
+ * @param resolveImage whether skepd gives a digest to each image that has none
  */
 export async function sendStack(
   context: CliContext,
   name: string,
   deploy: StackDeploy,
+  resolveImage: "always" | "never" = "always",
 ): Promise<StackResult> {
   checkSize(name, deploy);
   const isCheck = deploy.Check === true;
   try {
-    const result = await postToStack<StackResult>(context, name, "deploy", deploy);
+    const query = { [RESOLVE_IMAGE]: resolveImage };
+    const result = await postToStack<StackResult>(context, name, "deploy", deploy, query);
     const isChanged = result.Changes.some(({ Action }) => Action !== "none");
     if (!isCheck && isChanged && result.Version === undefined) context.note(NO_VERSION);
     return result;

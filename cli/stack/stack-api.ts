@@ -1,5 +1,7 @@
 /** The requests that the commands for stacks share. */
+
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import type { CallOptions } from "../api-client.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 
@@ -32,9 +34,10 @@ export async function postToStack<Answer>(
   name: string,
   action: "deploy" | "rollback",
   body: object,
+  query: CallOptions["query"] = {},
 ): Promise<Answer> {
   try {
-    const options = { method: "POST", body, timeoutMs: NEW_IMAGE_TIMEOUT_MS } as const;
+    const options = { method: "POST", body, query, timeoutMs: NEW_IMAGE_TIMEOUT_MS } as const;
     return await context.api().call<Answer>(stackPath(name, action), options);
   } catch (error) {
     throw error instanceof CliError ? explained(error, name, action) : error;

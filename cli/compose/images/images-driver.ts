@@ -1,9 +1,13 @@
-/** Builds a project's images, and gives each service the digest of its image. */
+/** Builds a project's images, and names each service's image so that skepd can pin it. */
+
 import { taggedImage } from "../../../shared/domain/image-name.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { BASE_LEVEL } from "../../../shared/feature-level.ts";
 import type { CliContext } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../../stack/stack-api.ts";
 import { IMAGE_LABEL } from "../convert/convert.ts";
+import type { ClusterFacts } from "../convert/scope.ts";
 import type { Service } from "../project/model.ts";
 import type { ResolvedProject } from "../project/project-driver.ts";
 import { loginFor } from "./logins-driver.ts";
@@ -16,7 +20,7 @@ export interface ImageOptions {
   readonly withRegistryAuth?: boolean;
 }
 
-export interface PinnedServices {
+export interface NamedImages {
   readonly services: readonly ServiceSpec[];
   /** By the service's name. */
   readonly logins: Readonly<Record<string, string>>;
@@ -39,8 +43,6 @@ interface Distribution {
 
 /** A container label, so that a new image of the same name replaces the tasks. */
 const IMAGE_ID_LABEL = "skep.image-id";
-/** The answer comes when two managers have the image. */
-const NEW_IMAGE_TIMEOUT_MS = 30 * 60_000;
 const KEEPING_POLICIES = ["missing", "if_not_present", "never"];
 
 export function builtServices({ project }: ResolvedProject): readonly string[] {
@@ -58,18 +60,19 @@ export async function buildImages(resolved: ResolvedProject): Promise<void> {
   await resolved.compose(["build", ...names], { shown: true, env });
 }
 
-export async function pinImages(
+export async function nameImages(
   context: CliContext,
   { project }: ResolvedProject,
-  specs: { readonly wanted: readonly ServiceSpec[]; readonly running: readonly ServiceSpec[] },
+  wanted: readonly ServiceSpec[],
+  cluster: ClusterFacts,
   options: ImageOptions,
-): Promise<PinnedServices> {
+): Promise<NamedImages> {
   const services: ServiceSpec[] = [];
   const logins: Record<string, string> = {};
-  for (const spec of specs.wanted) {
+  for (const spec of wanted) {
     const { Name: name = "" } = spec;
     const service = project.services?.[name.slice(project.name.length + 1)] ?? {};
-    const stored = specs.running.find(({ Name }) => Name === name);
+    const stored = cluster.running.find(({ Name }) => Name === name);
     const image = spec.Labels?.[IMAGE_LABEL] ?? "";
     const login = options.withRegistryAuth
       ? await loginFor(image, process.env, context.signal)
@@ -78,7 +81,8 @@ export async function pinImages(
     const when = options.resolveImage ?? whenFor(service);
     const kept =
       when !== "always" && stored?.Labels?.[IMAGE_LABEL] === image ? pinOf(stored) : undefined;
-    const pin = kept ?? (when === "never" ? undefined : await askForPin(context, image, login));
+    const asks = when !== "never" && cluster.level <= BASE_LEVEL;
+    const pin = kept ?? (asks ? await askForPin(context, image, login) : undefined);
     const id = service.build && (await builtId(context, image, stored));
     services.push(withImage(spec, pin ?? { image: taggedImage(image), platforms: [] }, id));
   }
@@ -93,7 +97,7 @@ function pinOf({ TaskTemplate: task }: ServiceSpec): Pin {
   return { image: task?.ContainerSpec?.Image ?? "", platforms: task?.Placement?.Platforms ?? [] };
 }
 
-/** Without an answer the name goes to skepd as it is, which keeps a service's digest and warns. */
+/** A skepd of 0.2.0 leaves this to its client. Without an answer, each node pulls the tag. */
 async function askForPin(
   context: CliContext,
   image: string,
