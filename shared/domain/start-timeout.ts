@@ -10,4 +10,4 @@ export const START_TIMEOUT_LABEL: Label<number> = {
 };
 
 /** The error of a starting task that has time left, because `docker service ps` shows no other text. */
-export const NOT_HEALTHY_YET: string = `the health check fails; the task has until ${START_TIMEOUT_LABEL.name} to pass it`;
+export const NOT_HEALTHY_YET: string = `not healthy yet; waits up to ${START_TIMEOUT_LABEL.name}`;

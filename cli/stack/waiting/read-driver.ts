@@ -5,6 +5,8 @@ import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { StackChange } from "../../../shared/domain/stack.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import { groupBy } from "../../../shared/group-by.ts";
+import { systemClock } from "../../../shared/node/clock.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import { framesOf } from "../../commands/service-logs.ts";
 import { type CliContext, filtersQuery } from "../../context.ts";
@@ -80,7 +82,10 @@ export async function readEvidence(
   if (task === undefined || !container) {
     return { remarks: (await attempt("More", readObstacles(context, service))) ?? remarks };
   }
-  const log = await attempt("The log", readLog(context, task));
+  const log = await attempt(
+    "The log",
+    bounded(systemClock, ANSWER_MS, context.signal, (signal) => readLog(context, task, signal)),
+  );
   const health = isUnhealthy(task)
     ? await attempt("The health check's output", readHealth(context, container))
     : undefined;
@@ -88,15 +93,14 @@ export async function readEvidence(
 }
 
 async function readObstacles(context: CliContext, service: string): Promise<readonly string[]> {
-  const why = await context.api().find<WhyReport>(`/skep/v1/why/${encodeURIComponent(service)}`);
-  const refusals = (why?.Waiting[0]?.Nodes ?? [])
+  const why = await get<WhyReport>(context, `/skep/v1/why/${encodeURIComponent(service)}`);
+  const refusals = (why.Waiting[0]?.Nodes ?? [])
     .flatMap(({ Node, Refusal }) => (Refusal === undefined ? [] : [`${Node}: ${Refusal}`]))
     .slice(0, MAX_NODES_EXPLAINED);
-  return why?.Limit === undefined ? refusals : [why.Limit, ...refusals];
+  return why.Limit === undefined ? refusals : [why.Limit, ...refusals];
 }
 
-async function readLog(context: CliContext, { ID }: ApiTask): Promise<string> {
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(ANSWER_MS)]);
+async function readLog(context: CliContext, { ID }: ApiTask, signal: AbortSignal): Promise<string> {
   const query = { stdout: true, stderr: true, tail: String(LOG_LINES) };
   const stream = await context.api().stream(`/tasks/${ID}/logs`, { query, signal });
   const multiplexed = (stream.headers["content-type"] ?? "").includes("multiplexed");
