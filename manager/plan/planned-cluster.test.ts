@@ -90,6 +90,25 @@ describe("a plan", () => {
     plan.close();
   });
 
+  test("shows a whole stack and its rollback, without a secret's data", async () => {
+    const plan = await openPlan(await storeOf({ nodes: WORKERS }));
+    const Secrets = [{ SecretName: "key", File: { Name: "key" } }];
+    const Services = [web({ TaskTemplate: { ContainerSpec: { Image: "app:1", Secrets } } })];
+    for (const Data of ["Zmlyc3Q=", "bmV4dA=="]) {
+      const Spec = {
+        Services,
+        Secrets: [{ Name: "key", Data }],
+        Configs: [{ Name: "site", Data }],
+      };
+      bodyOf(await plan.ask(call("POST", "/skep/v1/stacks/shop/deploy", { Spec })));
+    }
+    expect(bodyOf(await plan.ask(call("POST", "/skep/v1/stacks/shop/rollback"))).To).toBe(1);
+    const { Objects } = await reportOf(plan);
+    expect(Objects).toMatchObject([{ Name: "key" }, { Name: "site" }, { Name: "web", Started: 3 }]);
+    expect(JSON.stringify(Objects)).not.toMatch(/Zmlyc3Q|bmV4dA|"first|"next/);
+    plan.close();
+  });
+
   test("answers with a long list of tasks as one value", async () => {
     const plan = await openPlan(await storeOf({ nodes: WORKERS }));
     const spec = web({ Mode: { Replicated: { Replicas: 450 } } });

@@ -1,7 +1,9 @@
+import { Readable } from "node:stream";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { nodeForTest } from "../gateway/testing/gateway.ts";
+import { storeForTest } from "../store/testing.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
 import { app, changesOf, config, file, NETWORK, replicas, secret, shopForTest } from "./testing.ts";
 
@@ -79,6 +81,21 @@ describe("a rollback", () => {
     await expect(shop.rollBack(1)).rejects.toThrow("To: shop has no version 1");
     await shop.rollBack(2);
     expect(shop.dataOf("shop_old")).toEqual(["key 1"]);
+  });
+
+  test("has the same versions in a snapshot or a backup", async () => {
+    const shop = await shopForTest();
+    for (const v of [1, 2]) {
+      await shop.deploy(
+        { ...withFiles(v), Networks: [NETWORK] },
+        { RegistryAuth: { shop_web: "e30=" } },
+      );
+    }
+    const { store } = storeForTest();
+    await store.restore(shop.index(), Readable.from(shop.store.image().chunks()));
+    const versions = (tx) => tx.by("stackVersion", "stack", "shop");
+    expect(store.view(versions)).toHaveLength(2);
+    expect(store.view(versions)).toEqual(shop.store.view(versions));
   });
 
   test("is refused whole if a secret of that version was removed", async () => {

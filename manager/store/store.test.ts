@@ -34,6 +34,23 @@ function task(id: string, fields: Partial<Task> = {}): Task {
 
 const outOfSequence = { code: "UNKNOWN", message: "update out of sequence" };
 
+test("a rehearsal is seen inside, and undone without the writes around it", async () => {
+  const { store } = storeForTest();
+  const ids = (tx) => tx.by("service", "name", "web").map(({ id }) => id);
+  const seen = await store.update((tx) => {
+    tx.create("service", service("a", "web"));
+    const inside = tx.rehearse(() => {
+      tx.create("service", service("b", "web"));
+      tx.rehearse(() => tx.remove("service", "b"));
+      tx.remove("service", "a");
+      return ids(tx);
+    });
+    tx.create("service", service("c", "web"));
+    return inside;
+  });
+  expect([seen, store.view(ids)]).toEqual([["b"], ["a", "c"]]);
+});
+
 test("a resolved write is visible and has the entry's index as version", async () => {
   const { store } = storeForTest();
   await store.update((tx) => tx.create("service", service("a", "Web")));

@@ -39,9 +39,8 @@ export function isSameSpec(a: ServiceSpec, b: ServiceSpec): boolean {
 
 /** Names the top-level fields that differ. */
 export function differences(a: object, b: object, shape: Shape): readonly string[] {
-  const [left, right] = [a as Fields, b as Fields];
-  return namesOf(left, right).filter(
-    (name) => !isSameValue(left[name], right[name], shapeOf(shape, name), name),
+  return namesOf(a, b).filter(
+    (name) => !isSameValue(fieldOf(a, name), fieldOf(b, name), shapeOf(shape, name), name),
   );
 }
 
@@ -56,10 +55,12 @@ export function keepUnchanged(stored: ServiceSpec, wanted: ServiceSpec): Service
 function merge(stored: unknown, wanted: unknown, shape: Shape | undefined, name: string): unknown {
   if (isSameValue(stored, wanted, shape, name)) return stored;
   if (shape?.kind !== "object" || stored === undefined || wanted === undefined) return wanted;
-  const [old, next] = [stored as Fields, wanted as Fields];
+  // The fields of a mode exclude each other.
+  if (name === "Mode") return wanted;
+  const [old, next] = [stored as object, wanted as object];
   const fields = namesOf(next, old).map((field) => [
     field,
-    merge(old[field], next[field], shapeOf(shape, field), field),
+    merge(fieldOf(old, field), fieldOf(next, field), shapeOf(shape, field), field),
   ]);
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
@@ -81,9 +82,9 @@ function meaningOf(given: unknown, shape: Shape | undefined, name: string): stri
 function textOf(value: unknown, shape: Shape, name: string): string {
   switch (shape.kind) {
     case "object": {
-      const fields = (value ?? {}) as Fields;
+      const fields = value ?? {};
       const texts = namesOf(shape.fields, fields).flatMap((field) => {
-        const text = meaningOf(fields[field], shapeOf(shape, field), field);
+        const text = meaningOf(fieldOf(fields, field), shapeOf(shape, field), field);
         return text === "" ? [] : [`${field}:${text}`];
       });
       return texts.length === 0 ? "" : `{${texts.sort().join()}}`;
@@ -100,6 +101,10 @@ function textOf(value: unknown, shape: Shape, name: string): string {
     default:
       return value ? JSON.stringify(value) : "";
   }
+}
+
+function fieldOf(fields: object, name: string): unknown {
+  return Object.hasOwn(fields, name) ? (fields as Fields)[name] : undefined;
 }
 
 function namesOf(a: object, b: object): readonly string[] {

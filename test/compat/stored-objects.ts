@@ -76,6 +76,19 @@ export function deployStack(manager: Host, release: Release): Promise<string> {
   );
 }
 
+/** Gives the stack `shop` versions, which needs 0.3.0: a deploy that adds a service, and its rollback. */
+export async function storeStackVersions(manager: Host): Promise<void> {
+  const TaskTemplate = { ContainerSpec: { Image: "host", Args: ["true"] } };
+  const Services = [{ Name: "shop_new", Mode: { Replicated: { Replicas: 0 } }, TaskTemplate }];
+  await manager.api("/skep/v1/stacks/shop/deploy", {
+    method: "POST",
+    body: { Spec: { Services } },
+  });
+  await manager.api("/skep/v1/stacks/shop/rollback", { method: "POST", body: {} });
+}
+
+const hasStackVersions = (release: Release): boolean => !["0.1.0", "0.2.0"].includes(release);
+
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {
   await storeEarly(release, manager);
@@ -152,6 +165,7 @@ async function storeLate(release: Release, manager: Host): Promise<void> {
     deployStack(manager, release),
   ]);
   if (release !== "0.1.0") await storeSince020(release, manager, "late");
+  if (hasStackVersions(release)) await storeStackVersions(manager);
 }
 
 /** A secret's versions, a schedule, a token of the page, and an image that was built here. */
@@ -220,6 +234,8 @@ export async function readObjects(
   if (release === "0.1.0") return objects;
   objects["schedules"] = byId(await manager.api<Stored[]>("/skep/v1/schedules"));
   objects["tokens"] = byId((await manager.api<{ Tokens: Stored[] }>("/skep/v1/ui/tokens")).Tokens);
+  if (hasStackVersions(release))
+    objects["stack"] = await manager.api("/skep/v1/stacks/shop/history");
   return objects;
 }
 

@@ -10,6 +10,7 @@ import {
   oldSkep,
   readObjects,
   storeObjects,
+  storeStackVersions,
 } from "../compat/stored-objects.ts";
 import { addressFlags, SKEPD, wipe } from "../lib/cluster.ts";
 import { buildTestImages } from "../lib/engine.ts";
@@ -114,6 +115,18 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     await deployStack(manager, release);
     await manager.dockerOk("service", "scale", "--detach", "shop_app=2");
     expect((await tasksIn("running", "shop_app", 2)).map(({ ID }) => ID)).toContain(before?.ID);
+  });
+
+  test("keeps its stack as a version, and goes back to that without replacing a task", async () => {
+    const before = await tasksIn("running", "shop_app", 2);
+    await storeStackVersions(manager);
+    const format = ["--format", "{{.Version}} {{.Change}}"];
+    expect((await manager.skepOk("stack", "history", "shop", ...format)).split("\n")).toEqual([
+      "3 rollback to version 1: removed service shop_new",
+      "2 deploy: new service shop_new",
+      "1 found running: new service shop_app",
+    ]);
+    expect(await tasksIn("running", "shop_app", 2)).toEqual(before);
   });
 
   test("scales, updates and rolls back its services", async () => {
