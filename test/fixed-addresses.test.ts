@@ -85,6 +85,20 @@ test("nothing else gets a fixed address, also if it comes first in the same tran
   expect(all.has("n 10.7.0.3")).toBe(false);
 });
 
+test("a fixed address stays free when the rotation passes it", async () => {
+  await cluster.scale("web", 260);
+  await cluster.clock.advance(0);
+  const all = cluster.store.view(holders);
+  expect([all.has("n 10.7.0.3"), all.has("n 10.7.0.4")]).toEqual([false, true]);
+  expect([...all.get("n 10.7.0.2")]).toEqual([current().id]);
+});
+
+test("a later service can ask for the next low address", async () => {
+  await cluster.create("cache", onNetwork("cache", "10.7.0.4"));
+  await cluster.run();
+  expect(cluster.tasks("cache")[0].networks[0].addresses).toContain("10.7.0.4/24");
+});
+
 test.each<[string, () => Promise<unknown>]>([
   ["a start-first update", () => cluster.restart("dns")],
   ["a drain", () => cluster.setAvailability(current().nodeId, "drain")],

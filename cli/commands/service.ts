@@ -227,7 +227,7 @@ function serviceRow(service: ApiService, quiet: boolean): OutputRow {
     Mode: modeOf(service.Spec),
     Replicas: replicasOf(service),
     Image: imageText(service.Spec.TaskTemplate?.ContainerSpec?.Image),
-    Ports: portsText(service.Endpoint?.Ports),
+    Ports: portsText(service.Endpoint?.Ports, service.Spec),
   };
 }
 

@@ -2,7 +2,8 @@
 
 import type { Command } from "commander";
 import { compareNames } from "../../shared/compare-names.ts";
-import { portTexts } from "../../shared/domain/port-ranges.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { servicePortTexts } from "../../shared/network/port-bindings.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
 import { capital, type OutputRow, renderRows } from "../output.ts";
@@ -69,13 +70,13 @@ function taskRows(tasks: readonly ApiTask[], context: TaskRowContext): OutputRow
 }
 
 /** Omits ports that nodes choose: the tasks' rows show them. */
-export function portsText(ports: readonly ApiPort[] | undefined): string {
+export function portsText(ports: readonly ApiPort[] | undefined, spec: ServiceSpec = {}): string {
   const all = (ports ?? []).map(({ PublishedPort = 0, TargetPort = 0, Protocol = "tcp" }) => ({
     protocol: Protocol,
     targetPort: TargetPort,
     publishedPort: PublishedPort,
   }));
-  return portTexts(all).join(",");
+  return servicePortTexts(spec, all).join(",");
 }
 
 /** Without the digest, as docker shows it. */

@@ -4,7 +4,7 @@ import type { NetworkId } from "../../shared/ids.ts";
 import { type IpAddress, type IpNumber, parseCidr } from "../../shared/ip.ts";
 import { segmentsOf } from "../../shared/network/segments.ts";
 import { tally } from "../../shared/tally.ts";
-import { AddressPool, bareAddress } from "./address-pool.ts";
+import { AddressPool, bareAddress, isAmong } from "./address-pool.ts";
 
 export type WantedAddress = "free" | "taken" | "outside";
 
@@ -35,13 +35,19 @@ export class AddressBook {
     for (const { AuxiliaryAddresses } of network.spec.IPAM?.Config ?? []) {
       for (const address of Object.values(AuxiliaryAddresses ?? {})) this.hold(network.id, address);
     }
-    for (const address of this.#reserved.keys()) this.hold(network.id, address);
+    for (const address of this.#reserved.keys()) this.#reserveOn(network.id, address);
   }
 
   /** Keeps a service's fixed address out of the rotation, also while no task has it. */
   reserve(address: IpAddress): void {
     if (tally(this.#reserved, address, 1) > 1) return;
-    for (const id of this.#networks.keys()) this.hold(id, address);
+    for (const id of this.#networks.keys()) this.#reserveOn(id, address);
+  }
+
+  /** People who fix one address soon fix the next low one, which should still be free then. */
+  #reserveOn(id: NetworkId, address: IpAddress): void {
+    this.hold(id, address);
+    this.#find(id, address)?.pool.skipLowerHalf();
   }
 
   /** Returns the networks on which the address is free now. */
@@ -147,7 +153,8 @@ export class AddressBook {
 
   goOnAfter(id: NetworkId, text: string): void {
     const found = this.#find(id, text);
-    found?.pool.goOnAfter(found.address);
+    const isFixed = [...this.#reserved.keys()].some((address) => isAmong(address, [text]));
+    if (!isFixed) found?.pool.goOnAfter(found.address);
   }
 
   #find(id: NetworkId, text: string): { pool: AddressPool; address: IpNumber } | undefined {

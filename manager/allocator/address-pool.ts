@@ -74,6 +74,12 @@ export class AddressPool {
     if (this.#inRange(bits)) this.#next = this.#after(bits);
   }
 
+  /** Moves the rotation to the middle of the pool, unless it has passed that. */
+  skipLowerHalf(): void {
+    const middle = this.#first + this.size / 2n;
+    if (this.#next < middle) this.#next = middle;
+  }
+
   cidr(address: IpNumber): string {
     return `${formatIp(address)}/${this.subnet.prefix}`;
   }

@@ -5,7 +5,6 @@
 
 import { labelProblems } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { portTexts } from "../../shared/domain/port-ranges.ts";
 import { type Label, STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
@@ -17,6 +16,7 @@ import type {
   LiveUpdate,
   Patch,
 } from "../../shared/live/protocol.ts";
+import { servicePortTexts } from "../../shared/network/port-bindings.ts";
 import { bareAddress } from "../api/json.ts";
 import { isSame } from "../is-same.ts";
 import type { Change, FrozenTx } from "../store/types.ts";
@@ -60,7 +60,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     ...modeOf(spec),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,
-    ports: portTexts(service.endpoint?.ports ?? []),
+    ports: servicePortTexts(spec, service.endpoint?.ports ?? []),
     ...(update !== undefined && { update }),
     ...(waitsFor !== undefined && { waitsFor }),
     ...(invalidLabels.length > 0 && { invalidLabels }),

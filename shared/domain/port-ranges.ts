@@ -1,6 +1,6 @@
 /** Finds ranges in a list of ports: the API has one entry for each port of `-p 1-9:1-9`. */
 
-interface Mapping {
+export interface Mapping {
   readonly protocol: string;
   readonly targetPort: number;
   /** 0: not chosen yet, or chosen by each node. */
@@ -38,12 +38,12 @@ function continues({ 0: first, length }: PortRange<Mapping>, port: Mapping): boo
 const MAX_LISTED = 16;
 
 /** Such as `*:8080->80/tcp`, `*:16384-32768->16384-32768/udp`, or `80/tcp` without a number. */
-export function portTexts(ports: readonly Mapping[]): readonly string[] {
+export function portTexts(ports: readonly Mapping[], host = "*"): readonly string[] {
   const ranges = ports.length > MAX_LISTED ? rangesOf(ports) : ports.map((port) => [port] as const);
   return ranges.map(({ 0: { protocol, targetPort, publishedPort }, length }) => {
     const from = (first: number): string =>
       length === 1 ? `${first}` : `${first}-${first + length - 1}`;
     const target = `${from(targetPort)}/${protocol}`;
-    return publishedPort === 0 ? target : `*:${from(publishedPort)}->${target}`;
+    return publishedPort === 0 ? target : `${host}:${from(publishedPort)}->${target}`;
   });
 }

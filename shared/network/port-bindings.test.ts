@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { BIND_LABEL } from "./port-bindings.ts";
+import { portOf } from "../domain/published-ports.ts";
+import { BIND_LABEL, servicePortTexts } from "./port-bindings.ts";
 
 test.each<[string, object]>([
   ["127.0.0.1:8081:8080/tcp", { "8081:8080/tcp": ["127.0.0.1"] }],
@@ -29,4 +30,14 @@ test.each([
   "127.0.0.1::1-65535,127.0.0.2::1-65535,127.0.0.3::1-65535",
 ])("refuses %j", (text) => {
   expect(BIND_LABEL.parse(text)).toBeUndefined();
+});
+
+test("shows a bound port with each of its addresses", () => {
+  const Ports = [80, 81].map((port) => ({ PublishedPort: port, TargetPort: port }));
+  const Labels = { [BIND_LABEL.name]: "127.0.0.1:81:81,[::1]:81:81" };
+  expect(servicePortTexts({ Labels, EndpointSpec: { Ports } }, Ports.map(portOf))).toEqual([
+    "*:80->80/tcp",
+    "127.0.0.1:81->81/tcp",
+    "[::1]:81->81/tcp",
+  ]);
 });

@@ -1,7 +1,9 @@
 /** Reads the label `skep.publish.bind`, which limits published ports to addresses of the nodes. */
+import { cached } from "../cached.ts";
 import { isHostImage } from "../domain/host-image.ts";
 import { labelOf } from "../domain/label-values.ts";
 import type { Port, Task } from "../domain/objects.ts";
+import { type Mapping, portTexts } from "../domain/port-ranges.ts";
 import { type PortConfig, portKey, portOf } from "../domain/published-ports.ts";
 import type { Label } from "../domain/service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../domain/spec.ts";
@@ -38,6 +40,20 @@ export function boundAddresses(
   port: PortConfig | undefined,
 ): readonly BindAddress[] | undefined {
   return port && labelOf(spec, BIND_LABEL)?.get(mappingOf(port));
+}
+
+/**
+ * Shows a service's ports, such as `*:80->80/tcp` and `127.0.0.1:8081->8080/tcp`.
+ * @param ports the ports of the service's endpoint, which are in the spec's order
+ */
+export function servicePortTexts(spec: ServiceSpec, ports: readonly Mapping[]): readonly string[] {
+  const byHost = new Map<string, Mapping[]>();
+  for (const [at, port] of ports.entries()) {
+    for (const address of boundAddresses(spec, spec.EndpointSpec?.Ports?.[at]) ?? ["*"]) {
+      cached(byHost, address.includes(":") ? `[${address}]` : address, () => []).push(port);
+    }
+  }
+  return [...byHost].flatMap(([host, some]) => portTexts(some, host));
 }
 
 /** A port with an entry in the label has one of these for each of its addresses. */

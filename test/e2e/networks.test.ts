@@ -273,7 +273,14 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
     await eventually("one host's address answers, and no other", BOUND_MS, async () => {
       return (await refused(at(first))) && (await client.curl(`${at(other)}${WHO}`)) !== "";
     });
-    await change("--label-rm", "skep.publish.address");
+    const bind = "skep.publish.bind=127.0.0.1:8010:8080,[::1]:8010:8080";
+    await change("--label-rm", "skep.publish.address", "--label-add", bind);
+    for (const loopback of ["127.0.0.1", "[::1]"]) {
+      const url = `http://${loopback}:8010${WHO}`;
+      await eventually(`${loopback} answers`, BOUND_MS, () => other.curl(url).then(Boolean));
+    }
+    await eventually("and no other address", BOUND_MS, () => refused(at(other)));
+    await change("--label-rm", "skep.publish.bind");
     await change("--publish-add", "8011:8080", "--publish-rm", "8080");
     for (const host of hosts.nodes) {
       await answeredBy("the new port", all(), () => client.curl(`${at(host, 8011)}${WHO}`));
