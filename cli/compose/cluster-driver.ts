@@ -1,17 +1,30 @@
 /** Asks the cluster what the conversion of a project depends on. */
+
+import { isLocalDriver } from "../../shared/domain/local-volumes.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { FoundVolumes } from "../../shared/domain/stack.ts";
+import type { VolumeReport } from "../../shared/domain/volume-report.ts";
 import { BASE_LEVEL } from "../../shared/feature-level.ts";
 import type { ApiNode, ApiService } from "../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
+import { CliError } from "../exit.ts";
 import { networkKeysOf, PREDEFINED } from "./convert/networks.ts";
 import { type ClusterFacts, fullName } from "./convert/scope.ts";
+import { existingVolumes, volumeNamesOf } from "./existing-volumes.ts";
+import { type DescribedNode, nodeFrom } from "./paths/cluster-facts.ts";
 import type { Project } from "./project/model.ts";
 import type { Remark } from "./remark.ts";
 
 interface ApiNetwork {
   readonly Name: string;
   readonly Scope: string;
+}
+
+interface ApiVolume {
+  readonly Name: string;
+  readonly Driver: string;
+  readonly Options: object | null;
 }
 
 export async function runningSpecs(
@@ -62,4 +75,43 @@ export async function externalNetworkRemarks(
         : `${name} reaches only the containers of one machine. Replace it: docker network rm ${name} && ${create}`;
     return [{ verdict: "refused", path: ["networks", key, "external"], message }];
   });
+}
+
+export async function findVolumes(
+  context: CliContext,
+  project: Project,
+  services: readonly ServiceSpec[],
+): Promise<{ readonly found?: FoundVolumes; readonly remarks: readonly Remark[] }> {
+  if (project.volumes === undefined) return { remarks: [] };
+  const api = context.api();
+  const { signal } = context;
+  const [info, all, homes = []] = await Promise.all([
+    api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
+    api.call<readonly ApiService[]>("/services", { signal }),
+    api.find<readonly VolumeReport[]>("/skep/v1/volumes"),
+  ]);
+  const node = nodeFrom(await api.call<DescribedNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
+  const known = new Set([
+    ...homes.map(({ Name }) => Name),
+    ...all.flatMap(({ Spec }) => volumeNamesOf(Spec)),
+  ]);
+  const onNode = await engineVolumes(context);
+  const { names, remarks } = existingVolumes({ project, services, node, onNode, known });
+  return { ...(names.length > 0 && { found: { NodeID: node.id, Names: names } }), remarks };
+}
+
+/** A manager without an engine has no volumes to list. */
+async function engineVolumes({ api, signal }: CliContext): Promise<ReadonlyMap<string, boolean>> {
+  try {
+    const { Volumes } = await api().call<{ readonly Volumes: readonly ApiVolume[] | null }>(
+      "/volumes",
+      { signal },
+    );
+    return new Map(
+      Volumes?.map(({ Name, Driver, Options }) => [Name, isLocalDriver(Driver, Options ?? {})]),
+    );
+  } catch (error) {
+    if (error instanceof CliError && /no container engine/.test(error.message)) return new Map();
+    throw error;
+  }
 }

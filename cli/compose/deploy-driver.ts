@@ -4,7 +4,7 @@ import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { sendStack } from "../stack/send-stack.ts";
-import { clusterFacts, externalNetworkRemarks } from "./cluster-driver.ts";
+import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
 import { convert } from "./convert/convert.ts";
 import {
   buildImages,
@@ -25,7 +25,7 @@ export interface DeployOptions extends ImageOptions {
   readonly strict?: boolean;
   /** How long a task may take to become healthy. Without one, a service keeps its time. */
   readonly timeoutMs?: number | undefined;
-  /** The requests go to a plan, so no image is built and no folder is made. */
+  /** The requests go to a plan, so no image is built. */
   readonly isPlan: boolean;
 }
 
@@ -40,24 +40,36 @@ export async function deployProject(
   const cluster = await clusterFacts(context, stack);
   const { running } = cluster;
   const converted = convert({ ...resolved, cluster, startTimeoutMs: options.timeoutMs });
-  const paths = { stack, folder, spec: converted.spec, running };
-  const tried = await placePaths(context, { ...paths, dryRun: true });
-  const networks = await externalNetworkRemarks(context, project);
-  const remarks = [...converted.remarks, ...tried.remarks, ...networks];
+  const { spec, ...paths } = await placePaths(context, {
+    stack,
+    folder,
+    spec: converted.spec,
+    running,
+  });
+  const volumes = await findVolumes(context, project, spec.Services);
+  const remarks = [
+    ...[converted, paths, volumes].flatMap((step) => step.remarks),
+    ...(await externalNetworkRemarks(context, project)),
+  ];
   // The manager would only repeat what is refused already, in the words of specs.
   if (!remarks.some(({ verdict }) => verdict === "refused")) {
-    const { Refusals } = await sendStack(context, stack, { Spec: tried.spec, Prune, Check: true });
+    const { Refusals } = await sendStack(context, stack, { Spec: spec, Prune, Check: true });
     remarks.push(...Refusals.map((refusal) => fromManager(project, "refused", refusal)));
   }
   report(context, resolved, remarks, strict);
 
   if (!isPlan) await buildImages(resolved);
   else if (builtServices(resolved).length > 0) context.note("A plan builds no image.\n");
-  const { spec } = isPlan ? tried : await placePaths(context, { ...paths, dryRun: false });
   const { services, logins } = await nameImages(context, resolved, spec.Services, cluster, options);
   const Spec = { ...spec, Services: services };
   const resolves = options.resolveImage === "never" ? "never" : "always";
-  const result = await sendStack(context, stack, { Spec, Prune, RegistryAuth: logins }, resolves);
+  const found = volumes.found && { FoundVolumes: volumes.found };
+  const result = await sendStack(
+    context,
+    stack,
+    { Spec, Prune, RegistryAuth: logins, ...found },
+    resolves,
+  );
   report(
     context,
     resolved,

@@ -1,4 +1,5 @@
 /** Gives a stack the networks, secrets, configs and services of one request. */
+
 import { conform, refuse } from "../../shared/document.ts";
 import type { Service, StackFile } from "../../shared/domain/objects.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
@@ -14,6 +15,7 @@ import { modeOf } from "../orchestrator/policy.ts";
 import { FILE_KINDS } from "../secret-rollouts/versions.ts";
 import { nameKey } from "../store/schema.ts";
 import { ensureFile } from "./file-writes.ts";
+import { adoptVolumes } from "./found-volumes.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
@@ -59,6 +61,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   // The jobs start first, so that the features see them run when they admit the other services.
   const retries = wanted.filter(isUnchanged).flatMap((one) => keepService(write, one, awaited));
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
+  adoptVolumes(tx, stack, deploy.found);
   const version = finishWrite(write, history, files, "deploy");
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   return outcome.result(version);

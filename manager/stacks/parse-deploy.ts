@@ -11,7 +11,7 @@ import {
 } from "../../shared/document.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import type { StackObjectKind } from "../../shared/domain/stack.ts";
+import type { FoundVolumes, StackObjectKind } from "../../shared/domain/stack.ts";
 import { parseDocument } from "../control/parse-document.ts";
 import { NO_BYTES } from "../control/requests.ts";
 import { nameKey } from "../store/schema.ts";
@@ -29,12 +29,14 @@ const DEPLOY = object({
   Prune: boolean,
   RegistryAuth: map(string),
   Check: boolean,
+  FoundVolumes: object({ NodeID: string, Names: list(string) }),
 });
 
 export interface Deploy {
   readonly documents: Readonly<Record<StackObjectKind, readonly { readonly Name?: string }[]>>;
   readonly prunes: boolean;
   readonly isCheck: boolean;
+  readonly found: FoundVolumes;
   /** The decoded logins, by the service's name. */
   readonly logins: ReadonlyMap<string, Uint8Array>;
 }
@@ -45,7 +47,8 @@ export function checkStackName(name: string): void {
 }
 
 export function parseDeploy(document: unknown): Deploy {
-  const { Spec, Prune = false, Check = false, RegistryAuth = {} } = conform(document, DEPLOY, "");
+  const given = conform(document, DEPLOY, "");
+  const { Spec, Prune = false, Check = false, RegistryAuth = {} } = given;
   if (Spec?.Services === undefined) refuse("Spec.Services", "nothing: expected a list");
   const { Networks = [], Secrets = [], Configs = [], Services } = Spec;
   for (const [field, { length }] of Object.entries({ Networks, Secrets, Configs, Services })) {
@@ -61,7 +64,8 @@ export function parseDeploy(document: unknown): Deploy {
     if (text !== "") logins.set(name, new Uint8Array(Buffer.from(text, "base64")));
   }
   const documents = { network: Networks, secret: Secrets, config: Configs, service: Services };
-  return { documents, prunes: Prune, isCheck: Check, logins };
+  const found = { NodeID: "", Names: [], ...given.FoundVolumes };
+  return { documents, prunes: Prune, isCheck: Check, found, logins };
 }
 
 /**

@@ -22,6 +22,13 @@ export interface StackDeploy {
   readonly RegistryAuth?: Readonly<Record<string, string>>;
   /** Answers as a deploy would, and changes nothing. */
   readonly Check?: boolean;
+  readonly FoundVolumes?: FoundVolumes;
+}
+
+/** Volumes that have data on a node. Those without a home get that node as their home. */
+export interface FoundVolumes {
+  readonly NodeID: string;
+  readonly Names: readonly string[];
 }
 
 export type StackObjectKind = "network" | "secret" | "config" | "service";

@@ -141,6 +141,7 @@ describe("restarts and order", () => {
     [{ restart: "always" }, undefined],
     [{ restart: "on-failure:3" }, { Condition: "on-failure", MaxAttempts: 3 }],
     [{ deploy: { mode: "replicated-job" } }, undefined],
+    [{ deploy: { restart_policy: { condition: "unless-stopped" } } }, { Condition: "any" }],
     [{ restart: "no", deploy: { restart_policy: { delay: "1s" } } }, { Delay: 1e9 }],
   ])("%j restarts with %j", (service, policy) => {
     expect(convertWeb(service).task.RestartPolicy).toEqual(policy);
@@ -297,6 +298,18 @@ describe("mounts", () => {
   test.each(["container:app", "app"])("volumes_from %s has nothing to mount", (from) => {
     const { said } = convertWeb({ volumes_from: [from] }, { services: { app: { image: "a" } } });
     expect(said).toEqual(saying("^refused services.web.volumes_from.0: .*Name the volume"));
+  });
+
+  test.each([
+    ["/srv/shop/data", 1],
+    ["/srv/shopping", 0],
+  ])("a volume that binds %s gets %i refusals", (device, count) => {
+    const volumes = { v: { driver_opts: { type: "none", o: "bind", device } } };
+    const { said } = convertWeb(
+      { volumes: [{ type: "volume", source: "v", target: "/v" }] },
+      { volumes },
+    );
+    expect(said).toHaveLength(count);
   });
 
   test("tmpfs keeps its options", () => {

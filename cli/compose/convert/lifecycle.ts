@@ -23,6 +23,13 @@ const CONDITIONS: Readonly<Record<string, StartCondition>> = {
   service_completed_successfully: "completed",
 };
 
+/** Compose takes these in `restart_policy` too. */
+const RESTART_WORDS: Readonly<Record<string, string>> = {
+  no: "none",
+  always: "any",
+  "unless-stopped": "any",
+};
+
 /** The names that kernels report for the architecture of an image's platform. */
 const MACHINES: Readonly<Record<string, RegExp>> = {
   amd64: /^(?:x86_64|amd64)$/,
@@ -90,7 +97,8 @@ function restartOf(scope: ServiceScope): RestartPolicy | undefined {
   const policy = service.deploy?.restart_policy;
   if (policy !== undefined) {
     return defined<RestartPolicy>({
-      Condition: policy.condition as RestartPolicy["Condition"],
+      Condition: (RESTART_WORDS[policy.condition ?? ""] ??
+        policy.condition) as RestartPolicy["Condition"],
       Delay: nanoseconds(policy.delay),
       MaxAttempts: policy.max_attempts,
       Window: nanoseconds(policy.window),

@@ -92,6 +92,7 @@ function volumeOf(scope: ServiceScope, use: VolumeUse, at: number): Mount {
   const Source = use.source
     ? fullName(project, use.source, declared)
     : lastingName(scope, use.target);
+  checkBoundFolder(scope, declared?.driver_opts?.["device"], at);
   if (declared?.external === true) return { Source, VolumeOptions: { ...defined(own) } };
   const VolumeOptions = defined<VolumeOptions>({
     ...own,
@@ -99,6 +100,22 @@ function volumeOf(scope: ServiceScope, use: VolumeUse, at: number): Mount {
     DriverConfig: defined<Driver>({ Name: declared?.driver, Options: declared?.driver_opts }),
   });
   return { Source, ...(VolumeOptions && { VolumeOptions }) };
+}
+
+/** A volume with the options of a bind has no home, and its folder does not travel. */
+function checkBoundFolder(
+  { folder, service, stored, cluster, say }: ServiceScope,
+  device: string | undefined,
+  at: number,
+): void {
+  const isPlaced = stored !== undefined || service.deploy?.placement?.constraints !== undefined;
+  if (!`${device}/`.startsWith(`${folder}/`) || isPlaced || cluster.nodes?.length === 1) return;
+  const instead = `Mount the folder itself: ${device}:${service.volumes?.[at]?.target}`;
+  say(
+    "lost",
+    ["volumes", at],
+    `the volume binds a folder that only the project's machine has. ${instead}`,
+  );
 }
 
 /** A name would replace the running task, and its anonymous volume would end with it. */

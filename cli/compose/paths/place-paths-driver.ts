@@ -21,11 +21,8 @@ import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 /** A stack is one entry of the Raft log, which takes at most 8 MiB. */
 const MAX_TRAVELLING_BYTES = 4_000_000;
 
-/** Changes nothing, with or without `dryRun`: the node that runs a task makes its folders. */
-export async function placePaths(
-  context: CliContext,
-  project: Project & { readonly dryRun: boolean },
-): Promise<PlacedPaths> {
+/** Changes nothing: the node that runs a task makes its folders. */
+export async function placePaths(context: CliContext, project: Project): Promise<PlacedPaths> {
   const binds = bindsOf(project);
   if (binds.length === 0) return { spec: project.spec, remarks: [] };
   const [cluster, seen, own] = await Promise.all([
