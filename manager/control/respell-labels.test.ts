@@ -145,6 +145,8 @@ test.each([
   ["skep.cron.timezone", "CEST", "write a place, like Europe/Berlin"],
   ["skep.cron.timezone", "UTC+2", "Etc/GMT-2 for 2 h ahead of UTC"],
   ["skep.cron.timezone", "Local", "their local zones may differ"],
+  ["skep.cron.timezone", "Europe/Berln", "did you mean Europe/Berlin?"],
+  ["skep.cron", "cron(0 3 * * ? *)", "Amazon's form"],
   ["skep.cron", "0 3 * *", "this has 4 fields"],
   ["skep.cron", "0 24 * * *", '"24" is no hour: that field takes 0 to 23'],
   ["skep.cron", "0 3 * * Funday", '"Funday" is no day of the week'],

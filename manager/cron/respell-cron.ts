@@ -28,6 +28,9 @@ export function respellCron(text: string): string | Unclear {
   const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)$/.exec(expression)?.map(Number) ?? [];
   if (hour !== undefined)
     return { problem: `for each day at that time, write ${minute} ${hour} * * *` };
+  if (/^(?:cron|rate)\(/.test(expression)) {
+    return { problem: "this is Amazon's form: write five fields, or an interval like @every 5m" };
+  }
   const given = expression.split(/\s+/);
   // No field ends with one of these signs, so a space beside one separates no fields.
   const joined = given

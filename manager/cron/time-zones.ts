@@ -1,4 +1,5 @@
 /** Rewrites a time zone as people type it, and knows the names that mislead. */
+import { lettersOf, nearestTo } from "../../shared/spelling.ts";
 import type { Unclear } from "../../shared/typed-text.ts";
 import { isTimezone } from "./cron-times.ts";
 
@@ -36,9 +37,9 @@ const AREAS = "Africa America Antarctica Asia Atlantic Australia Europe Indian P
 const OFFSET = /^(UTC|GMT)? ?([+-]) ?(\d\d?)(?::?(\d\d))?$/i;
 
 export function respellZone(text: string): string | Unclear {
-  const zones = AMBIGUOUS.get(text.toUpperCase());
-  if (zones !== undefined) {
-    return { problem: `several zones are called ${text}: write ${zones.join(" or ")}` };
+  const several = AMBIGUOUS.get(text.toUpperCase());
+  if (several !== undefined) {
+    return { problem: `several zones are called ${text}: write ${several.join(" or ")}` };
   }
   if (isTimezone(text)) return text;
   const offset = OFFSET.exec(text);
@@ -59,7 +60,10 @@ export function respellZone(text: string): string | Unclear {
   // `Istanbul` lies in two areas, and `West` or `North` in Australia is no city.
   const meant = new Set(found.map(canonicalZone));
   const isDirection = /^(?:north|south|west)$/i.test(name);
-  return meant.size === 1 && !isDirection ? (found[0] ?? text) : text;
+  if (meant.size === 1 && !isDirection) return found[0] ?? text;
+  const zones = Intl.supportedValuesOf("timeZone").map((one) => ({ one, name: lettersOf(one) }));
+  const near = nearestTo(lettersOf(text), zones);
+  return near === undefined ? text : { problem: `did you mean ${near.one}?` };
 }
 
 function canonicalZone(timeZone: string): string {

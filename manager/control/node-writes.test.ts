@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { node } from "../../test/lib/objects.ts";
+import { gatewayForTest } from "../gateway/testing.ts";
+import { updateRequest } from "./requests.ts";
+
+test.each([
+  ["a new true becomes on", {}, "on"],
+  ["a stored true gains no trust", { "skep.builder": "true" }, "true"],
+])("skep.builder: %s", async (_name, before, after) => {
+  const { store, control } = await gatewayForTest();
+  const worker = node("worker");
+  const spec = { Role: "worker", Availability: "active", Labels: before };
+  await store.update((tx) => tx.create("node", { ...worker, spec }));
+  const stored = () => store.view((tx) => tx.get("node", worker.id));
+  const specJson = jsonBytes({ ...spec, Labels: { "skep.builder": "true" } });
+  const { versionIndex } = stored().meta;
+  const request = updateRequest({ kind: "node", id: worker.id, versionIndex, specJson });
+  await control.writes.update(request, new AbortController().signal);
+  expect(stored().spec.Labels).toEqual({ "skep.builder": after });
+});
