@@ -6,6 +6,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { CallOptions } from "../api-client.ts";
 import type { FlagValues } from "../apply-flags.ts";
 import { changedServiceSpec, newServiceSpec, scaledServiceSpec, textsOf } from "../apply-flags.ts";
+import { loginFor } from "../compose/images/logins-driver.ts";
 import { type CliContext, gather, parsed } from "../context.ts";
 import { waitUntilConverged } from "../converge.ts";
 import { CliError, EXIT } from "../exit.ts";
@@ -40,7 +41,8 @@ export interface WaitOptions {
 }
 
 interface WriteOptions extends WaitOptions {
-  readonly withRegistryAuth?: string;
+  /** True asks for the login that docker has stored. */
+  readonly withRegistryAuth?: string | true;
   /** False with --no-resolve-image. */
   readonly resolveImage?: boolean;
   readonly image?: string;
@@ -118,21 +120,12 @@ function addFlags(command: Command, names: "create" | "update"): Command {
       }
     }
   }
-  readAsDocker(command, new Set(["tty", "init", "read-only"]));
+  readAsDocker(command);
   command.option("--no-resolve-image", "Do not pin the image to its digest");
   return withWait(command).option(
-    "--with-registry-auth <base64>",
-    "Credentials for the nodes: the value of the API's X-Registry-Auth",
-    parseRegistryAuth,
+    "--with-registry-auth [base64]",
+    "Send docker's login to the nodes, or this value of the API's X-Registry-Auth",
   );
-}
-
-/** docker's flag takes no value, so a copied command would lose its next word here. */
-function parseRegistryAuth(value: string): string {
-  if (Buffer.from(value, "base64").toString().trimStart().startsWith("{") || value === "")
-    return value;
-  const expected = "the value of X-Registry-Auth. To send docker's own login, use the docker CLI";
-  throw new CliError(EXIT.usage, `--with-registry-auth: expected ${expected}`);
 }
 
 /** Undoes commander's camel case. */
@@ -311,9 +304,13 @@ async function write(
   context: CliContext,
   path: string,
   body: ServiceSpec,
-  { withRegistryAuth: auth, resolveImage, image }: WriteOptions,
+  { withRegistryAuth, resolveImage, image }: WriteOptions,
   query: CallOptions["query"] = {},
 ): Promise<{ readonly ID: string }> {
+  const auth =
+    withRegistryAuth === true
+      ? await loginFor(body.TaskTemplate?.ContainerSpec?.Image ?? "", process.env, context.signal)
+      : withRegistryAuth;
   const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
   const resolves = image !== undefined && resolveImage !== false;
   const answer = await context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {

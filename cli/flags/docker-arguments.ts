@@ -1,22 +1,17 @@
-/** Teaches a command the spellings of docker's flags that commander lacks. */
+/** Teaches `skep service create` and `update` the spellings of docker's that commander lacks. */
 import type { Command } from "commander";
 import { parseBoolean } from "./long-form.ts";
 
-/**
- * The command then reads `--init=false` and `-e=A=b`. A switch that is turned off has the value
- * "false" if `settable` names it, so that an update can clear its field. Any other is left out.
- */
-export function readAsDocker(command: Command, settable: ReadonlySet<string>): Command {
+/** These switches keep the value "false", so that an update can clear their fields. */
+const CLEARED: readonly string[] = ["tty", "init", "read-only"];
+
+/** The command then reads `--init=false`, `-e=A=b` and `--with-registry-auth IMAGE`. */
+export function readAsDocker(command: Command): void {
   const parseOptions = command.parseOptions.bind(command);
-  command.parseOptions = (args) => parseOptions(respelled(command, args, settable));
-  return command;
+  command.parseOptions = (args) => parseOptions(respelled(command, args));
 }
 
-function respelled(
-  command: Command,
-  args: readonly string[],
-  settable: ReadonlySet<string>,
-): string[] {
+function respelled(command: Command, args: readonly string[]): string[] {
   // The arguments after the image belong to the container.
   const endsAtImage = command.registeredArguments.some(({ variadic }) => variadic);
   const result: string[] = [];
@@ -25,11 +20,26 @@ function respelled(
     if (arg === "--" || (endsAtImage && !arg.startsWith("-"))) return [...result, arg, ...rest];
     const [, flag = arg, value] = /^(--?[\w-]+)=(.*)$/s.exec(arg) ?? [];
     const option = command.options.find(({ short, long }) => flag === short || flag === long);
-    if (option === undefined) result.push(arg);
-    else if (option.required)
+    if (option === undefined) {
+      result.push(arg);
+    } else if (option.required || (option.optional && isLogin(value ?? rest[0]))) {
       result.push(flag, ...(value === undefined ? rest.splice(0, 1) : [value]));
-    else if (value === undefined || parseBoolean(value, flag)) result.push(flag);
-    else if (settable.has(option.name())) command.setOptionValue(option.attributeName(), "false");
+    } else if (value !== undefined && !parseBoolean(value, flag)) {
+      if (CLEARED.includes(option.name())) command.setOptionValue(option.attributeName(), "false");
+    } else if (option.optional) {
+      command.setOptionValue(option.attributeName(), true);
+    } else {
+      result.push(flag);
+    }
   }
   return result;
+}
+
+/**
+ * Only `--with-registry-auth` has an optional value: a JSON object in base64, or nothing. In docker
+ * it has none, so any other word after it is the next argument.
+ */
+function isLogin(word: string | undefined): boolean {
+  const decoded = Buffer.from(word ?? "", "base64").toString();
+  return word === "" || /^\s*\{\s*(?:".*)?\}\s*$/s.test(decoded);
 }

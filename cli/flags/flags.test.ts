@@ -46,9 +46,10 @@ function answer(path: string): unknown {
 /** Runs `skep service ARGS`, and returns the spec that it sends and what it prints. */
 async function run(args: readonly string[], Warnings: readonly string[] = []) {
   const result = { spec: undefined, stdout: "", stderr: "" };
-  const call = async (path, { body } = {}) => {
+  const call = async (path, { body, headers } = {}) => {
     if (body === undefined) return answer(path);
     result.spec = JSON.parse(JSON.stringify(body));
+    result.login = headers["X-Registry-Auth"];
     return { ID: "s", Warnings };
   };
   const program = new Command().enablePositionalOptions().exitOverride();
@@ -141,7 +142,6 @@ describe("create", () => {
     [["--secret", "p"], "secret not found: p"],
     [["--env-file", "/nonexistent"], "--env-file: ENOENT"],
     [["--no-healthcheck", "--health-cmd", "true"], "conflicts with --health-cmd"],
-    [["--with-registry-auth", "--name", "web"], "expected the value of X-Registry-Auth"],
   ])("refuses %j", async (flags, message) => {
     await expect(create(...flags)).rejects.toThrow(message);
   });
@@ -168,6 +168,16 @@ describe("create", () => {
       "FROM_SHELL",
     );
     expect(getAt(spec, `${C}Env`)).toEqual(["A=3", "B=2", "FROM_SHELL=hello"]);
+  });
+
+  test("sends docker's login, or the one that follows --with-registry-auth", async () => {
+    const auths = { "registry.example": { auth: btoa("me:pw") } };
+    vi.stubEnv("DOCKER_AUTH_CONFIG", JSON.stringify({ auths }));
+    const stored = await run(["create", "-d", "--with-registry-auth", "registry.example/web:1"]);
+    expect(JSON.parse(atob(stored.login))).toMatchObject({ username: "me", password: "pw" });
+    const given = btoa('{"username":"you"}');
+    expect((await create("--with-registry-auth", given)).login).toBe(given);
+    expect((await create("--with-registry-auth=false")).login).toBeUndefined();
   });
 
   test("warns of a mode that looks octal and is not", async () => {

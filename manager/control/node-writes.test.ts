@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import { node } from "../../test/lib/objects.ts";
-import { gatewayForTest } from "../gateway/testing.ts";
+import { gatewayForTest } from "../gateway/testing/gateway.ts";
 import { updateRequest } from "./requests.ts";
 
 test.each([

@@ -41,6 +41,17 @@ describe("a deploy", () => {
     expect(result.Changes.at(-1).ID).toBe(id);
   });
 
+  test("changes nothing when it repeats typed labels, and lists a new schedule's runs", async () => {
+    const shop = await shopForTest();
+    const Labels = { "Skep.cron": "@every 5m", "skep.lb.sticky": "true" };
+    const Spec = { ...SHOP, Services: [app("job", {}, { Labels, Mode: { ReplicatedJob: {} } })] };
+    const { Warnings } = await shop.deploy(Spec);
+    expect(Warnings).toMatchObject([{ Message: expect.stringContaining("next runs: ") }]);
+    const again = await shop.deploy(Spec);
+    expect(again.Changes.filter(({ Action }) => Action !== "none")).toEqual([]);
+    expect(again.Warnings).toEqual([]);
+  });
+
   test("names every faulty object at once, and stores nothing", async () => {
     const shop = await shopForTest();
     await shop.ok("POST", "/services/create", { ...app("taken", {}, port(80)), Labels: {} });

@@ -22,7 +22,7 @@ function isKnown(label: string, known: readonly KnownLabel[]): boolean {
 }
 
 export function isUnknownLabel(label: string, known: readonly KnownLabel[]): boolean {
-  return label.startsWith(LABEL_PREFIX) && !isKnown(label, known);
+  return label.startsWith(LABEL_PREFIX) && !isKnown(bareLabelName(label), known);
 }
 
 /** Returns the known label that `label` misspells, as `skep.corn` and `SKEP_CRON` do. */
