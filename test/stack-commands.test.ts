@@ -34,6 +34,7 @@ async function cliForTest(features = FEATURES) {
       output += text;
     },
     now: shop.ports.now,
+    signal: new AbortController().signal,
   };
   return {
     ...shop,

@@ -5,7 +5,7 @@ import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { listMembers } from "./stack-api.ts";
 
-const POLL_MS = 250;
+const POLL_MS = 400;
 /** A task in one of these states may have a container that runs. */
 const ON_NODE: ReadonlySet<string> = new Set(["preparing", "ready", "starting", "running"]);
 
@@ -115,5 +115,6 @@ async function waitWhile(
       throw new CliError(EXIT.notConverged, `${why}. Run the command again to remove the rest`);
     }
     await sleep(POLL_MS);
+    if (context.signal.aborted) throw new CliError(EXIT.interrupted, `interrupted: ${why}`);
   }
 }

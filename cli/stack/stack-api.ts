@@ -9,6 +9,8 @@ import { CliError, EXIT } from "../exit.ts";
 export const NEW_IMAGE_TIMEOUT_MS: number = 30 * 60_000;
 /** These refusals come before any write. */
 const NOTHING_SENT = /^cannot reach skepd .*(?:ENOENT|ECONNREFUSED|EACCES)|not a swarm manager/;
+/** The leader has not answered in time. */
+const TOO_LATE = /may still take effect|deadline exceeded/i;
 
 export function stackPath(name: string, action: string): string {
   return `/skep/v1/stacks/${encodeURIComponent(name)}/${action}`;
@@ -37,8 +39,10 @@ export async function postToStack<Answer>(
   query: CallOptions["query"] = {},
 ): Promise<Answer> {
   try {
-    const options = { method: "POST", body, query, timeoutMs: NEW_IMAGE_TIMEOUT_MS } as const;
-    return await context.api().call<Answer>(stackPath(name, action), options);
+    const options = { body, query, signal: context.signal, timeoutMs: NEW_IMAGE_TIMEOUT_MS };
+    return await context
+      .api()
+      .call<Answer>(stackPath(name, action), { ...options, method: "POST" });
   } catch (error) {
     throw error instanceof CliError ? explained(error, name, action) : error;
   }
@@ -53,11 +57,12 @@ function explained(error: CliError, name: string, action: string): CliError {
         "Change fewer secrets, configs or services at a time",
     );
   }
-  const isUnsure = exitCode === EXIT.unavailable || /may still take effect/.test(message);
+  const isInterrupted = exitCode === EXIT.interrupted;
+  const isUnsure = isInterrupted || exitCode === EXIT.unavailable || TOO_LATE.test(message);
   if (!isUnsure || NOTHING_SENT.test(message)) return error;
   return new CliError(
-    EXIT.unavailable,
-    `${message}\nThe ${action} has taken effect either as a whole or not at all. ` +
+    isInterrupted ? exitCode : EXIT.unavailable,
+    `${message}\nThe ${action} takes effect either as a whole or not at all. ` +
       `\`skep stack history ${name}\` shows which.`,
   );
 }

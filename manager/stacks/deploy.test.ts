@@ -235,6 +235,21 @@ describe("a later deploy", () => {
     expect([shop.dataOf("shop_foreign"), rollouts().length]).toEqual([["two"], 1]);
   });
 
+  test("with the data of an earlier version gives its services that version again", async () => {
+    const shop = await shopForTest();
+    const idAfter = async (text: string, Labels = LABELS) => {
+      await shop.deploy({ ...SHOP, Secrets: [{ ...file("key", text), Labels }] });
+      return shop.service("shop_web").spec.TaskTemplate.ContainerSpec.Secrets[0].SecretID;
+    };
+    const first = await idAfter("one");
+    expect(await idAfter("two")).not.toBe(first);
+    expect([await idAfter("one"), await idAfter("one", { ...LABELS, a: "b" })]).toEqual([
+      first,
+      first,
+    ]);
+    expect(await shop.ok("GET", "/secrets")).toMatchObject([{ ID: first }]);
+  });
+
   test("stores a new login without a new spec, and keeps the login that it lacks", async () => {
     const shop = await shopForTest();
     const login = () => Buffer.from(shop.service("shop_db").registryAuth).toString();

@@ -24,7 +24,9 @@ export function ensureFile(write: StackWrite, kind: FileKind, file: FileSpec): S
   const hasData = ({ data }: File): boolean => Buffer.compare(data, file.data ?? data) === 0;
   const isSame = (other: File): boolean =>
     hasData(other) && differences(other.spec, file.spec, SECRET_SPEC).length === 0;
-  const known = stored && versionsOf(tx, kind, nameOf(stored)).find(isSame);
+  // New labels alone must not lead to an older version, whose id would replace tasks.
+  const versions = stored && (hasData(stored) ? [stored] : versionsOf(tx, kind, nameOf(stored)));
+  const known = versions?.find(isSame);
   if (known !== undefined) return reviveFile(write, { kind, id: known.id, name });
   const fresh = write.newId();
   if (stored === undefined) createFile(tx, kind, fresh, file);

@@ -25,12 +25,15 @@ export function membersOf<Kind extends StackObjectKind>(
   kind: Kind,
   stack: string,
 ): readonly Tables[Kind][] {
-  const members = [...tx.all(kind)].filter((object) => stackOf(object) === stack);
-  return members.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+  const members: Tables[Kind][] = [];
+  tx.each(kind, (object) => {
+    if (stackOf(object) === stack) members.push(object);
+  });
+  return members.sort((a, b) => (`${nameOf(a)} ${a.id}` < `${nameOf(b)} ${b.id}` ? -1 : 1));
 }
 
 export function hasMembers(tx: ReadTx, stack: string): boolean {
-  return MEMBER_KINDS.some((kind) => [...tx.all(kind)].some((one) => stackOf(one) === stack));
+  return MEMBER_KINDS.some((kind) => membersOf(tx, kind, stack).length > 0);
 }
 
 /** Returns the stack's object of that name. Refuses the name if another object has it. */

@@ -58,8 +58,8 @@ export class Outcome {
 }
 
 /**
- * Rehearses the steps, and runs them for good only if they have refused nothing.
- * @param isCheck true to stop after the rehearsal
+ * Runs the steps, and undoes them if they have refused anything.
+ * @param isCheck true to undo them in any case
  */
 export function allOrNothing<Result extends StackResult>(
   tx: WriteTx,
@@ -67,8 +67,8 @@ export function allOrNothing<Result extends StackResult>(
   isCheck: boolean,
   steps: (write: StackWrite) => Result,
 ): Result {
-  const run = (): Result =>
-    steps({ ...context, tx, stack: context.subject, outcome: new Outcome() });
-  const rehearsed = tx.rehearse(run);
-  return isCheck || rehearsed.Refusals.length > 0 ? rehearsed : run();
+  return tx.rehearse(
+    () => steps({ ...context, tx, stack: context.subject, outcome: new Outcome() }),
+    ({ Refusals }) => !isCheck && Refusals.length === 0,
+  );
 }

@@ -93,33 +93,24 @@ export class OverlayTx implements WriteTx {
   run<R>(write: (tx: WriteTx) => R, maxBytes: number): R {
     this.#undo = [];
     this.#maxBytes = maxBytes;
-    const start = this.#savepoint();
-    try {
-      return this.#withinLimit(start, () => write(this));
-    } catch (error) {
-      this.#rewind(start);
-      throw error;
-    }
+    return this.rehearse(
+      () => write(this),
+      () => true,
+    );
   }
 
-  rehearse<R>(write: () => R): R {
-    const start = this.#savepoint();
+  rehearse<R>(write: () => R, isGood?: (result: R) => boolean): R {
+    const start = { mark: this.#entry.mark(), level: this.#level, writes: this.#undo.length };
+    let stays = false;
     try {
-      return this.#withinLimit(start, write);
+      const result = write();
+      const bytes = this.#entry.bytes - start.mark.bytes;
+      if (bytes > this.#maxBytes) throw new WriteTooLarge(bytes, this.#maxBytes);
+      stays = isGood?.(result) ?? false;
+      return result;
     } finally {
-      this.#rewind(start);
+      if (!stays) this.#rewind(start);
     }
-  }
-
-  #savepoint(): Savepoint {
-    return { mark: this.#entry.mark(), level: this.#level, writes: this.#undo.length };
-  }
-
-  #withinLimit<R>({ mark }: Savepoint, write: () => R): R {
-    const result = write();
-    const bytes = this.#entry.bytes - mark.bytes;
-    if (bytes > this.#maxBytes) throw new WriteTooLarge(bytes, this.#maxBytes);
-    return result;
   }
 
   #rewind({ mark, level, writes }: Savepoint): void {

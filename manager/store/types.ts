@@ -88,8 +88,9 @@ export interface WriteTx extends ReadTx {
   /**
    * Runs `write`, undoes its changes, and returns its result. Throws what `write` throws, and also
    * if its changes would not fit into the entry.
+   * @param isGood the changes stay if this returns true
    */
-  rehearse<R>(write: () => R): R;
+  rehearse<R>(write: () => R, isGood?: (result: R) => boolean): R;
 }
 
 export type Change = {

@@ -34,7 +34,7 @@ const SPELLINGS: Readonly<Record<string, (value: never) => unknown>> = {
 };
 
 export function isSameSpec(a: ServiceSpec, b: ServiceSpec): boolean {
-  return a === b || differences(a, b, SERVICE_SPEC).length === 0;
+  return keepUnchanged(a, b) === a;
 }
 
 /** Names the top-level fields that differ. */
@@ -53,20 +53,23 @@ export function keepUnchanged(stored: ServiceSpec, wanted: ServiceSpec): Service
 }
 
 function merge(stored: unknown, wanted: unknown, shape: Shape | undefined, name: string): unknown {
-  if (isSameValue(stored, wanted, shape, name)) return stored;
-  if (shape?.kind !== "object" || stored === undefined || wanted === undefined) return wanted;
   // The fields of a mode exclude each other.
-  if (name === "Mode") return wanted;
+  const isWhole = shape?.kind !== "object" || name === "Mode";
+  if (isWhole || stored === undefined || wanted === undefined) {
+    return isSameValue(stored, wanted, shape, name) ? stored : wanted;
+  }
   const [old, next] = [stored as object, wanted as object];
-  const fields = namesOf(next, old).map((field) => [
+  const fields = namesOf(next, old).map((field): [string, unknown] => [
     field,
     merge(fieldOf(old, field), fieldOf(next, field), shapeOf(shape, field), field),
   ]);
+  if (fields.every(([field, value]) => value === fieldOf(old, field))) return stored;
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 
 function isSameValue(a: unknown, b: unknown, shape: Shape | undefined, name: string): boolean {
-  return a === b || meaningOf(a, shape, name) === meaningOf(b, shape, name);
+  if (a === b || JSON.stringify(a) === JSON.stringify(b)) return true;
+  return meaningOf(a, shape, name) === meaningOf(b, shape, name);
 }
 
 /** Returns a text that is equal for equal meanings, and empty for a value that says nothing. */
