@@ -2,17 +2,19 @@
  * What a feature's folder may add to a manager. All parts are optional. features.ts lists the
  * features, and docs/architecture.md has an example.
  */
+
 import type { Instant } from "../shared/clock.ts";
 import type { Service } from "../shared/domain/objects.ts";
 import type { Label } from "../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../shared/domain/spec.ts";
+import type { ServiceId } from "../shared/ids.ts";
 import type { MetricFamily } from "../shared/metrics.ts";
 import type { Rng } from "../shared/rng.ts";
 import type { ClusterAction, ServiceAction } from "./api/action.ts";
 import type { EventAttributes, FeatureEvent } from "./api/event.ts";
 import type { Route } from "./api/route.ts";
 import type { DutyOptions } from "./store/duty.ts";
-import type { Change, ReadTx } from "./store/types.ts";
+import type { Change, ReadTx, WriteTx } from "./store/types.ts";
 import type { UsageReader } from "./telemetry/recent-usage.ts";
 
 export interface ManagerFeature {
@@ -30,6 +32,15 @@ export interface ManagerFeature {
    * to store. It throws a ClusterError to refuse the request.
    */
   readonly admit?: (tx: ReadTx, write: ServiceWrite) => Service;
+  /**
+   * Runs in the transaction of a stack's deploy, after all its services have their specs. It gets
+   * the unchanged services too, and returns those services that it has given another spec.
+   */
+  readonly afterDeploy?: (
+    tx: WriteTx,
+    services: readonly ServiceId[],
+    now: Instant,
+  ) => readonly ServiceId[];
   /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */
   readonly duty?: (ports: DutyPorts, signal: AbortSignal) => void;
   /** Any manager answers these routes. A route that writes asks the leader for an action. */
@@ -66,6 +77,7 @@ export interface ServiceWrite {
   readonly stored: Service | undefined;
   /** True if the client asked for the previous spec. */
   readonly isRollback: boolean;
+  readonly now: Instant;
   /** Set if this transaction gives a whole stack its specs, so that no later call belongs to it. */
   readonly stack?: "deploy" | "rollback";
 }

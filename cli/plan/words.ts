@@ -91,6 +91,7 @@ function serviceText(service: PlannedService): string {
     ...(Action === "create" && image !== undefined ? [`    Image  ${image}\n`] : []),
   ];
   const rules = Action === "update" ? rulesText(service) : "";
+  if (service.After) text.push(`    The update waits for ${service.After.join(", ")}\n`);
   if (Replaced > 0) text.push(`    ${tasks(Replaced, "is", "are")} replaced${rules}\n`);
   if (Started > 0) text.push(`    ${tasks(Started, "starts", "start")}\n`);
   if (Stopped > 0) text.push(`    ${tasks(Stopped, "stops", "stop")}\n`);

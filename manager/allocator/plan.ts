@@ -3,6 +3,7 @@
  * tasks need their bridges, then for tasks. The view includes each decision at once, so that a plan
  * gives nothing twice.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type {
   Endpoint,
@@ -12,6 +13,7 @@ import type {
   Task,
 } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
+import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import type { NetworkId } from "../../shared/ids.ts";
 import { PENDING_MESSAGE, portsForTask } from "./allocation.ts";
@@ -94,7 +96,7 @@ function ingressFirst(view: AllocatorView, networks: readonly NetworkId[]): read
 
 function planService(view: AllocatorView, service: Service, actions: AllocatorAction[]): Outcome {
   const before: Endpoint = service.endpoint ?? { spec: {}, ports: [], virtualIps: [] };
-  const { spec } = service;
+  const spec = servedSpec(service);
   const needs = needsOfSpec(spec);
   const wanted = hasVirtualIp(spec) ? ingressFirst(view, view.wantedNetworks(needs)) : [];
   const kept = before.virtualIps.filter(({ networkId }) => wanted.includes(networkId));

@@ -10,9 +10,11 @@ import {
 } from "../../shared/domain/spec.ts";
 import {
   addVersion,
+  DEPLOY_DELAY_MS,
   type FileId,
   type FileKind,
   type NewVersion,
+  ROLLOUT_DELAY_MS,
   versionsOf,
 } from "../secret-rollouts/versions.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -91,7 +93,14 @@ export function updateFile(
     refuse("", `only updates to Labels are allowed: use \`skep ${kind} set\` for new data`);
   }
   checkSize(kind, data);
-  addVersion(tx, kind, old, { spec: labelled, data }, next);
+  addVersion(
+    tx,
+    kind,
+    old,
+    { spec: labelled, data },
+    next,
+    replaceData ? ROLLOUT_DELAY_MS : DEPLOY_DELAY_MS,
+  );
 }
 
 /** Removes a file with its old versions. */

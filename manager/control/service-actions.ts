@@ -5,7 +5,7 @@
 import { object, uint64 } from "../../shared/document.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { type ActionContext, type ServiceAction, serviceAction } from "../api/action.ts";
-import { changedService } from "../orchestrator/next-spec.ts";
+import { restartedService } from "../orchestrator/next-spec.ts";
 import type { WriteTx } from "../store/types.ts";
 import { writeSpec } from "./service-writes.ts";
 import {
@@ -27,10 +27,5 @@ export const SERVICE_ACTIONS: Readonly<Record<string, ServiceAction>> = {
 
 /** Replaces all tasks by the service's update rules, like `docker service update --force`. */
 function restart(tx: WriteTx, service: Service, { now, client }: ActionContext): void {
-  const { TaskTemplate: template } = service.spec;
-  const spec = {
-    ...service.spec,
-    TaskTemplate: { ...template, ForceUpdate: (template?.ForceUpdate ?? 0) + 1 },
-  };
-  writeSpec(tx, changedService(service, spec, service.registryAuth, now, "restart"), client);
+  writeSpec(tx, restartedService(service, now, "restart"), client);
 }

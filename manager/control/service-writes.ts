@@ -15,6 +15,7 @@ import {
   type ServiceWithRevision,
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
+import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
 import { keepVersions } from "../secret-rollouts/versions.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
@@ -42,7 +43,7 @@ export function createService(
   const spec = resolveNetworks(tx, completeSpec(features, given, undefined));
   const warnings = checkService(tx, spec, undefined, features, now);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
-  const asked = { service: write.service, stored: undefined, isRollback: false };
+  const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, write.revision);
   return warnings;
@@ -76,10 +77,11 @@ export function updateService(
   }
   const wanted = resolveNetworks(tx, asked);
   const warnings = checkService(tx, wanted, service, features, now);
-  const write = rollback
-    ? rolledBackService(service, auth, now)
-    : changedService(service, wanted, auth, now);
-  const change = { service: write.service, stored: service, isRollback: rollback };
+  const write = withoutUndeployed(
+    tx,
+    rollback ? rolledBackService(service, auth, now) : changedService(service, wanted, auth, now),
+  );
+  const change = { service: write.service, stored: service, isRollback: rollback, now };
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
@@ -103,11 +105,8 @@ export function removeService(tx: WriteTx, id: ServiceId): void {
 }
 
 /** After this write, a client that read the older spec gets `update out of sequence`. */
-export function writeSpec(
-  tx: WriteTx,
-  { service, revision }: ServiceWithRevision,
-  client: string,
-): void {
+export function writeSpec(tx: WriteTx, write: ServiceWithRevision, client: string): void {
+  const { service, revision } = withoutUndeployed(tx, write);
   tx.update("service", { ...service, specSince: tx.index });
   keepRevision(tx, askedBy(revision, client));
 }

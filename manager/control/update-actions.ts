@@ -2,6 +2,7 @@
 
 import { refuse } from "../../shared/document.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
@@ -13,6 +14,7 @@ import { checkService } from "./service-checks.ts";
 import { writeSpec } from "./service-writes.ts";
 
 export function promoteUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
+  if (isHeld(service)) refuseHold(service);
   if (!isHeldBack(service)) refuseState(service, "an update with a canary");
   tx.update("service", promoted(service, now));
 }
@@ -32,6 +34,7 @@ export function pauseUpdate(tx: WriteTx, service: Service, { now }: ActionContex
 
 export function resumeUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
   const state = stateOf(service);
+  if (service.hold?.isStuck) refuseHold(service);
   if (service.canary?.phase === "waiting") {
     refuseState(service, "an update that was paused: its canary waits for promote or abort");
   }
@@ -41,7 +44,7 @@ export function resumeUpdate(tx: WriteTx, service: Service, { now }: ActionConte
   const next = state === "paused" ? "updating" : "rollback_started";
   // A timeout counts from now.
   const { updateStatus, ...rest } = service;
-  tx.update("service", withStatus(rest, next, "resumed by a user", now));
+  tx.update("service", withStatus(rest, next, service.hold?.reason ?? "resumed by a user", now));
 }
 
 export function abortUpdate(tx: WriteTx, service: Service, context: ActionContext): void {
@@ -94,4 +97,8 @@ function stateOf(service: Service): string {
 function refuseState(service: Service, expected: string): never {
   const state = service.updateStatus?.state ?? "not updated";
   refuse("", `${service.spec.Name} is ${state}: expected ${expected}`, "FAILED_PRECONDITION");
+}
+
+function refuseHold({ spec, hold }: Service): never {
+  refuse("", `the update of ${spec.Name} ${hold?.reason}`, "FAILED_PRECONDITION");
 }

@@ -2,6 +2,7 @@
  * Encodes networks for agents. A row is built once for all sessions; gateways depend on the
  * receiver and are added per network host.
  */
+
 import type { skep } from "../../proto/messages.ts";
 import { cached } from "../../shared/cached.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
@@ -14,6 +15,7 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
+import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NetworkId, TaskId } from "../../shared/ids.ts";
@@ -81,9 +83,10 @@ export function memberRow(
 
 /** Includes the ingress network for published ports. */
 export function networksOfService(
-  { spec, endpoint }: Service,
+  service: Service,
   ingress: NetworkId | undefined,
 ): readonly NetworkId[] {
+  const [spec, { endpoint }] = [servedSpec(service), service];
   const ids = new Set<NetworkId>();
   for (const { networkId } of endpoint?.virtualIps ?? NONE) ids.add(networkId);
   for (const id of overlaysOf(networksOf(spec))) if (id !== "") ids.add(id as NetworkId);
@@ -93,7 +96,7 @@ export function networksOfService(
 }
 
 export function serviceRow(service: Service, networkIds: readonly NetworkId[]): ServiceRow {
-  const { spec, endpoint } = service;
+  const [spec, { endpoint }] = [servedSpec(service), service];
   const labels = Object.entries(spec.Labels ?? {}).filter(([key]) =>
     NETWORK_LABELS.some(({ name }) => name === key),
   );

@@ -121,7 +121,7 @@ export function taskMatches(filters: Filters, task: Task, context: TaskContext):
   );
 }
 
-function wantsUpToDate(filters: Filters): boolean {
+export function wantsUpToDate(filters: Filters): boolean {
   const wanted = filters.get("_up-to-date");
   return wanted !== undefined && (wanted.includes("true") || wanted.includes("1"));
 }

@@ -1,10 +1,12 @@
 /** Renders a task for the API. */
+
 import { cached } from "../../shared/cached.ts";
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
 import { withAbsence } from "../orchestrator/failover.ts";
+import { withHoldReason } from "../start-order/shown-tasks.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { vniOptions } from "./render-network.ts";
 import { renderPort, renderTaskSpec } from "./render-service.ts";
@@ -33,7 +35,7 @@ export function taskRenderer(tx: FrozenTx): (task: Task) => string {
   const networkText = (id: NetworkId): string =>
     cached(networks, id, () => text(renderNetworkOf(tx, id)));
   return (stored) => {
-    const task = withAbsence(tx, stored);
+    const task = withHoldReason(tx, withAbsence(tx, stored));
     if (task.ownSpec !== undefined) return taskText(task, specText(task), networkText);
     const versions = cached(specs, task.serviceId, () => new Map<number, string>());
     const spec = cached(versions, task.specVersion, () => specText(task));

@@ -1,4 +1,5 @@
 /** /services and /tasks. */
+
 import { AGENT_HEADER, CLIENT_HEADER, isBefore } from "../../shared/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
@@ -24,6 +25,7 @@ import {
 } from "../api/route.ts";
 import { NO_BYTES, updateRequest } from "../control/requests.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
+import { comingTasks } from "../start-order/shown-tasks.ts";
 import type { ReadTx } from "../store/types.ts";
 import {
   checkServiceFilters,
@@ -33,6 +35,7 @@ import {
   TASK_FILTERS,
   type TaskContext,
   taskMatches,
+  wantsUpToDate,
 } from "./list-filters.ts";
 import { renderHistory } from "./render-history.ts";
 import { renderService } from "./render-service.ts";
@@ -178,7 +181,10 @@ const listTasks: Handler = (request, ports) => {
         return service !== undefined && isUpToDate(frozen, service, task);
       },
     };
-    const tasks = indexedTasks(tx, filters) ?? frozen.all("task");
+    const indexed = indexedTasks(tx, filters);
+    const named = wantsUpToDate(filters) ? (filters.get("service") ?? []) : [];
+    const coming = named.flatMap((input) => comingTasks(tx, lookUp(tx, "service", input)));
+    const tasks = indexed === undefined ? frozen.all("task") : [...indexed, ...coming];
     return list(tasks, taskRenderer(frozen), (task) => taskMatches(filters, task, context));
   });
 };

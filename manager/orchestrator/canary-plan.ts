@@ -1,9 +1,11 @@
 /** Plans an update's canary: which slots have it, and when the others may follow. */
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { canarySize, canaryWaitMs, isHeldBack, promoted } from "./canary.ts";
 import type { Plan } from "./context.ts";
+import { servedTo } from "./hold.ts";
 import { CANARY_WAIT_LABEL } from "./labels.ts";
 import { endedByItself, updateRulesOf } from "./policy.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
@@ -16,10 +18,11 @@ export function hasNewSpec({ view, context }: Plan, service: Service, task: Task
 
 /**
  * The service as a new task sees it. Outside the canary's slots that is the previous spec, because
- * a lost node or a scaling must not spread a canary.
+ * a lost node or a scaling must not spread a canary. Nor may they end a hold.
  * @param replaced the task before it in its slot
  */
 export function serviceForTask(plan: Plan, service: Service, replaced?: Task): Service {
+  if (isHeld(service)) return servedTo(plan.view, service, replaced);
   const { previousSpec: spec, previousSpecVersion: specVersion } = service;
   if (!isHeldBack(service) || spec === undefined || specVersion === undefined) return service;
   if (!plan.view.revisions.has(specVersion)) return service;

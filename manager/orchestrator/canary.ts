@@ -6,6 +6,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Canary, Service } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isFinished } from "./history.ts";
@@ -45,14 +46,15 @@ export type Previous = Pick<
 
 /**
  * What a rollback will bring back after this change. That is the current spec, as in Swarm, with
- * two exceptions. A canary does not become it: two canaries in a row go back to what ran before the
+ * three exceptions. A canary does not become it: two canaries in a row go back to what ran before the
  * first. Nor does an update that was scaled before its end: its failure must not bring it back.
+ * Nor does a held update, which no task has run.
  */
 export function previousAfter(service: Service, next: ServiceSpec): Previous {
   const { spec, specVersion, registryAuth, previousSpec, previousRegistryAuth } = service;
   const isScaled = compareSpecs(spec, next) === "none";
-  const staysBefore = isScaled || hasCanary(spec) || hasCanary(next);
-  if (!staysBefore || isFinished(service) || previousSpec === undefined) {
+  const staysBefore = (isScaled || hasCanary(spec) || hasCanary(next)) && !isFinished(service);
+  if (!(staysBefore || isHeld(service)) || previousSpec === undefined) {
     return {
       previousSpec: spec,
       previousSpecVersion: specVersion,

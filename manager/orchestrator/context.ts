@@ -1,7 +1,9 @@
 /** The input and output of plans. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
@@ -29,6 +31,8 @@ export interface PlanContext extends FailoverContext {
   readonly maxSlots?: number | undefined;
   /** `Cluster.waitsForVolumes`. */
   readonly waitsForVolumes: boolean;
+  /** True if another service waits for this service to complete. */
+  readonly isAwaited?: (service: Service) => boolean;
 }
 
 /** Checks one slot again, or the whole service without a key. */
@@ -102,8 +106,9 @@ export class Plan {
     return { ...newTask(service, place, "ready", this.context), startAfterMs: startAfterMs ?? now };
   }
 
-  /** Does nothing once the service has its share of the limit on tasks. */
+  /** Does nothing during an idle hold, or once the service has its share of the limit on tasks. */
   fill(service: Service, slotKey: string, goal: Goal): void {
+    if (isHeld(service) && service.hold?.isIdle) return;
     const { maxSlots = Number.POSITIVE_INFINITY } = this.context;
     if (this.view.occupied + this.#filled >= maxSlots) return;
     this.#filled += 1;

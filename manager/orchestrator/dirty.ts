@@ -42,6 +42,8 @@ type SpecOf = (specVersion: number) => ServiceSpec | undefined;
 /** Says how the service's spec has changed since the task was made. */
 export function changeSince(service: Service, { specVersion }: Task, specOf: SpecOf): SpecChange {
   if (specVersion === service.specVersion) return "none";
+  // A run that has failed, or that a rollback has abandoned, must not stand in for the next one.
+  if (specVersion <= (service.spentVersion ?? 0)) return "task";
   const changes = cached(compared, service, () => new Map<number, SpecChange>());
   return cached(changes, specVersion, (): SpecChange => {
     const spec = specOf(specVersion);

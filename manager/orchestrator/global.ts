@@ -1,7 +1,9 @@
 /** Plans global services: one task on each eligible node. */
+
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
+import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
@@ -17,7 +19,7 @@ export type Participation =
 export function participation(node: Node | undefined, service: Service): Participation {
   const absence = absenceOf(node);
   if (node === undefined || absence === "gone" || node.spec.Availability === "drain") return "none";
-  if (!nodeMeets(service.spec.TaskTemplate?.Placement?.Constraints, node)) return "none";
+  if (!nodeMeets(servedSpec(service).TaskTemplate?.Placement?.Constraints, node)) return "none";
   return node.spec.Availability === "pause" || absence !== undefined ? "paused" : "full";
 }
 

@@ -55,8 +55,9 @@ export function unneededRevisions(view: ServiceView): readonly SpecRevision[] {
   );
   if (service === undefined || unused.length === 0) return unused;
   const history = new Set(historyOf(service));
-  // Tasks that a canary leaves alone are restarted with it.
-  const previous = service.canary && service.previousSpecVersion;
+  for (const version of service.completed ?? []) history.add(version);
+  // Tasks that a canary or a hold leaves alone are restarted with the previous spec.
+  const previous = (service.canary ?? service.hold) && service.previousSpecVersion;
   let bytes = 0;
   unused.sort((a, b) => b.specVersion - a.specVersion);
   return unused.filter((revision) => {

@@ -2,12 +2,15 @@
  * Plans jobs, whose tasks run until they complete. A new iteration starts with an update of the
  * service, or as its schedule says (../cron).
  */
+
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { currentRun, scheduleOf } from "../cron/schedule.ts";
 import { isStopping, planSchedule } from "../cron/scheduled-job.ts";
+import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
 import { restartRulesOf } from "./policy.ts";
@@ -61,7 +64,7 @@ function planReplicatedJob(plan: Plan, service: Service, isCurrent: (task: Task)
   let missing = Math.min(concurrent - running, total - occupied, MAX_FILLS);
   for (let slot = 0; slot < total && missing > 0; slot++) {
     if (slots.get(String(slot))?.occupied) continue;
-    plan.fill(service, String(slot), "complete");
+    plan.fill(serviceForTask(plan, service), String(slot), "complete");
     missing -= 1;
   }
 }
@@ -75,7 +78,7 @@ function planGlobalJob(plan: Plan, service: Service, { whole, slots }: Touched):
     const slot = plan.view.slots.get(node.id);
     if (!takesJobs(node, service) || slot?.occupied) continue;
     if (slot === undefined || !isStopping(plan, service, slot)) {
-      plan.fill(service, node.id, "complete");
+      plan.fill(serviceForTask(plan, service), node.id, "complete");
     }
   }
 }
@@ -84,6 +87,6 @@ function takesJobs(node: Node, service: Service): boolean {
   return (
     node.status.state === "ready" &&
     (node.spec.Availability ?? "active") === "active" &&
-    nodeMeets(service.spec.TaskTemplate?.Placement?.Constraints, node)
+    nodeMeets(servedSpec(service).TaskTemplate?.Placement?.Constraints, node)
   );
 }

@@ -3,9 +3,11 @@
  * grow, also for a rollback, so the task with the higher version is the later one. dirty.ts decides
  * whether to replace tasks.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
@@ -14,7 +16,12 @@ import { scheduleOf } from "../cron/schedule.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { canaryAfter, previousAfter } from "./canary.ts";
 import { historyAfter, historyOf, withVersion } from "./history.ts";
+import { holdAfter, holdOfNew, withHold } from "./hold.ts";
+import { isSkipped, skipped, staysSkipped } from "./one-shot.ts";
 import { isJob, modeOf } from "./policy.ts";
+
+const ROLLBACK = "rollback to version";
+const FAILED_UPDATE = "failed update, ";
 
 export interface ServiceWithRevision {
   readonly service: Service;
@@ -34,7 +41,8 @@ export function newService(
     specVersion: 1,
     endpoint: endpointOf(spec.EndpointSpec),
   };
-  return withRevision(service, registryAuth, now);
+  const hold = holdOfNew(spec, now);
+  return withRevision({ ...service, ...(hold && { hold }) }, registryAuth, now);
 }
 
 /**
@@ -56,13 +64,37 @@ export function changedService(
       ? withVersion(service, service.specVersion + 1)
       : historyAfter(service, spec),
     ...(canary && { canary }),
+    ...(staysSkipped(service, spec) && { spentVersion: service.specVersion + 1 }),
   };
-  return moved(service, spec, registryAuth, now, fields, cause);
+  const next = moved(service, spec, registryAuth, now, fields, cause);
+  const hold = holdAfter(service, spec, now);
+  if (hold === undefined) return next;
+  const held = withHold(next.service, hold);
+  // The old tasks keep their ports.
+  const { endpoint } = service;
+  return { ...next, service: isHeld(held) && endpoint ? { ...held, endpoint } : held };
+}
+
+/** Replaces all tasks with the same settings, like `docker service update --force`. */
+export function restartedService(
+  service: Service,
+  now: Instant,
+  cause: string,
+): ServiceWithRevision {
+  const { TaskTemplate: template } = service.spec;
+  const TaskTemplate = { ...template, ForceUpdate: (template?.ForceUpdate ?? 0) + 1 };
+  return changedService(
+    service,
+    { ...service.spec, TaskTemplate },
+    service.registryAuth,
+    now,
+    cause,
+  );
 }
 
 /**
  * For `docker service rollback`. Swaps the specs, so that a second rollback is a redo; but that must
- * not bring a canary to all tasks.
+ * not bring a canary or a held update to all tasks.
  */
 export function rolledBackService(
   service: Service,
@@ -84,15 +116,17 @@ export function returnedService(
 ): ServiceWithRevision {
   const isKnown = historyOf(service).includes(to.specVersion);
   const fields = {
-    ...(service.canary === undefined && previousAfter(service, to.spec)),
+    ...(service.canary === undefined && !isHeld(service) && previousAfter(service, to.spec)),
     ...(isKnown && { history: withVersion(service, service.specVersion + 1, to.specVersion) }),
     // A job's tasks are not updated, so that would never end.
     ...(!isJob(modeOf(to.spec)) && {
       updateStatus: { state: "rollback_started", startedMs: now, message } as const,
     }),
   };
-  const cause = `rollback to version ${to.specVersion}`;
-  return moved(service, to.spec, registryAuth, now, fields, cause);
+  const cause = `${ROLLBACK} ${to.specVersion}`;
+  const back = moved(service, to.spec, registryAuth, now, fields, cause);
+  const hadCompleted = service.completed?.includes(to.specVersion) === true;
+  return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
 }
 
 /** After a failed update. Without a previous spec, so that a failed rollback ends there. */
@@ -105,8 +139,17 @@ export function automaticallyRolledBack(
   const registryAuth = service.previousRegistryAuth ?? service.registryAuth;
   const back = returnedService(service, { spec, specVersion }, registryAuth, now, message);
   const { previousSpec, previousSpecVersion, previousRegistryAuth, ...rest } = back.service;
-  const cause = `failed update, ${back.revision.cause}`;
-  return { service: rest, revision: { ...back.revision, cause } };
+  const revision = { ...back.revision, cause: `${FAILED_UPDATE}${back.revision.cause}` };
+  if (!isSkipped(rest)) return { service: rest, revision };
+  // No task will run, so no other state would end a client's wait with the failure.
+  const updateStatus = { state: "rollback_paused", startedMs: now, message } as const;
+  return { service: { ...rest, updateStatus }, revision };
+}
+
+/** Says who went back to the revision's spec; undefined if the revision is no rollback. */
+export function rollbackOf({ cause = "" }: SpecRevision): "manual" | "automatic" | undefined {
+  if (cause.startsWith(FAILED_UPDATE)) return "automatic";
+  return cause.includes(ROLLBACK) ? "manual" : undefined;
 }
 
 function moved(
@@ -120,6 +163,7 @@ function moved(
   const {
     updateStatus,
     canary,
+    hold,
     registryAuth: _,
     previousSpec,
     previousSpecVersion,

@@ -130,6 +130,7 @@ export class OrchestratorLoop {
       nodes,
       historyLimit,
       waitsForVolumes,
+      isAwaited: (service) => this.#view.isAwaited(service),
       maxSlots: this.#shares.get(id),
       now: clock.now(),
       leadingSince: this.#leadingSince,

@@ -1,5 +1,6 @@
 /** The orchestrators' view of the store. No I/O, no clock. */
-import type { Cluster, Node, Task } from "../../shared/domain/objects.ts";
+import { awaitsCompletion, dependenciesOf } from "../../shared/domain/after-labels.ts";
+import type { Cluster, Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { deepEqual } from "./dirty.ts";
@@ -72,6 +73,13 @@ export class OrchestratorView {
   touchTask(task: Task): void {
     const view = this.services.get(task.serviceId);
     if (view !== undefined) this.touch(task.serviceId, view.slotKey(task));
+  }
+
+  /** True if another service waits for this service to complete. It reads all services. */
+  isAwaited({ spec }: Service): boolean {
+    return [...this.services.values()].some(
+      ({ service }) => service && awaitsCompletion(dependenciesOf(service.spec), spec.Name),
+    );
   }
 
   maybeForget(view: ServiceView): void {

@@ -1,14 +1,18 @@
 /** Plans what one service needs, from the view alone. Repeating a plan is harmless. */
+
 import type { Service } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import { Plan, type PlanContext } from "./context.ts";
 import { participation, planGlobalNode } from "./global.ts";
 import { unneededRevisions } from "./history.ts";
 import { planJob } from "./jobs.ts";
-import { removals } from "./orchestrator-actions.ts";
+import { isSkipped, skipped } from "./one-shot.ts";
+import { desire, removals } from "./orchestrator-actions.ts";
 import { planScale } from "./replicated.ts";
 import type { ServiceView, Touched } from "./service-view.ts";
 import { planReaping, planSlot } from "./slot-plan.ts";
 import { planUpdate } from "./update.ts";
+import { putService } from "./update-status.ts";
 
 /** Clears the view's marks, so a plan that is not executed must be requested again. */
 export function reconcileService(view: ServiceView, context: PlanContext): Plan {
@@ -27,6 +31,10 @@ export function reconcileService(view: ServiceView, context: PlanContext): Plan 
 
 function planMode(plan: Plan, service: Service, touched: Touched): void {
   const { nodes } = plan.context;
+  if (isSkipped(service)) {
+    planSkipped(plan, service, touched);
+    return;
+  }
   switch (plan.view.mode) {
     case "replicated":
       for (const slot of touched.slots) planSlot(plan, service, slot, "running");
@@ -44,5 +52,16 @@ function planMode(plan: Plan, service: Service, touched: Touched): void {
     case "replicated-job":
     case "global-job":
       planJob(plan, service, touched);
+  }
+}
+
+/** The spec has completed before, so the run that the rollback abandons ends without a successor. */
+function planSkipped(plan: Plan, service: Service, { slots }: Touched): void {
+  for (const { tasks } of slots) {
+    plan.act(...tasks.filter(isWanted).map((task) => desire(task, "shutdown")));
+  }
+  // A user has resumed the rollback.
+  if (service.updateStatus?.state === "rollback_started" || service.updateStatus === undefined) {
+    putService(plan, service, skipped(service, plan.context.now));
   }
 }

@@ -68,7 +68,8 @@ export class ServiceView {
     // Other changes, as of an update's status, affect no slot.
     const isSame = (field: "specVersion" | "jobIteration"): boolean =>
       before?.[field] === service?.[field];
-    if (before === undefined || !isSame("specVersion") || !isSame("jobIteration")) {
+    const isReleased = before?.hold !== undefined && service?.hold === undefined;
+    if (before === undefined || isReleased || !isSame("specVersion") || !isSame("jobIteration")) {
       this.allTouched = true;
     }
   }

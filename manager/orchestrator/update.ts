@@ -3,6 +3,7 @@
 import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
 import { isInStack } from "../../shared/domain/service-labels.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Change } from "../store/types.ts";
@@ -44,6 +45,10 @@ export function planUpdate(
   mayUpdate: (key: string) => boolean,
 ): void {
   const { view } = plan;
+  if (isHeld(service)) {
+    view.update = undefined;
+    return;
+  }
   const state = service.updateStatus?.state ?? "";
   const isWaiting = service.canary?.phase === "waiting";
   if (isWaiting || PAUSED.has(state) || view.update?.specVersion !== service.specVersion) {
@@ -118,11 +123,13 @@ function monitorMs(rules: UpdateRules): number {
 
 /**
  * In a stack, a command may exit with 0 during its update. That is an early termination only where
- * the task before it was running, as when a server's new version prints its usage.
+ * the task before it was running, as when a server's new version prints its usage. A command whose
+ * completion another service awaits may always exit so.
  */
-function hasEndedWell({ spec }: Service, run: UpdateRun, task: Task): boolean {
-  const mayEnd = isInStack(spec) && restartRulesOf(spec).condition !== "any";
-  return mayEnd && task.status.state === "complete" && !run.relieving.has(task.id);
+function hasEndedWell({ context }: Plan, service: Service, run: UpdateRun, task: Task): boolean {
+  const { spec } = service;
+  if (task.status.state !== "complete" || restartRulesOf(spec).condition === "any") return false;
+  return (isInStack(spec) && !run.relieving.has(task.id)) || context.isAwaited?.(service) === true;
 }
 
 /** Returns whether failures end the update. */
@@ -131,7 +138,7 @@ function maybeFail({ plan, service, run, rules }: Input, touched: readonly strin
   for (const task of touched.flatMap((key) => view.slots.get(key)?.tasks ?? [])) {
     const startedAt = run.made.get(task.id);
     if (startedAt === undefined || run.failed.has(task.id)) continue;
-    if (hasEndedWell(service, run, task)) continue;
+    if (hasEndedWell(plan, service, run, task)) continue;
     if (!endedByItself(task)) {
       if (startedAt === null && task.status.state === "running") {
         run.made.set(task.id, context.now);
@@ -203,8 +210,8 @@ function free(run: UpdateRun, key: string): void {
 
 function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): void {
   // The update began as start-first, and now its task waits for the end of the old one.
-  const isHeld = !rules.startFirst && task.status.state === "pending" && isWanted(task);
-  if (isHeld) plan.act(...stopOutdated(plan, slot));
+  const waitsForOld = !rules.startFirst && task.status.state === "pending" && isWanted(task);
+  if (waitsForOld) plan.act(...stopOutdated(plan, slot));
   // The old task runs on meanwhile. Taking the slot up again would only find this task again.
   if (slot.stale && plan.isOutOfTouch(task) && !plan.isGivenUp(service, task)) {
     plan.wake(failsOverAt(service.spec, task, plan.context), slot.key);
@@ -214,7 +221,7 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);
   // Start-first: the old tasks may stop now.
-  const hasArrived = task.status.state === "running" || hasEndedWell(service, run, task);
+  const hasArrived = task.status.state === "running" || hasEndedWell(plan, service, run, task);
   if (hasArrived && !gone) plan.act(...stopOutdated(plan, slot));
 }
 

@@ -1,5 +1,6 @@
 /** Agents of a plan: every task that they get is at once what it should be. */
 import type { Clock, Instant } from "../../shared/clock.ts";
+import { dependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import {
   compareTaskStates,
@@ -10,7 +11,7 @@ import {
 import { faultText } from "../../shared/domain/volume-identity.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
-import { dependenciesOf } from "../start-order/start-order.ts";
+import { chainOf } from "../start-order/update-order.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { noteVolumes } from "../volumes/reports.ts";
@@ -84,8 +85,9 @@ export function startPlannedAgents(store: Store, clock: Clock, signal: AbortSign
     // The write checks again, with the node.
     if (!isTerminal(task.status.state) && goalOf(task) !== task.status.state) due.add(task.id);
   };
-  const follow = ({ id, spec, waitsFor }: Service): void => {
-    const all = waitsFor === undefined ? [] : dependenciesOf(spec);
+  const follow = ({ id, spec, waitsFor, hold }: Service): void => {
+    const atStart = waitsFor === undefined ? [] : dependenciesOf(spec);
+    const all = hold === undefined ? atStart : store.view((tx) => chainOf(tx, spec));
     const names = all.flatMap((one) => (one.condition === "completed" ? [one.service] : []));
     if (names.length === 0) {
       awaited.delete(id);

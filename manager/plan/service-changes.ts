@@ -3,8 +3,10 @@
 import type { Instant } from "../../shared/clock.ts";
 import { compareNames } from "../../shared/compare-names.ts";
 import { titleOf } from "../../shared/domain/folders.ts";
+import { updateDependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { FieldChange, PlannedService, PlannedTask } from "../../shared/domain/plan-report.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { NetworkId, ServiceId } from "../../shared/ids.ts";
@@ -20,7 +22,7 @@ import type { ChangeLog } from "./change-log.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { fieldChanges } from "./field-changes.ts";
 import { actionOf, type Pair } from "./pair.ts";
-import { isWaiting, waitingTasks } from "./waiting.ts";
+import { isWaiting, waitingTasks, waitingUpdate } from "./waiting.ts";
 
 const MAX_TASKS = 1_000;
 
@@ -77,7 +79,11 @@ function serviceChange(
     Tasks.filter(({ Action }) => Action === action).length;
   const rules = updateRulesOf(service, clusterWaits(tx));
   const Warnings = newVolumeWarnings(tx, log, tasks);
-  const stopsEarly = waiting.length > 0 || isHeldBack(service);
+  const stopsEarly = waiting.length > 0 || isHeldBack(service) || isHeld(service);
+  const isUpdated = !isSame && count("replace") > 0 && before !== undefined;
+  const After = isUpdated
+    ? updateDependenciesOf(service.spec).map((one) => `${one.service}: ${one.condition}`)
+    : [];
   return [
     {
       Kind: "service",
@@ -90,7 +96,11 @@ function serviceChange(
       Stopped: count("stop"),
       Tasks: Tasks.slice(0, MAX_TASKS),
       Left: after !== undefined && stopsEarly ? outdated(tx, after) : 0,
-      Waiting: waiting.length > 0 ? waitingTasks(tx, waiting, view(), now) : [],
+      Waiting: [
+        ...(after ? waitingUpdate(after) : []),
+        ...(waiting.length > 0 ? waitingTasks(tx, waiting, view(), now) : []),
+      ],
+      ...(After.length > 0 && { After }),
       ...(Warnings.length > 0 && { Warnings }),
       UpdateRules: {
         Parallelism: rules.parallelism,

@@ -1,14 +1,17 @@
 /** Groups the tasks that are not running yet by their reason, and explains it node by node. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { compareNames } from "../../shared/compare-names.ts";
-import type { Task } from "../../shared/domain/objects.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer, WaitingTasks } from "../../shared/domain/plan-report.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
 import { takesPlaceOf } from "../orchestrator/slot-in-place.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import type { SchedulerView } from "../scheduler/scheduler-view.ts";
+import { awaitedDeploy } from "../secret-rollouts/due.ts";
 import type { ReadTx } from "../store/types.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 
@@ -37,8 +40,8 @@ export function waitingTasks(
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];
-    const isHeld = tx.get("service", first.serviceId as ServiceId)?.waitsFor !== undefined;
-    const forNode = first.status.state === "pending" && !isHeld;
+    const waitsToStart = tx.get("service", first.serviceId as ServiceId)?.waitsFor !== undefined;
+    const forNode = first.status.state === "pending" && !waitsToStart;
     const names = group.map((task) => slotLabel(tx, undefined, task)).sort(compareNames);
     return [
       {
@@ -49,6 +52,29 @@ export function waitingTasks(
       },
     ];
   });
+}
+
+/** A held update has no tasks yet, so the service stands for them. */
+export function waitingUpdate(service: Service): readonly WaitingTasks[] {
+  const Reason = isHeld(service) ? service.hold?.reason : undefined;
+  return Reason === undefined
+    ? []
+    : [{ Tasks: [`the update of ${service.spec.Name}`], Count: 1, Reason }];
+}
+
+/** Says when a service of a stack takes new secrets or configs if its deploy does not bring them. */
+export function waitingRollouts(
+  tx: ReadTx,
+  service: Service,
+  now: Instant,
+): readonly WaitingTasks[] {
+  const wait = awaitedDeploy(tx, service, now);
+  if (wait === undefined) return [];
+  const seconds = Math.max(0, Math.ceil((wait.untilMs - now) / 1000));
+  const Reason =
+    `for its update by the deploy that changed ${wait.files.join(", ")}; ` +
+    `if none comes, it takes the new data in ${seconds} s`;
+  return [{ Tasks: [service.spec.Name ?? service.id], Count: 1, Reason }];
 }
 
 /** A global service's tasks have their nodes from the start. */

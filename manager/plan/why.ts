@@ -18,7 +18,7 @@ import { type ManagersMemory, taskLimitOf } from "../task-limit/limit.ts";
 import { needsOf } from "../volumes/claim.ts";
 import { reportVolumes } from "../volumes/report.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
-import { waitingTasks } from "./waiting.ts";
+import { waitingRollouts, waitingTasks, waitingUpdate } from "./waiting.ts";
 
 const MAX_PAST = 20;
 
@@ -52,11 +52,16 @@ export function explainName(
   const report = {
     Name: slot ?? service.spec.Name ?? service.id,
     Kind: slot === undefined ? "service" : "task",
-    ...(status !== undefined && { Update: `${status.state}: ${status.message}` }),
+    ...(status !== undefined &&
+      status.message !== service.hold?.reason && { Update: `${status.state}: ${status.message}` }),
     ...(held !== undefined && { Limit: heldText(held, limit) }),
     Running: wanted.length - waiting.length,
     Wanted: slot === undefined ? wantedOf(service, wanted.length) : 1,
-    Waiting: waitingTasks(tx, waiting, view, now),
+    Waiting: [
+      ...waitingUpdate(service),
+      ...waitingRollouts(tx, service, now),
+      ...waitingTasks(tx, waiting, view, now),
+    ],
     ...(Volumes.length > 0 && { Volumes }),
     Tasks: pastOf(tx, slot === undefined ? tasks.filter(hasFailed) : tasks),
   } as const;

@@ -137,9 +137,9 @@ export class SchedulerView {
     }
   }
 
-  putService({ id, specVersion, spec, waitsFor, updateStatus }: Service): void {
+  putService({ id, specVersion, spec, waitsFor, updateStatus, hold }: Service): void {
     const record = this.#ensureService(id);
-    const isUpdating = updateStatus?.state.endsWith("completed") === false;
+    const isUpdating = updateStatus?.state.endsWith("completed") === false && hold === undefined;
     const startsFirst = isUpdating && mayStartFirst(spec);
     if (record.waitsFor !== waitsFor || record.startsFirst !== startsFirst) {
       record.startsFirst = startsFirst;

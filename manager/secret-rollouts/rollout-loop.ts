@@ -7,9 +7,15 @@ const RETRY_MS = 1_000;
 
 export function startRollouts(options: DutyOptions, signal: AbortSignal): void {
   const { store, clock, logger } = options;
+  let isPending = false;
   runDuty(options, signal, {
-    apply: hasRollout,
-    plan: (tx) => nextRollout(tx, clock.now()),
+    // A rollout ends early when the deploy has updated its last service.
+    apply: (change) => hasRollout(change) || (isPending && hasNewSpec(change)),
+    plan: (tx) => {
+      const due = nextRollout(tx, clock.now());
+      isPending = due !== null;
+      return due;
+    },
     execute: async (due) => {
       const now = clock.now();
       if (due === null || due > now) return due;
@@ -24,4 +30,8 @@ export function startRollouts(options: DutyOptions, signal: AbortSignal): void {
 
 function hasRollout({ table, after }: Change): boolean {
   return (table === "secret" || table === "config") && after?.rolloutAtMs !== undefined;
+}
+
+function hasNewSpec({ table, before, after }: Change): boolean {
+  return table === "service" && before?.specVersion !== after?.specVersion;
 }

@@ -14,11 +14,13 @@ export type FileKind = "secret" | "config";
 export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];
 export type FileId = SecretId & ConfigId;
 
-/**
- * Deploying a stack sends its files first and its services within seconds. They then change to the
- * new version together with the rest of their spec.
- */
+/** Files that change within this time roll out together. */
 export const ROLLOUT_DELAY_MS = 5_000;
+/**
+ * `docker stack deploy` sends a stack's files first, and its services one by one. A service waits
+ * this long for its own update, which brings the new version together with the rest of its spec.
+ */
+export const DEPLOY_DELAY_MS = 300_000;
 /** The store keeps this many versions that no service uses. */
 const KEPT_VERSIONS = 5;
 
@@ -28,16 +30,17 @@ export interface NewVersion {
   readonly now: Instant;
 }
 
-/** Stores new data for a file. Its services follow after `ROLLOUT_DELAY_MS`. */
+/** Stores new data for a file. Its last services follow after `delayMs`. */
 export function addVersion(
   tx: WriteTx,
   kind: FileKind,
   old: Secret | Config,
   { spec, data }: Pick<Secret & Config, "spec" | "data">,
   next: NewVersion,
+  delayMs: number = ROLLOUT_DELAY_MS,
 ): void {
   const id = next.id as FileId;
-  const replaced = { ...old, replacedBy: id, rolloutAtMs: next.now + ROLLOUT_DELAY_MS };
+  const replaced = { ...old, replacedBy: id, rolloutAtMs: next.now + delayMs };
   tx.update(kind, replaced);
   tx.create(kind, { id, meta: newMeta(), spec, data, version: dataVersionOf(old) + 1 });
   forgetVersions(tx, kind, old.spec.Name ?? "");

@@ -2,16 +2,15 @@
  * Orders first starts: a service with the label `skep.after` waits for others. Its tasks exist
  * while it waits, but the scheduler gives them no node.
  */
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { dependenciesOf, describeDependencies } from "../../shared/domain/after-labels.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { Dependency, StartCondition } from "../../shared/domain/start-condition.ts";
 import { isWanted, type TaskState } from "../../shared/domain/task-state.ts";
+import { isSkipped } from "../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../orchestrator/policy.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
-import { AFTER_LABEL } from "./labels.ts";
 
 /** A task with a health check is running only once it is healthy. */
 const MET_BY: Readonly<Record<StartCondition, ReadonlySet<TaskState>>> = {
@@ -20,28 +19,31 @@ const MET_BY: Readonly<Record<StartCondition, ReadonlySet<TaskState>>> = {
   completed: new Set(["complete"]),
 };
 
-/** Returns what the service waits for, with its stack's name before each service's. */
-export function dependenciesOf(spec: ServiceSpec): readonly Dependency[] {
-  const stack = spec.Labels?.[STACK_LABEL] ?? "";
-  const dependencies = labelOf(spec, AFTER_LABEL) ?? [];
-  if (stack === "") return dependencies;
-  return dependencies.map((one) => ({ ...one, service: `${stack}_${one.service}` }));
-}
-
 /** Returns undefined if nothing keeps the service from starting. */
 export function reasonToWait(tx: ReadTx, spec: ServiceSpec): string | undefined {
   const unmet = dependenciesOf(spec).filter((one) => !isMet(tx, one));
   if (unmet.length === 0) return undefined;
-  return `waits for ${unmet.map((one) => `${one.service}: ${one.condition}`).join(", ")}`;
+  return describeDependencies(unmet);
 }
 
 function isMet(tx: ReadTx, { service: name, condition }: Dependency): boolean {
   const [service] = tx.by("service", "name", name);
-  if (service === undefined) return false;
+  return service !== undefined && isMetBy(tx, service, condition, () => true);
+}
+
+/** @param counts says which of the service's tasks may meet the condition */
+export function isMetBy(
+  tx: ReadTx,
+  service: Service,
+  condition: StartCondition,
+  counts: (task: Task) => boolean,
+): boolean {
+  if (isSkipped(service)) return true;
   const tasks = tx
     .by("task", "service", service.id)
     .filter((task) => task.jobIteration === service.jobIteration);
-  const places = new Set(tasks.filter((task) => meets(task, service, condition)).map(placeOf));
+  const meeting = tasks.filter((task) => meets(task, service, condition) && counts(task));
+  const places = new Set(meeting.map(placeOf));
   const current = new Set(tasks.filter(isWanted).map(placeOf));
   return places.size >= Math.max(1, neededOf(service, condition, current.size));
 }
@@ -57,7 +59,7 @@ function neededOf({ spec }: Service, condition: StartCondition, tasks: number): 
   return isJob(modeOf(spec)) && condition !== "completed" ? 1 : replicasOf(spec, tasks);
 }
 
-function placeOf(task: Task): string {
+export function placeOf(task: Task): string {
   return task.slot === 0 ? task.nodeId : String(task.slot);
 }
 

@@ -2,6 +2,7 @@
  * The table of stored kinds: each kind's level, codec, indexes and events. The store, its snapshots,
  * plans and Docker's events all follow from it.
  */
+
 import type { skep } from "../../proto/messages.ts";
 import type { Shape } from "../../shared/document.ts";
 import { certifiedRole } from "../../shared/domain/certified-role.ts";
@@ -31,6 +32,7 @@ import {
 } from "../../shared/domain/gen/objects.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
+import { servedSpec } from "../../shared/domain/served-spec.ts";
 import {
   NETWORK_SPEC,
   NODE_SPEC,
@@ -99,10 +101,11 @@ function distinct(keys: readonly (string | undefined)[]): readonly string[] {
   return [...new Set(keys.filter((key) => key !== undefined))];
 }
 
+/** A held service still makes tasks of its previous spec, so it uses what that spec names too. */
 function ofSpec(keys: (spec: ServiceSpec) => readonly (string | undefined)[]): IndexRule<Service> {
   return {
-    keys: (service) => distinct(keys(service.spec)),
-    same: (before, after) => before.spec === after.spec,
+    keys: (service) => distinct([...new Set([service.spec, servedSpec(service)])].flatMap(keys)),
+    same: (before, after) => before.spec === after.spec && servedSpec(before) === servedSpec(after),
   };
 }
 

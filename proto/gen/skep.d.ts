@@ -1077,6 +1077,12 @@ export namespace skep {
 
             waitsFor: string;
 
+            hold?: (skep.v1.Hold.$Properties|null);
+
+            completed: number[];
+
+            spentVersion: number;
+
             static create(properties: skep.v1.Service.$Shape): skep.v1.Service & skep.v1.Service.$Shape;
             static create(properties?: skep.v1.Service.$Properties): skep.v1.Service;
 
@@ -1129,10 +1135,67 @@ export namespace skep {
 
                 waitsFor?: (string|null);
 
+                hold?: (skep.v1.Hold.$Properties|null);
+
+                completed?: (number[]|null);
+
+                spentVersion?: (number|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        interface IHold extends skep.v1.Hold.$Properties {
+        }
+
+        class Hold {
+
+            constructor(properties?: skep.v1.Hold.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            sinceMs: number;
+
+            reason: string;
+
+            isIdle: boolean;
+
+            expectsUpdates: boolean;
+
+            isStuck: boolean;
+
+            static create(properties: skep.v1.Hold.$Shape): skep.v1.Hold & skep.v1.Hold.$Shape;
+            static create(properties?: skep.v1.Hold.$Properties): skep.v1.Hold;
+
+            static encode(message: skep.v1.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Hold & skep.v1.Hold.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Hold {
+
+            interface $Properties {
+
+                sinceMs?: (number|null);
+
+                reason?: (string|null);
+
+                isIdle?: (boolean|null);
+
+                expectsUpdates?: (boolean|null);
+
+                isStuck?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Hold.$Properties;
         }
 
         interface IRebalance extends skep.v1.Rebalance.$Properties {

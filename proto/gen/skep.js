@@ -3511,6 +3511,7 @@ export const skep = $root.skep = (() => {
 
             const Service = function (properties) {
                 this.history = [];
+                this.completed = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3552,6 +3553,12 @@ export const skep = $root.skep = (() => {
             Service.prototype.rebalance = null;
 
             Service.prototype.waitsFor = "";
+
+            Service.prototype.hold = null;
+
+            Service.prototype.completed = $util.emptyArray;
+
+            Service.prototype.spentVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -3615,6 +3622,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 30, wireType 2 =*/242).uint64s(message.history);
                 if (message.canary != null && $Object.hasOwnProperty.call(message, "canary"))
                     $root.skep.v1.Canary.encode(message.canary, writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
+                if (message.hold != null && $Object.hasOwnProperty.call(message, "hold"))
+                    $root.skep.v1.Hold.encode(message.hold, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
+                if (message.completed != null && message.completed.length)
+                    writer.uint32(/* id 41, wireType 2 =*/330).uint64s(message.completed);
+                if (message.spentVersion != null && $Object.hasOwnProperty.call(message, "spentVersion") && (typeof message.spentVersion === "object" ? message.spentVersion.low || message.spentVersion.high : message.spentVersion !== 0))
+                    writer.uint32(/* id 42, wireType 0 =*/336).uint64(message.spentVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3793,6 +3806,35 @@ export const skep = $root.skep = (() => {
                                 delete message.waitsFor;
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.hold = $root.skep.v1.Hold.decode(reader, reader.size(), $undefined, _depth + 1, message.hold);
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType === 2) {
+                                if (!(message.completed && message.completed.length))
+                                    message.completed = [];
+                                reader.uint64s(message.completed);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.completed && message.completed.length))
+                                message.completed = [];
+                            message.completed.push(reader.uint64());
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.spentVersion = value;
+                            else
+                                delete message.spentVersion;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -3892,6 +3934,21 @@ export const skep = $root.skep = (() => {
                 if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor"))
                     if (!$util.isString(message.waitsFor))
                         return "waitsFor: string expected";
+                if (message.hold != null && $Object.hasOwnProperty.call(message, "hold")) {
+                    let error = $root.skep.v1.Hold.verify(message.hold, _depth + 1);
+                    if (error)
+                        return "hold." + error;
+                }
+                if (message.completed != null && $Object.hasOwnProperty.call(message, "completed")) {
+                    if (!$Array.isArray(message.completed))
+                        return "completed: array expected";
+                    for (let i = 0; i < message.completed.length; ++i)
+                        if (!$util.isInteger(message.completed[i]) && !(message.completed[i] && $util.isInteger(message.completed[i].low) && $util.isInteger(message.completed[i].high)))
+                            return "completed: integer|Long[] expected";
+                }
+                if (message.spentVersion != null && $Object.hasOwnProperty.call(message, "spentVersion"))
+                    if (!$util.isInteger(message.spentVersion) && !(message.spentVersion && $util.isInteger(message.spentVersion.low) && $util.isInteger(message.spentVersion.high)))
+                        return "spentVersion: integer|Long expected";
                 return null;
             };
 
@@ -3902,6 +3959,175 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.Hold = (function() {
+
+            const Hold = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Hold.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Hold.prototype.reason = "";
+
+            Hold.prototype.isIdle = false;
+
+            Hold.prototype.expectsUpdates = false;
+
+            Hold.prototype.isStuck = false;
+
+            Hold.create = function(properties) {
+                return new Hold(properties);
+            };
+
+            Hold.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs") && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int64(message.sinceMs);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reason);
+                if (message.isIdle != null && $Object.hasOwnProperty.call(message, "isIdle") && message.isIdle !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isIdle);
+                if (message.expectsUpdates != null && $Object.hasOwnProperty.call(message, "expectsUpdates") && message.expectsUpdates !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.expectsUpdates);
+                if (message.isStuck != null && $Object.hasOwnProperty.call(message, "isStuck") && message.isStuck !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isStuck);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Hold.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Hold();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isIdle = value;
+                            else
+                                delete message.isIdle;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.expectsUpdates = value;
+                            else
+                                delete message.expectsUpdates;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isStuck = value;
+                            else
+                                delete message.isStuck;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Hold.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
+                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
+                        return "sinceMs: integer|Long expected";
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
+                    if (!$util.isString(message.reason))
+                        return "reason: string expected";
+                if (message.isIdle != null && $Object.hasOwnProperty.call(message, "isIdle"))
+                    if (typeof message.isIdle !== "boolean")
+                        return "isIdle: boolean expected";
+                if (message.expectsUpdates != null && $Object.hasOwnProperty.call(message, "expectsUpdates"))
+                    if (typeof message.expectsUpdates !== "boolean")
+                        return "expectsUpdates: boolean expected";
+                if (message.isStuck != null && $Object.hasOwnProperty.call(message, "isStuck"))
+                    if (typeof message.isStuck !== "boolean")
+                        return "isStuck: boolean expected";
+                return null;
+            };
+
+            Hold.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.Hold";
+            };
+
+            return Hold;
         })();
 
         v1.Rebalance = (function() {

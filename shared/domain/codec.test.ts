@@ -100,6 +100,9 @@ test("a service keeps unknown spec fields and job iteration 0", () => {
       chosen: { moves: [{ taskId: "t", nodeId: "n" }] },
     },
     waitsFor: "waits for db: healthy",
+    hold: { sinceMs: 7, reason: "r", isIdle: true, expectsUpdates: true, isStuck: true },
+    completed: [1, 3],
+    spentVersion: 4,
   } as unknown as Service;
   const bytes = skep.v1.Service.encode(encodeService(service)).finish();
   expect(decodeService(skep.v1.Service.decode(bytes))).toEqual(service);

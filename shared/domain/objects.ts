@@ -15,6 +15,7 @@ export type {
   Endpoint,
   FoundVolume,
   GenericResource,
+  Hold,
   JobRun,
   JobSchedule,
   Meta,

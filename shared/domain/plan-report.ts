@@ -42,7 +42,7 @@ export interface NodeAnswer {
 }
 
 export interface WaitingTasks {
-  /** SERVICE.SLOT, the first hundred. */
+  /** SERVICE.SLOT, the first hundred. One entry names the service, or its update, if that waits. */
   readonly Tasks: readonly string[];
   readonly Count: number;
   readonly Reason: string;
@@ -69,6 +69,8 @@ export interface PlannedService extends PlannedObject {
   /** Tasks that keep the old spec, because the update does not get that far. */
   readonly Left: number;
   readonly Waiting: readonly WaitingTasks[];
+  /** What the update waits for before it begins, like `migrate: completed`. */
+  readonly After?: readonly string[];
   /** Of tasks that would start on a new volume. */
   readonly Warnings?: readonly string[];
   readonly UpdateRules: UpdateRulesReport;

@@ -8,6 +8,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   ],
   service: [
     {"name":"the field Rebalance.chosen","level":3,"path":["rebalance","chosen"]},
+    {"name":"the field Service.hold","level":3,"path":["hold"]},
+    {"name":"the field Service.completed","level":3,"path":["completed"]},
+    {"name":"the field Service.spentVersion","level":3,"path":["spentVersion"]},
   ],
   task: [
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},

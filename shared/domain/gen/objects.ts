@@ -96,6 +96,12 @@ export interface Service {
   readonly rebalance?: Rebalance;
   /** why its first start waits, until it is released */
   readonly waitsFor?: string;
+  /** only while its new spec waits for other services */
+  readonly hold?: Hold;
+  /** spec versions that ran to their end */
+  readonly completed?: readonly number[];
+  /** Specs up to this version get no more tasks, and their tasks are outdated. */
+  readonly spentVersion?: number;
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -119,6 +125,9 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.schedule !== undefined) wire.schedule = encodeJobSchedule(value.schedule);
   if (value.rebalance !== undefined) wire.rebalance = encodeRebalance(value.rebalance);
   if (value.waitsFor !== undefined) wire.waitsFor = value.waitsFor;
+  if (value.hold !== undefined) wire.hold = encodeHold(value.hold);
+  if (value.completed !== undefined) wire.completed = value.completed.slice();
+  if (value.spentVersion !== undefined) wire.spentVersion = value.spentVersion;
   return wire;
 }
 
@@ -143,6 +152,9 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.schedule) value.schedule = decodeJobSchedule(wire.schedule);
   if (wire.rebalance) value.rebalance = decodeRebalance(wire.rebalance);
   if (wire.waitsFor) value.waitsFor = wire.waitsFor;
+  if (wire.hold) value.hold = decodeHold(wire.hold);
+  if (wire.completed?.length) value.completed = decodeList(wire.completed);
+  if (wire.spentVersion) value.spentVersion = wire.spentVersion;
   return value;
 }
 
@@ -969,6 +981,40 @@ export function decodeRebalance(wire: skep.v1.Rebalance.$Properties): Rebalance 
     message: wire.message ?? "",
   };
   if (wire.chosen) value.chosen = decodeChosenMoves(wire.chosen);
+  return value;
+}
+
+/** Keeps a new spec from the tasks until the services of the label skep.after are ready for it. */
+export interface Hold {
+  readonly sinceMs: Instant;
+  readonly reason: string;
+  /** the previous spec gets no tasks meanwhile */
+  readonly isIdle: boolean;
+  /** a client that sends services one by one may yet update the others */
+  readonly expectsUpdates: boolean;
+  /** only a person can meet the conditions */
+  readonly isStuck: boolean;
+}
+
+export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
+  const wire: skep.v1.Hold.$Properties = {
+    sinceMs: value.sinceMs,
+    reason: value.reason,
+    isIdle: value.isIdle,
+    expectsUpdates: value.expectsUpdates,
+    isStuck: value.isStuck,
+  };
+  return wire;
+}
+
+export function decodeHold(wire: skep.v1.Hold.$Properties): Hold {
+  const value: Draft<Hold> = {
+    sinceMs: wire.sinceMs ?? 0,
+    reason: wire.reason ?? "",
+    isIdle: wire.isIdle ?? false,
+    expectsUpdates: wire.expectsUpdates ?? false,
+    isStuck: wire.isStuck ?? false,
+  };
   return value;
 }
 

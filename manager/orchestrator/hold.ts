@@ -1,0 +1,78 @@
+/**
+ * Holds the update of a service with the label `skep.after.updates`. Every new spec that needs new
+ * tasks begins held, because its transaction may yet change the awaited services. ../start-order
+ * judges the conditions afterwards, and releases the service.
+ *
+ * INVARIANT: while a service is held, `previousSpec` is the spec that it serves.
+ */
+import type { Instant } from "../../shared/clock.ts";
+import { describeDependencies, updateDependenciesOf } from "../../shared/domain/after-labels.ts";
+import type { Hold, Service, Task } from "../../shared/domain/objects.ts";
+import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { endpointOf } from "../allocator/allocation.ts";
+import { isScheduled } from "../cron/labels.ts";
+import { compareSpecs } from "./dirty.ts";
+import { isSkipped } from "./one-shot.ts";
+import { isJob, modeOf, replicasOf } from "./policy.ts";
+import type { ServiceView } from "./service-view.ts";
+
+/** Returns undefined for a spec whose updates wait for nothing. */
+export function holdOfNew(spec: ServiceSpec, now: Instant): Hold | undefined {
+  const dependencies = updateDependenciesOf(spec);
+  if (dependencies.length === 0) return undefined;
+  const reason = describeDependencies(dependencies);
+  return { sinceMs: now, reason, isIdle: false, expectsUpdates: false, isStuck: false };
+}
+
+/** Returns the hold that the service has once `next` is its spec. */
+export function holdAfter(service: Service, next: ServiceSpec, now: Instant): Hold | undefined {
+  const hold = holdOfNew(next, now);
+  if (hold === undefined) return undefined;
+  // Each spec of a job is another run.
+  const isRun = isJob(modeOf(next)) && !isScheduled(next);
+  if (!isRun && compareSpecs(service.spec, next) !== "task") return service.hold;
+  if (!isHeld(service)) {
+    return { ...hold, isIdle: isRun || isSkipped(service) || replicasOf(service.spec, 1) === 0 };
+  }
+  const isIdle = isRun || service.hold?.isIdle === true;
+  const isUndone = !isIdle && compareSpecs(servedSpec(service), next) !== "task";
+  return isUndone ? undefined : { ...hold, isIdle };
+}
+
+/** Shows the hold as the update's status, unless a user has paused the update. */
+export function withHold(service: Service, hold: Hold): Service {
+  if (service.waitsFor !== undefined || isPausedByUser(service)) return { ...service, hold };
+  const state = hold.isStuck ? "paused" : "updating";
+  const startedMs = service.updateStatus?.startedMs ?? hold.sinceMs;
+  return { ...service, hold, updateStatus: { state, startedMs, message: hold.reason } };
+}
+
+/** Lets the new spec reach the tasks, or a new service start. */
+export function released(service: Service): Service {
+  const { hold, waitsFor, updateStatus, ...rest } = service;
+  if (!isHeld(service)) return { ...rest, ...(updateStatus && { updateStatus }) };
+  const free = { ...rest, endpoint: endpointOf(service.spec.EndpointSpec, service.endpoint) };
+  // A job has no rolling update that would end the status.
+  if (updateStatus === undefined || isJob(modeOf(service.spec))) return free;
+  const goesOn = { ...updateStatus, state: "updating", message: "update in progress" } as const;
+  return { ...free, updateStatus: isPausedByUser(service) ? updateStatus : goesOn };
+}
+
+function isPausedByUser({ updateStatus, hold }: Service): boolean {
+  return updateStatus?.state === "paused" && hold?.isStuck !== true;
+}
+
+/**
+ * A held service as a new task sees it. An earlier update may be unfinished or broken, so a slot
+ * keeps the spec that it has.
+ * @param replaced the task before it in its slot
+ */
+export function servedTo(view: ServiceView, service: Service, replaced?: Task): Service {
+  const spec = servedSpec(service);
+  const own = replaced && view.specOf(replaced.specVersion);
+  if (replaced && own && compareSpecs(own, spec) === "task") {
+    return { ...service, spec: own, specVersion: replaced.specVersion };
+  }
+  return { ...service, spec, specVersion: service.previousSpecVersion ?? service.specVersion };
+}

@@ -1,0 +1,40 @@
+/**
+ * Rules for services that run to an end, such as migrations: jobs, and services whose restart
+ * policy lets a task rest after exit code 0.
+ */
+import type { Instant } from "../../shared/clock.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isScheduled } from "../cron/labels.ts";
+import { compareSpecs } from "./dirty.ts";
+import { withVersion } from "./history.ts";
+import { isJob, modeOf, replicasOf, restartRulesOf } from "./policy.ts";
+
+export function runsToAnEnd(spec: ServiceSpec): boolean {
+  return restartRulesOf(spec).condition !== "any" && !isScheduled(spec);
+}
+
+/** True if the present spec gets no tasks, because it had completed before a rollback to it. */
+export function isSkipped({ spentVersion, specVersion }: Service): boolean {
+  return spentVersion === specVersion;
+}
+
+/** Ends a rollback without running the service's spec again. */
+export function skipped(service: Service, now: Instant): Service {
+  const { specVersion } = service;
+  const message = "rolled back to a spec that has completed before; it does not run again";
+  return {
+    ...service,
+    spentVersion: specVersion,
+    history: withVersion(service, specVersion),
+    // Docker's CLI waits for running tasks in every other state.
+    updateStatus: { state: "completed", startedMs: now, completedMs: now, message },
+  };
+}
+
+/** A change that needs no new tasks does not start a run that a rollback has skipped. */
+export function staysSkipped(service: Service, next: ServiceSpec): boolean {
+  const { spec } = service;
+  if (!isSkipped(service) || isJob(modeOf(next))) return false;
+  return compareSpecs(spec, next) !== "task" && replicasOf(spec, 0) === replicasOf(next, 0);
+}

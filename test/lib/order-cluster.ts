@@ -1,0 +1,201 @@
+/** The managers' writes and deciding duties on virtual time, with agents that follow a script. */
+import { setMaxListeners } from "node:events";
+import { parseAction } from "../../manager/api/action.ts";
+import { createFile, parseFile, updateFile } from "../../manager/control/file-writes.ts";
+import { updateRequest } from "../../manager/control/requests.ts";
+import { SERVICE_ACTIONS } from "../../manager/control/service-actions.ts";
+import { createService, updateService } from "../../manager/control/service-writes.ts";
+import { startDeciding } from "../../manager/deciding-duties.ts";
+import { FEATURES } from "../../manager/features.ts";
+import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
+import { explainName } from "../../manager/plan/why.ts";
+import { storeForTest } from "../../manager/store/testing.ts";
+import type { WriteTx } from "../../manager/store/types.ts";
+import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isOnNode, isWanted, type TaskState } from "../../shared/domain/task-state.ts";
+import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { silentLogger } from "../../shared/logger.ts";
+import { seededRng } from "../../shared/rng.ts";
+import { HandClock } from "./hand-clock.ts";
+import { node } from "./objects.ts";
+
+const STEP_MS = 500;
+const NO_BYTES = new Uint8Array();
+export const IN_STACK = { [STACK_LABEL]: "s" };
+
+/**
+ * A service of the stack `s`, whose image is `NAME:VERSION`. Its command is its script: `slow` takes
+ * 4 s to become healthy, and `complete` and `failed` end so after 3 s.
+ */
+export function member(
+  name: string,
+  version: number,
+  script = "serve",
+  { Labels, TaskTemplate, ...more }: ServiceSpec = {},
+): ServiceSpec {
+  const container = { Image: `${name}:${version}`, Command: [script] };
+  return {
+    Name: `s_${name}`,
+    Labels: { ...IN_STACK, ...Labels },
+    Mode: { Replicated: { Replicas: 1 } },
+    TaskTemplate: {
+      ...TaskTemplate,
+      ContainerSpec: { ...container, ...TaskTemplate?.ContainerSpec },
+    },
+    ...more,
+  };
+}
+
+export class OrderCluster {
+  readonly clock = new HandClock();
+  readonly store = storeForTest({ clock: this.clock, keepEntries: false }).store;
+  /** What the containers did, in order, like `app:2 starting`. */
+  readonly log: string[] = [];
+  readonly #rng = seededRng(7);
+  #lead = new AbortController();
+
+  /** Has the nodes a, b and c. */
+  static async start(): Promise<OrderCluster> {
+    const cluster = new OrderCluster();
+    await cluster.store.update((tx) => {
+      tx.create("cluster", clusterForTest());
+      for (const id of ["a", "b", "c"]) tx.create("node", node(id));
+    });
+    cluster.failOver();
+    return cluster;
+  }
+
+  /** The new leader knows only the store. */
+  failOver(): void {
+    this.#lead.abort();
+    this.#lead = new AbortController();
+    setMaxListeners(0, this.#lead.signal);
+    const { store, clock } = this;
+    startDeciding(
+      { store, clock, rng: this.#rng, logger: silentLogger, features: FEATURES, usage: NO_USAGE },
+      this.#lead.signal,
+    );
+  }
+
+  get context() {
+    return { now: this.clock.now(), features: FEATURES };
+  }
+
+  /** Sends each service in a call of its own, as the docker CLI does. */
+  async send(...specs: readonly ServiceSpec[]): Promise<void> {
+    for (const spec of specs) await this.store.update((tx) => this.#put(tx, spec));
+  }
+
+  async rollBack(name: string): Promise<void> {
+    await this.store.update((tx) => this.#put(tx, this.service(name).spec, "previous"));
+  }
+
+  #put(tx: WriteTx, spec: ServiceSpec, rollback: "" | "previous" = ""): void {
+    const [stored] = tx.by("service", "name", spec.Name ?? "");
+    if (stored === undefined) {
+      createService(tx, newId<ServiceId>(this.#rng), spec, NO_BYTES, this.context);
+      return;
+    }
+    const { id, meta } = stored;
+    const request = { id, versionIndex: meta.versionIndex, specJson: NO_BYTES, rollback };
+    updateService(tx, updateRequest({ kind: "service", ...request }), spec, this.context);
+  }
+
+  async act(name: string, action: string): Promise<void> {
+    const argumentsJson = new TextEncoder().encode("{}");
+    const act = parseAction([SERVICE_ACTIONS], { action, argumentsJson });
+    await this.store.update((tx) => act(tx, this.service(name), { ...this.context, client: "" }));
+  }
+
+  /** Sets a secret of the stack, as a deploy does or as `skep secret set` does. Returns its reference. */
+  async setSecret(Name: string, text: string, replaceData = false) {
+    const file = parseFile({ Name, Labels: IN_STACK, Data: btoa(text) });
+    const id = `${Name}-${text}`;
+    await this.store.update((tx) => {
+      const [old] = tx.by("secret", "name", Name);
+      if (old === undefined) return createFile(tx, "secret", id, file);
+      const request = { id: old.id, versionIndex: old.meta.versionIndex, replaceData };
+      updateFile(tx, "secret", request, file, { id, now: this.clock.now() });
+    });
+    return { SecretID: id, SecretName: Name, File: { Name, UID: "0", GID: "0", Mode: 0o444 } };
+  }
+
+  async changeNode(id: string, change: Partial<Node>): Promise<void> {
+    await this.store.update((tx) =>
+      tx.update("node", { ...(tx.get("node", id as NodeId) as Node), ...change }),
+    );
+  }
+
+  async crash({ id }: Task): Promise<void> {
+    await this.store.update((tx) => this.#report(tx, tx.get("task", id) as Task, "failed"));
+  }
+
+  async run(seconds: number): Promise<void> {
+    for (let ms = 0; ms < seconds * 1_000; ms += STEP_MS) {
+      await this.store.update((tx) => {
+        for (const task of tx.all("task")) {
+          const isUp = isOnNode(task) && tx.get("node", task.nodeId)?.status.state === "ready";
+          const state = isUp ? this.#next(task) : undefined;
+          if (state !== undefined) this.#report(tx, task, state);
+        }
+      });
+      await this.clock.advance(STEP_MS);
+    }
+  }
+
+  #next(task: Task): TaskState | undefined {
+    const { state, timestampMs } = task.status;
+    const script = this.containerOf(task).Command?.[0];
+    const ageMs = this.clock.now() - timestampMs;
+    if (!isWanted(task)) return "shutdown";
+    if (state === "assigned") return "ready";
+    if (state === "ready") return task.desiredState === "ready" ? undefined : "starting";
+    if (state === "starting") return script === "slow" && ageMs < 4_000 ? undefined : "running";
+    return (script === "complete" || script === "failed") && ageMs >= 3_000 ? script : undefined;
+  }
+
+  #report(tx: WriteTx, task: Task, state: TaskState): void {
+    const err = state === "failed" && { err: "task: non-zero exit (1)" };
+    const status = { state, timestampMs: this.clock.now(), message: state, ...err };
+    tx.update("task", { ...task, status });
+    this.log.push(`${this.containerOf(task).Image} ${state}`);
+  }
+
+  containerOf({ serviceId, specVersion }: Task) {
+    const id = specRevisionId(serviceId, specVersion);
+    const revision = this.store.view((tx) => tx.get("specRevision", id));
+    if (revision === undefined) throw new Error(`no revision ${id}`);
+    return revision.spec.TaskTemplate?.ContainerSpec ?? {};
+  }
+
+  service(name: string): Service {
+    const [found] = this.store.view((tx) => tx.by("service", "name", `s_${name}`));
+    if (found === undefined) throw new Error(`no service ${name}`);
+    return found;
+  }
+
+  running(name: string): readonly Task[] {
+    const tasks = this.store.view((tx) => tx.by("task", "service", this.service(name).id));
+    return tasks.filter((task) => isWanted(task) && task.status.state === "running");
+  }
+
+  images(name: string): readonly (string | undefined)[] {
+    return this.running(name)
+      .map((task) => this.containerOf(task).Image)
+      .sort();
+  }
+
+  /** How many containers of the image have started. */
+  starts(image: string): number {
+    return this.log.filter((line) => line === `${image} starting`).length;
+  }
+
+  /** What `skep why` says that the service waits for. */
+  why(name: string): string {
+    const { Waiting } = this.store.view((tx) => explainName(tx, `s_${name}`, this.clock.now()));
+    return Waiting.map(({ Reason }) => Reason).join("\n");
+  }
+}
