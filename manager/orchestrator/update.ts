@@ -2,8 +2,8 @@
 
 import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
-import { isInStack } from "../../shared/domain/service-labels.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isInStack } from "../../shared/domain/service-labels.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Change } from "../store/types.ts";

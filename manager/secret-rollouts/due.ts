@@ -1,8 +1,9 @@
 /** Decides when each service takes the newest version of a file that has changed. */
-import { groupBy } from "../../shared/group-by.ts";
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Config, Secret, Service } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { groupBy } from "../../shared/group-by.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { rollbackOf } from "../orchestrator/next-spec.ts";

@@ -1,8 +1,8 @@
 /** Changes services to the newest version of their secrets and configs. */
 
-import { groupBy } from "../../shared/group-by.ts";
 import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { groupBy } from "../../shared/group-by.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { keepRevision } from "../orchestrator/history.ts";
 import { changedService } from "../orchestrator/next-spec.ts";

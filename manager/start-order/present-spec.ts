@@ -1,9 +1,10 @@
 /** Judges an awaited service by its present spec. What its earlier specs did counts for nothing. */
-import { groupBy } from "../../shared/group-by.ts";
+
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import type { StartCondition } from "../../shared/domain/start-condition.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { groupBy } from "../../shared/group-by.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { rollbackOf } from "../orchestrator/next-spec.ts";
 import { isSkipped } from "../orchestrator/one-shot.ts";
@@ -16,7 +17,9 @@ import { isMetBy, placeOf } from "./start-order.ts";
 function presentSlots(tx: ReadTx, service: Service): readonly (readonly Task[])[] {
   const all = tx.by("task", "service", service.id).filter((task) => task.desiredState !== "remove");
   return [...groupBy(all, placeOf).values()].map((slot) => {
-    const tasks = slot.toSorted((a, b) => a.specVersion - b.specVersion || a.meta.createdMs - b.meta.createdMs);
+    const tasks = slot.toSorted(
+      (a, b) => a.specVersion - b.specVersion || a.meta.createdMs - b.meta.createdMs,
+    );
     const last = tasks.findLastIndex((task) => !isUpToDate(tx, service, task));
     // A start-first update that was undone leaves its old task running.
     return tasks.filter(

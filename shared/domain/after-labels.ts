@@ -19,7 +19,7 @@ export const AFTER_UPDATES_LABEL: Label<"on" | "off"> = {
   name: "skep.after.updates",
   level: 3,
   ...SWITCH,
-  about: "[Updates wait too](../order-and-balance.md#start-in-order) for what `skep.after` names.",
+  about: "[Updates wait too](../order-and-balance.md#update-in-order) for what `skep.after` names.",
 };
 
 /** Returns what the service waits for, with its stack's name before each service's. */
