@@ -1,5 +1,7 @@
 /** Waits until a service has converged. */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { NOT_RUN_AGAIN } from "../shared/domain/start-condition.ts";
 import { plainLine } from "../shared/plain-text.ts";
 import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
 import type { CliContext } from "./context.ts";
@@ -53,7 +55,7 @@ export function progressOf(
     running,
     desired,
     reason: waiting?.Status.Err || waiting?.Status.Message || failure?.Status.Err || "",
-    done: running >= desired && !underWay,
+    done: (running >= desired && !underWay) || update?.Message === NOT_RUN_AGAIN,
     failed,
     schedule: goal === "complete" && state === "completed" ? (update?.Message ?? "") : "",
   };

@@ -96,3 +96,14 @@ test("skep secret set reaches a stack's services after 5 s, also during a deploy
   await cluster.run(10);
   expect(pairOf(cluster, "web")).toBe("web:1 pw-set");
 });
+
+test("a stack's rollback skips the spec that followed by itself", async () => {
+  const cluster = await deployed();
+  const next = await cluster.setSecret("pw", "new");
+  await cluster.run(320);
+  await cluster.deploy([using("web", 2, next), using("other", 2, next)]);
+  await cluster.run(10);
+  await cluster.rollBackStack();
+  await cluster.run(10);
+  expect(pairOf(cluster, "web")).toBe("web:1 pw-old");
+});

@@ -1,4 +1,4 @@
-/** Updates that wait for other services, sent one by one as the docker CLI sends them. */
+/** Updates that wait for other services. They are sent one by one, or as a whole stack. */
 import { describe, expect, test } from "vitest";
 import { removeFile } from "../manager/control/file-writes.ts";
 import { comingTasks, withHoldReason } from "../manager/start-order/shown-tasks.ts";
@@ -209,6 +209,85 @@ describe.each(KINDS)("the migration is %s", (_, kind) => {
       expectOrder(cluster, ...all.map((line) => line.replace("V", String(version))));
     }
     expect(cluster.starts("migrate:1")).toBe(1);
+  });
+
+  describe("a deploy of the whole stack", () => {
+    const stack = (db: number, job: number, web: number, script = "complete") => [
+      app(web),
+      member("db", db, "slow"),
+      migrate(job, script, awaiting("db:healthy")),
+    ];
+    async function up(): Promise<OrderCluster> {
+      const cluster = await OrderCluster.start();
+      await cluster.deploy(stack(1, 1, 1));
+      await cluster.run(15);
+      expect(cluster.images("app")).toEqual(["app:1", "app:1"]);
+      return cluster;
+    }
+
+    test("keeps the order without an extra wait, and its rollback runs no migration", async () => {
+      const cluster = await up();
+      await cluster.deploy(stack(2, 2, 2));
+      await cluster.run(28);
+      expectOrder(
+        cluster,
+        "db:2 running",
+        "migrate:2 starting",
+        "migrate:2 complete",
+        "app:2 starting",
+      );
+      await cluster.rollBackStack();
+      await cluster.run(7);
+      expect([cluster.images("app"), cluster.starts("migrate:1")]).toEqual([["app:1", "app:1"], 1]);
+      expect(await cluster.deploy(stack(1, 1, 1))).toEqual([]);
+      await cluster.deploy(stack(1, 1, 3));
+      await cluster.run(25);
+      expect([cluster.images("app"), cluster.starts("migrate:1")]).toEqual([["app:3", "app:3"], 2]);
+    });
+
+    test("runs an unchanged migration for new tasks of the app, and for nothing else", async () => {
+      const cluster = await up();
+      expect(await cluster.deploy(stack(1, 1, 1))).toEqual([]);
+      expect(await cluster.deploy(stack(1, 1, 1).with(0, app(1, replicas(3))))).toEqual(["s_app"]);
+      cluster.log.length = 0;
+      expect(await cluster.deploy(stack(2, 1, 2))).toEqual(["s_app", "s_db", "s_migrate"]);
+      await cluster.run(22);
+      expect(await cluster.deploy(stack(2, 1, 2))).toEqual([]);
+      await cluster.run(10);
+      expectOrder(
+        cluster,
+        "db:2 running",
+        "migrate:1 starting",
+        "migrate:1 complete",
+        "app:2 starting",
+      );
+      expect(cluster.starts("migrate:1")).toBe(1);
+    });
+
+    test("tries a failed migration again, and its rollback replaces no task of the app", async () => {
+      const cluster = await up();
+      for (const changed of [["s_app", "s_migrate"], ["s_migrate"]]) {
+        expect(await cluster.deploy(stack(1, 2, 2, "failed"))).toEqual(changed);
+        await cluster.run(10);
+        expect(cluster.service("app").updateStatus?.state).toBe("paused");
+      }
+      await cluster.rollBackStack();
+      await cluster.run(15);
+      const starts = ["migrate:1", "migrate:2", "app:1", "app:2"].map((one) => cluster.starts(one));
+      expect([starts, cluster.why("app")]).toEqual([[1, 2, 2, 0], ""]);
+    });
+
+    test("that brings the labels keeps the order too, also in its rollback", async () => {
+      const cluster = await OrderCluster.start();
+      await cluster.send(migrate(1), app(1, { Labels: { "skep.after": "migrate:completed" } }));
+      await cluster.run(10);
+      await cluster.deploy([migrate(2), app(2)]);
+      await cluster.run(20);
+      expectOrder(cluster, "migrate:2 complete", "app:2 starting");
+      await cluster.rollBackStack();
+      await cluster.run(10);
+      expect([cluster.images("app"), cluster.starts("migrate:1")]).toEqual([["app:1", "app:1"], 1]);
+    });
   });
 
   test("a proxy waits for the migration of an app that does not change", async () => {

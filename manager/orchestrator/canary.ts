@@ -46,8 +46,8 @@ export type Previous = Pick<
 
 /**
  * What a rollback will bring back after this change. That is the current spec, as in Swarm, with
- * three exceptions. A canary does not become it: two canaries in a row go back to what ran before the
- * first. Nor does an update that was scaled before its end: its failure must not bring it back.
+ * three exceptions. A canary does not become it: two canaries in a row go back to what ran before
+ * the first. Nor does an update that was scaled before its end: its failure must not bring it back.
  * Nor does a held update, which no task has run.
  */
 export function previousAfter(service: Service, next: ServiceSpec): Previous {

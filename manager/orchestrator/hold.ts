@@ -56,7 +56,8 @@ export function released(service: Service): Service {
   // A job has no rolling update that would end the status.
   if (updateStatus === undefined || isJob(modeOf(service.spec))) return free;
   const goesOn = { ...updateStatus, state: "updating", message: "update in progress" } as const;
-  return { ...free, updateStatus: isPausedByUser(service) ? updateStatus : goesOn };
+  const stays = isPausedByUser(service) || updateStatus.state === "rollback_started";
+  return { ...free, updateStatus: stays ? updateStatus : goesOn };
 }
 
 function isPausedByUser({ updateStatus, hold }: Service): boolean {

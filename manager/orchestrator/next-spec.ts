@@ -20,7 +20,8 @@ import { holdAfter, holdOfNew, withHold } from "./hold.ts";
 import { isSkipped, skipped, staysSkipped } from "./one-shot.ts";
 import { isJob, modeOf } from "./policy.ts";
 
-const ROLLBACK = "rollback to version";
+/** The cause of each rollback, also of a whole stack's, begins with this word. */
+const ROLLBACK = "rollback";
 const FAILED_UPDATE = "failed update, ";
 
 export interface ServiceWithRevision {
@@ -123,7 +124,7 @@ export function returnedService(
       updateStatus: { state: "rollback_started", startedMs: now, message } as const,
     }),
   };
-  const cause = `${ROLLBACK} ${to.specVersion}`;
+  const cause = `${ROLLBACK} to version ${to.specVersion}`;
   const back = moved(service, to.spec, registryAuth, now, fields, cause);
   const hadCompleted = service.completed?.includes(to.specVersion) === true;
   return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
@@ -149,7 +150,7 @@ export function automaticallyRolledBack(
 /** Says who went back to the revision's spec; undefined if the revision is no rollback. */
 export function rollbackOf({ cause = "" }: SpecRevision): "manual" | "automatic" | undefined {
   if (cause.startsWith(FAILED_UPDATE)) return "automatic";
-  return cause.includes(ROLLBACK) ? "manual" : undefined;
+  return cause.startsWith(ROLLBACK) ? "manual" : undefined;
 }
 
 function moved(

@@ -2,9 +2,11 @@
  * Rules for services that run to an end, such as migrations: jobs, and services whose restart
  * policy lets a task rest after exit code 0.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { NOT_RUN_AGAIN } from "../../shared/domain/start-condition.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { compareSpecs } from "./dirty.ts";
 import { withVersion } from "./history.ts";
@@ -22,7 +24,7 @@ export function isSkipped({ spentVersion, specVersion }: Service): boolean {
 /** Ends a rollback without running the service's spec again. */
 export function skipped(service: Service, now: Instant): Service {
   const { specVersion } = service;
-  const message = "rolled back to a spec that has completed before; it does not run again";
+  const message = NOT_RUN_AGAIN;
   return {
     ...service,
     spentVersion: specVersion,

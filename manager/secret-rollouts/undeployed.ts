@@ -2,6 +2,7 @@
  * Keeps a spec that nobody deployed from becoming the target of a rollback. A service gets such a
  * spec when it takes a deploy's new data by itself, without the settings that belong to them.
  */
+import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import type { ServiceWithRevision } from "../orchestrator/next-spec.ts";
@@ -11,11 +12,14 @@ import type { ReadTx } from "../store/types.ts";
 /** The cause of such a spec's revision. */
 export const UNDEPLOYED = "new secrets or configs of an unfinished deploy";
 
+export function isUndeployed(tx: ReadTx, { id, specVersion }: Service): boolean {
+  return tx.get("specRevision", specRevisionId(id, specVersion))?.cause === UNDEPLOYED;
+}
+
 /** @param write the next spec of a stored service */
 export function withoutUndeployed(tx: ReadTx, write: ServiceWithRevision): ServiceWithRevision {
   const stored = tx.get("service", write.service.id);
-  const last = stored && tx.get("specRevision", specRevisionId(stored.id, stored.specVersion));
-  if (stored === undefined || last?.cause !== UNDEPLOYED) return write;
+  if (stored === undefined || !isUndeployed(tx, stored)) return write;
   const isStill = isScaledOrRestarted(stored.spec, write.service.spec);
   const revision = isStill ? { ...write.revision, cause: UNDEPLOYED } : write.revision;
   const history = write.service.history?.filter((version) => version !== stored.specVersion);

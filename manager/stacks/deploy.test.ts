@@ -269,16 +269,28 @@ describe("a later deploy", () => {
     const shop = await shopForTest();
     const stack = (Env: string[]) => ({
       Services: [
-        app("migrate", {}, { Mode: { ReplicatedJob: {} } }),
-        app("web", { Env }, { Labels: { "skep.after": "migrate:completed" } }),
+        app(
+          "migrate",
+          {},
+          { Mode: { ReplicatedJob: {} }, TaskTemplate: { RestartPolicy: { Condition: "none" } } },
+        ),
+        app(
+          "web",
+          { Env },
+          { Labels: { "skep.after": "migrate:completed", "skep.after.updates": "on" } },
+        ),
       ],
     });
     await shop.deploy(stack(["V=1"]));
     const { id: serviceId } = shop.service("shop_migrate");
-    const run = { ...task("t", serviceId, { state }), jobIteration: 0, desiredState: "complete" };
+    const run = {
+      ...task("t", serviceId, { state }),
+      jobIteration: 0,
+      desiredState: state === "failed" ? "shutdown" : "complete",
+    };
     await shop.store.update((tx) => tx.create("task", run));
     await shop.deploy(stack([env]));
-    expect(shop.service("shop_migrate")).toMatchObject({ specVersion: 1, jobIteration: runs });
+    expect(shop.service("shop_migrate")).toMatchObject({ jobIteration: runs });
   });
 
   test("resumes an update that a failure has paused", async () => {

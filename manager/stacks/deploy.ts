@@ -4,6 +4,7 @@ import { conform, refuse } from "../../shared/document.ts";
 import type { Service, StackFile } from "../../shared/domain/objects.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type { StackResult } from "../../shared/domain/stack.ts";
+import type { ServiceId } from "../../shared/ids.ts";
 import { asUpdateOf, filesOf, networksOf, withFileIds } from "../../shared/stacks/spec-parts.ts";
 import type { ClusterAct } from "../api/action.ts";
 import { parseFile } from "../control/file-writes.ts";
@@ -20,7 +21,7 @@ import { membersOf, nameOf, ownObject } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
-import { awaitedJobs, isOneOffJob, retried } from "./retries.ts";
+import { isOneOffJob, retried } from "./retries.ts";
 import {
   isUnchanged,
   put,
@@ -57,11 +58,10 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     .filter(isUnlisted)
     .flatMap((service) => follower(write, service, files));
   const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
-  const awaited = awaitedJobs(changed);
-  // The jobs start first, so that the features see them run when they admit the other services.
-  const retries = wanted.filter(isUnchanged).flatMap((one) => keepService(write, one, awaited));
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   adoptVolumes(tx, stack, deploy.found);
+  const renewed = afterDeploy(write);
+  const retries = wanted.filter(isUnchanged).flatMap((one) => keepService(write, one, renewed));
   const version = finishWrite(write, history, files, "deploy");
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   return outcome.result(version);
@@ -118,14 +118,22 @@ function follower(
   return isOneOffJob(spec) || isUnchanged(wanted) ? [] : [wanted];
 }
 
+/** Returns the services to which the features have given another run. */
+function afterDeploy({ tx, stack, outcome, features, now }: StackWrite): readonly ServiceId[] {
+  if (outcome.refusals.length > 0) return [];
+  const ids = membersOf(tx, "service", stack).map(({ id }) => id);
+  return features.flatMap((feature) => feature.afterDeploy?.(tx, ids, now) ?? []);
+}
+
 /** Stores a new login without a new spec. Returns the service if it gets another try. */
 function keepService(
   { tx, outcome, now }: StackWrite,
-  { stored, login }: WantedService,
-  awaited: ReadonlySet<string>,
+  { stored: before, login }: WantedService,
+  renewed: readonly ServiceId[],
 ): readonly Service[] {
+  const stored = before && tx.get("service", before.id);
   if (stored === undefined) return [];
-  const retry = retried(tx, stored, awaited, now);
+  const retry = renewed.includes(stored.id) ? stored : retried(tx, stored, now);
   const hasNewLogin = login && Buffer.compare(login, stored.registryAuth ?? Buffer.of()) !== 0;
   if (retry !== undefined || hasNewLogin) {
     put(tx, { ...(retry ?? stored), ...(login && { registryAuth: login }) });

@@ -2,6 +2,7 @@
  * Writes a stack's services. Each service is checked against the state in which all the others have
  * their new specs, so their order does not matter: two of them may swap a port.
  */
+
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ServiceId } from "../../shared/ids.ts";
@@ -11,6 +12,7 @@ import { admitted, askedBy, removeService } from "../control/service-writes.ts";
 import { keepRevision } from "../orchestrator/history.ts";
 import { changedService, newService, type ServiceWithRevision } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
+import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
 import type { WriteTx } from "../store/types.ts";
 import { withinTaskLimit } from "../task-limit/limit-writes.ts";
 import { membersOf, nameOf } from "./members.ts";
@@ -87,7 +89,7 @@ function plan(write: StackWrite, wanted: WantedService, reason: Reason): Service
   const { now } = write;
   if (stored === undefined) return newService(write.newId() as ServiceId, wanted.spec, login, now);
   const spec = keepUnchanged(stored.spec, wanted.spec);
-  const next = changedService(stored, spec, login, now, reason.cause);
+  const next = withoutUndeployed(write.tx, changedService(stored, spec, login, now, reason.cause));
   if (reason.kind === "deploy") return next;
   // A version that has run needs no canary. Without rules for a rollback those of an update hold,
   // so that a service that starts its new tasks first also goes back without a gap.
@@ -107,7 +109,13 @@ function admit(write: StackWrite, planned: Planned, { kind }: Reason): Planned {
   if (stored === undefined) tx.remove("service", id);
   else put(tx, stored);
   const warnings = checkService(tx, spec, stored, features, now);
-  const asked = { service: planned.service, stored, isRollback: kind === "rollback", stack: kind };
+  const asked = {
+    service: planned.service,
+    stored,
+    isRollback: kind === "rollback",
+    stack: kind,
+    now,
+  };
   const service = admitted(tx, asked, features);
   withinTaskLimit(id, memory, () => put(tx, service))(tx);
   outcome.warn("service", nameOf(service), warnings);

@@ -37,7 +37,8 @@ export function finishWrite(
   const origin = { cause, client: clientName(client), sinceMs: now };
   const next = versionAfter(tx, stack, last, { services, declared, origin });
   if (storesVersions(tx)) {
-    const kept = [...history.versions, next].slice(-KEPT_VERSIONS);
+    const earlier = history.endsUndeployed ? history.versions.slice(0, -1) : history.versions;
+    const kept = [...earlier, next].slice(-KEPT_VERSIONS);
     const stored = tx.by("stackVersion", "stack", stack);
     for (const old of stored) if (!kept.includes(old)) tx.remove("stackVersion", old.id);
     for (const version of kept) if (!stored.includes(version)) tx.create("stackVersion", version);

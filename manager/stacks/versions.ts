@@ -2,6 +2,7 @@
  * Reads a stack's history. Other commands change a stack too, and store no version. So the history
  * ends with a version that is made from what runs, if that differs from the last stored one.
  */
+
 import type {
   Service,
   StackFile,
@@ -18,6 +19,7 @@ import {
   withForceUpdateOf,
 } from "../../shared/stacks/spec-parts.ts";
 import { changedFields } from "../orchestrator/spec-changes.ts";
+import { isUndeployed } from "../secret-rollouts/undeployed.ts";
 import { dataVersionOf, type FileId } from "../secret-rollouts/versions.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -31,6 +33,8 @@ export interface StackHistory {
   readonly versions: readonly StackVersion[];
   /** The store has this many of them, from the first on. */
   readonly stored: number;
+  /** True if the last version pairs old specs with new files. Nobody may go back to it. */
+  readonly endsUndeployed: boolean;
 }
 
 type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs">;
@@ -54,8 +58,14 @@ export function historyOfStack(tx: ReadTx, stack: string): StackHistory {
       sinceMs(({ previousSpecVersion }) => previousSpecVersion),
     );
   }
-  add(services, sinceMs(({ specVersion }) => specVersion) || (versions.at(-1)?.sinceMs ?? 0));
-  return { versions, stored: kept.length };
+  const presentMs = sinceMs(({ specVersion }) => specVersion) || (versions.at(-1)?.sinceMs ?? 0);
+  add(
+    services.map((one) => (isUndeployed(tx, one) ? previousOf(one) : one)),
+    presentMs,
+  );
+  const deployed = versions.length;
+  add(services, presentMs);
+  return { versions, stored: kept.length, endsUndeployed: versions.length > deployed };
 }
 
 /**

@@ -1,12 +1,7 @@
 /** Decides when an awaited job runs again, and when a rollback leaves it alone. */
 
 import type { Instant } from "../../shared/clock.ts";
-import {
-  AFTER_UPDATES_LABEL,
-  awaitsCompletion,
-  dependenciesOf,
-  updateDependenciesOf,
-} from "../../shared/domain/after-labels.ts";
+import { awaitsCompletion, updateDependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { specRevisionId } from "../../shared/ids.ts";
@@ -16,7 +11,6 @@ import { holdOfNew, withHold } from "../orchestrator/hold.ts";
 import { isSkipped, runsToAnEnd, skipped } from "../orchestrator/one-shot.ts";
 import { isJob, modeOf } from "../orchestrator/policy.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import type { ReadTx } from "../store/types.ts";
 import { failedForGood, meetsNow, rollbackTo } from "./present-spec.ts";
 import { chainOf } from "./update-order.ts";
@@ -31,7 +25,9 @@ const MAX_COMPLETED = 10;
  */
 export function withCompletions(tx: ReadTx, write: ServiceWrite): Service {
   const { service, stored, now } = write;
-  if (stored === undefined || !runsToAnEnd(stored.spec) || !isAwaited(tx, write)) return service;
+  if (stored === undefined || !runsToAnEnd(stored.spec)) return service;
+  // A rollback may take the label away from the services that wait.
+  if (stored.completed === undefined && !isAwaited(tx, write)) return service;
   const isDone = meetsNow(tx, stored, "completed");
   const isBack = write.isRollback || write.stack === "rollback";
   if (!isBack && !needsRun(stored.spec, service.spec)) {
@@ -56,13 +52,10 @@ function retried(service: Service, stored: Service, now: Instant): Service {
   return hold === undefined ? next : withHold(next, { ...hold, isIdle: true });
 }
 
-/** A stack's deploy may be about to give the waiting service the label `skep.after.updates`. */
-function isAwaited(tx: ReadTx, { service, stack }: ServiceWrite): boolean {
-  const mayGetLabel = stack !== undefined && managersLevel(tx) >= (AFTER_UPDATES_LABEL.level ?? 0);
-  const dependencies = mayGetLabel ? dependenciesOf : updateDependenciesOf;
+function isAwaited(tx: ReadTx, { service }: ServiceWrite): boolean {
   let found = false;
   tx.each("service", ({ spec }) => {
-    found ||= awaitsCompletion(dependencies(spec), service.spec.Name);
+    found ||= awaitsCompletion(updateDependenciesOf(spec), service.spec.Name);
   });
   return found;
 }

@@ -22,8 +22,7 @@ import { findCircle, reasonToWait } from "./start-order.ts";
 import { chainOf } from "./update-order.ts";
 
 export function admit(tx: ReadTx, write: ServiceWrite): Service {
-  // Halfway through a stack's deploy, old and new labels may form a circle that neither has.
-  if (write.stack === undefined && mayCloseCircle(write)) refuseCircle(tx, write.service.spec);
+  if (mayCloseCircle(write)) refuseCircle(tx, write.service.spec);
   if (write.stored === undefined) return admitNew(tx, write);
   const service = withCompletions(tx, write.stack === "rollback" ? unheld(write) : write);
   const { hold } = service;
@@ -77,7 +76,6 @@ export function afterDeploy(
   now: Instant,
 ): readonly ServiceId[] {
   const read = (): readonly Service[] => ids.flatMap((id) => tx.get("service", id) ?? []);
-  for (const { spec, specSince } of read()) if (specSince === tx.index) refuseCircle(tx, spec);
   const jobs = jobsToRunAgain(tx, read(), now);
   for (const job of jobs) {
     const next = restartedService(job, now, "another run for a deploy");

@@ -48,3 +48,7 @@ function conditionOf(word: string): string {
   const short = word.toLowerCase().replace(/^service[_-]|[_-]successfully$/g, "");
   return short === "complete" ? "completed" : short;
 }
+
+/** The update's message of an awaited job that a rollback has given no tasks. Its state is `completed`. */
+export const NOT_RUN_AGAIN =
+  "rolled back to a spec that has completed before; it does not run again";

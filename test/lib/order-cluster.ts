@@ -1,6 +1,7 @@
 /** The managers' writes and deciding duties on virtual time, with agents that follow a script. */
+
 import { setMaxListeners } from "node:events";
-import { parseAction } from "../../manager/api/action.ts";
+import { type ClusterAct, parseAction } from "../../manager/api/action.ts";
 import { createFile, parseFile, updateFile } from "../../manager/control/file-writes.ts";
 import { updateRequest } from "../../manager/control/requests.ts";
 import { SERVICE_ACTIONS } from "../../manager/control/service-actions.ts";
@@ -9,12 +10,15 @@ import { startDeciding } from "../../manager/deciding-duties.ts";
 import { FEATURES } from "../../manager/features.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { explainName } from "../../manager/plan/why.ts";
+import { deployStack } from "../../manager/stacks/deploy.ts";
+import { rollBackStack } from "../../manager/stacks/rollback.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { StackResult } from "../../shared/domain/stack.ts";
 import { isOnNode, isWanted, type TaskState } from "../../shared/domain/task-state.ts";
 import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { silentLogger } from "../../shared/logger.ts";
@@ -87,6 +91,24 @@ export class OrderCluster {
   /** Sends each service in a call of its own, as the docker CLI does. */
   async send(...specs: readonly ServiceSpec[]): Promise<void> {
     for (const spec of specs) await this.store.update((tx) => this.#put(tx, spec));
+  }
+
+  /** Deploys all services in one transaction, as `skep up` does. Returns those that it changes. */
+  deploy(Services: readonly ServiceSpec[]): Promise<readonly string[]> {
+    return this.#actOnStack(deployStack({ Spec: { Services } }));
+  }
+
+  rollBackStack(): Promise<readonly string[]> {
+    return this.#actOnStack(rollBackStack({}));
+  }
+
+  async #actOnStack(act: ClusterAct): Promise<readonly string[]> {
+    const context = { subject: "s", client: "", features: FEATURES, newId: () => newId(this.#rng) };
+    const { answer } = await this.store.update((tx) => act(tx, this.clock.now(), context));
+    const { Changes } = answer as StackResult;
+    return Changes.filter(({ Action }) => Action !== "none")
+      .map(({ Name }) => Name)
+      .sort();
   }
 
   async rollBack(name: string): Promise<void> {

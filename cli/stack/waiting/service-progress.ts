@@ -2,6 +2,7 @@
 
 import type { Instant } from "../../../shared/clock.ts";
 import type { StackChange } from "../../../shared/domain/stack.ts";
+import { NOT_RUN_AGAIN } from "../../../shared/domain/start-condition.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import { groupBy } from "../../../shared/group-by.ts";
 import { type SlotState, slotsOf, wantedOf } from "./slots.ts";
@@ -72,7 +73,7 @@ export function judgeService(
   if (isJob(service.Spec) && service.Spec.Labels?.[LABELS.cron.name] !== undefined) {
     return { ...named, state: "done", text: service.UpdateStatus?.Message ?? "scheduled" };
   }
-  if (service.UpdateStatus?.Message?.endsWith("it does not run again")) {
+  if (service.UpdateStatus?.Message === NOT_RUN_AGAIN) {
     return { ...named, state: "done", text: "has completed before" };
   }
   const slots = slotsOf(service, snapshot);

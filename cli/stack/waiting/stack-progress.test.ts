@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { NOT_RUN_AGAIN } from "../../../shared/domain/start-condition.ts";
 import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
 import type { StackTask } from "./snapshot.ts";
 import { crashed, node, play, type Story, service, snapshotOf, task } from "./testing.ts";
@@ -43,7 +44,7 @@ test.each<Row>([
   ["a scheduled job", () => [service("job", [], { ...JOB, Labels: { "skep.cron": "@daily" } }, update("completed", "next run"))], 0, "next run"],
   ["a job, at its end", (s) => [service("job", [task("t", s < 30 ? "running" : "complete", { DesiredState: "complete" })], JOB)], 30, "completed"],
   ["a command that exits with 0", () => [service("seed", [task("t", "complete")], restart({ Condition: "on-failure" }))], 0, "completed"],
-  ["a rollback that skips a migration", () => [service("job", [], JOB, update("completed", "it does not run again"))], 0, "completed before", "update"],
+  ["a rollback that skips a migration", () => [service("job", [], JOB, update("completed", NOT_RUN_AGAIN))], 0, "completed before", "update"],
   ["a global service beside a lost node", () => snapshotOf([service("log", [task("a", "running"), task("b", "running", { NodeID: "n2", ...OLD })], GLOBAL)], [node(1), node(2, "down")]), 5, "running"],
   ["a global service that no node takes", () => [service("log", [], GLOBAL)], 2, "no node"],
   ["two crashes", (s) => [service("app", loop(s, 12))], 22, "running"],
