@@ -103,7 +103,7 @@ export class OrderCluster {
   }
 
   async #actOnStack(act: ClusterAct): Promise<readonly string[]> {
-    const context = { subject: "s", client: "", features: FEATURES, newId: () => newId(this.#rng) };
+    const context = { ...this.context, subject: "s", client: "", newId: () => newId(this.#rng) };
     const { answer } = await this.store.update((tx) => act(tx, this.clock.now(), context));
     const { Changes } = answer as StackResult;
     return Changes.filter(({ Action }) => Action !== "none")
