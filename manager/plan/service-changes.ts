@@ -2,8 +2,8 @@
 
 import type { Instant } from "../../shared/clock.ts";
 import { compareNames } from "../../shared/compare-names.ts";
-import { titleOf } from "../../shared/domain/folders.ts";
 import { updateDependenciesOf } from "../../shared/domain/after-labels.ts";
+import { titleOf } from "../../shared/domain/folders.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { FieldChange, PlannedService, PlannedTask } from "../../shared/domain/plan-report.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
