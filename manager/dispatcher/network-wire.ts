@@ -114,7 +114,8 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
 }
 
 /** Sends the ports that have addresses apart, because a 0.2.0 agent would open them to all. */
-function portsOfRow({ spec, endpoint }: Service): Pick<ServiceRow, "ports" | "boundPorts"> {
+function portsOfRow(service: Service): Pick<ServiceRow, "ports" | "boundPorts"> {
+  const [spec, { endpoint }] = [servedSpec(service), service];
   const unbound: Port[] = [];
   const byAddress = new Map<string, Port[]>();
   for (const [at, port] of (endpoint?.ports ?? NONE).entries()) {

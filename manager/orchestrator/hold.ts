@@ -52,7 +52,8 @@ export function withHold(service: Service, hold: Hold): Service {
 export function released(service: Service): Service {
   const { hold, waitsFor, updateStatus, ...rest } = service;
   if (!isHeld(service)) return { ...rest, ...(updateStatus && { updateStatus }) };
-  const free = { ...rest, endpoint: endpointOf(service.spec.EndpointSpec, service.endpoint) };
+  const served = { ...service, spec: servedSpec(service) };
+  const free = { ...rest, endpoint: endpointOf(service.spec.EndpointSpec, served) };
   // A job has no rolling update that would end the status.
   if (updateStatus === undefined || isJob(modeOf(service.spec))) return free;
   const goesOn = { ...updateStatus, state: "updating", message: "update in progress" } as const;

@@ -7,7 +7,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
@@ -176,7 +176,7 @@ function moved(
     ...fields,
     spec,
     specVersion: service.specVersion + 1,
-    endpoint: endpointOf(spec.EndpointSpec, service),
+    endpoint: endpointOf(spec.EndpointSpec, { ...service, spec: servedSpec(service) }),
   };
   const moved = withRevision(next, registryAuth, now);
   return cause === undefined ? moved : { ...moved, revision: { ...moved.revision, cause } };
