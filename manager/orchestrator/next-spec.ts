@@ -65,9 +65,12 @@ export function changedService(
       ? withVersion(service, service.specVersion + 1)
       : historyAfter(service, spec),
     ...(canary && { canary }),
-    ...(staysSkipped(service, spec) && { spentVersion: service.specVersion + 1 }),
   };
-  const next = moved(service, spec, registryAuth, now, fields, cause);
+  const changed = moved(service, spec, registryAuth, now, fields, cause);
+  // The status tells a waiting client that no task will come.
+  const next = staysSkipped(service, spec)
+    ? { ...changed, service: skipped(changed.service, now) }
+    : changed;
   const hold = holdAfter(service, spec, now);
   if (hold === undefined) return next;
   const held = withHold(next.service, hold);

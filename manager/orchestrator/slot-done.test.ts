@@ -2,11 +2,13 @@ import { describe, expect, test } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { NOT_RUN_AGAIN } from "../../shared/domain/start-condition.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { orphanSomeTasks } from "../control/removed-nodes.ts";
 import { rolledBackService } from "./next-spec.ts";
+import { skipped } from "./one-shot.ts";
 
 const ON_FAILURE = { RestartPolicy: { Condition: "on-failure" } } as const;
 
@@ -170,6 +172,15 @@ describe("a command that exited with 0", () => {
       expect(model.service("s").updateStatus?.state).toBe("completed");
     },
   );
+
+  test("keeps saying that a rollback skipped it, after a change that needs no task", async () => {
+    const model = await completed(seed());
+    await model.store.update((tx) => tx.update("service", skipped(model.service("s"), 0)));
+    await model.changeService("s", (spec) => ({ ...spec, Labels: { ...spec.Labels, a: "b" } }));
+    await model.run(10, 1_000);
+    expect(model.service("s").updateStatus?.message).toBe(NOT_RUN_AGAIN);
+    expect(model.wanted("s")).toEqual([]);
+  });
 
   test("pauses the update if it replaced a task that was running", async () => {
     const more = { Mode: { Replicated: { Replicas: 3 } } };

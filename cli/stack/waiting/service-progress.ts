@@ -8,6 +8,7 @@ import { groupBy } from "../../../shared/group-by.ts";
 import { type SlotState, slotsOf, wantedOf } from "./slots.ts";
 import {
   hasCrashed,
+  hasEnded,
   isJob,
   isPerNode,
   mustComplete,
@@ -192,7 +193,8 @@ function underWay(input: Input): Verdict | undefined {
   if (task !== undefined) {
     const text = describeWait(task, snapshot);
     const crashed = crashes.findLast((crash) => crash.task.isUpToDate)?.task;
-    if (crashed === undefined || task.Status.Err) return { state: "waiting", text, task };
+    const hasOwnReason = Boolean(task.Status.Err) && !hasEnded(task);
+    if (crashed === undefined || hasOwnReason) return { state: "waiting", text, task };
     return { state: "waiting", text: `${describeEnd(crashed)}; tries again`, task: crashed };
   }
   if (slots.some(({ kind }) => kind === "outdated")) {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 import { task } from "../../../test/lib/objects.ts";
 import { ItemQueue } from "../../item-queue.ts";
@@ -33,6 +34,24 @@ test("reads each started task once, even if it was requested twice", async () =>
     "other",
     "running",
   ]);
+});
+
+test.each([
+  [false, ["slow", "starts"]],
+  [true, ["slow"]],
+])("with follow=%s, reads the starting tasks %j", async (follow, expected) => {
+  const { store } = storeForTest();
+  const starts = task("starts", "web", { nodeId: n1, state: "starting" });
+  await store.update((tx) => {
+    tx.create("task", starts);
+    tx.create("task", {
+      ...starts,
+      id: "slow",
+      status: { ...starts.status, err: NOT_HEALTHY_YET },
+    });
+  });
+  const asked = { serviceIds: ["web"], taskIds: [], options: { follow } };
+  expect(store.view((tx) => tasksToRead(tx, asked)).map(({ id }) => id)).toEqual(expected);
 });
 
 describe("a log reading", () => {

@@ -4,6 +4,7 @@
  */
 import type { Instant } from "../../../shared/clock.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
+import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
 import { compareTaskStates } from "../../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -19,17 +20,23 @@ export function tasksToRead(tx: ReadTx, request: ReadLogs): readonly Task[] {
     const task = tx.get("task", id as TaskId);
     if (task !== undefined) tasks.set(task.id, task);
   }
-  return [...tasks.values()].filter(hasLog).sort((a, b) => (a.id < b.id ? -1 : 1));
+  return [...tasks.values()]
+    .filter((task) => hasLog(task, request))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 export function asksFor(request: ReadLogs, task: Task): boolean {
   const named = request.serviceIds.includes(task.serviceId) || request.taskIds.includes(task.id);
-  return named && hasLog(task);
+  return named && hasLog(task, request);
 }
 
-/** A rejected task never started. */
-function hasLog(task: Task): boolean {
-  const { state } = task.status;
+/**
+ * A rejected task never started. A starting one may wait for its health for minutes, but a follower
+ * gets it only once its container surely runs: the engine ends the log of a created one at once.
+ */
+function hasLog(task: Task, { options }: ReadLogs): boolean {
+  const { state, err } = task.status;
+  if (state === "starting") return !options.follow || err === NOT_HEALTHY_YET;
   return task.nodeId !== "" && compareTaskStates(state, "running") >= 0 && state !== "rejected";
 }
 
