@@ -1,11 +1,12 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
-import type { StackChange, StackResult } from "../../shared/domain/stack.ts";
+
+import type { StackChange, StackResult, StackSpec } from "../../shared/domain/stack.ts";
 import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { sendStack } from "../stack/send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
-import { convert } from "./convert/convert.ts";
+import { type Conversion, convert } from "./convert/convert.ts";
 import {
   buildImages,
   builtServices,
@@ -14,7 +15,9 @@ import {
 } from "./images/images-driver.ts";
 import { placePaths } from "./paths/place-paths-driver.ts";
 import { placesIn } from "./project/lines.ts";
+import type { Project } from "./project/model.ts";
 import type { ResolvedProject } from "./project/project-driver.ts";
+import { withoutRefusedLabels } from "./refused-labels.ts";
 import type { Remark } from "./remark.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
@@ -40,43 +43,48 @@ export async function deployProject(
   const cluster = await clusterFacts(context, stack);
   const { running } = cluster;
   const converted = convert({ ...resolved, cluster, startTimeoutMs: options.timeoutMs });
-  const { spec, ...paths } = await placePaths(context, {
-    stack,
-    folder,
-    spec: converted.spec,
-    running,
-  });
-  const volumes = await findVolumes(context, project, spec.Services);
+  const paths = await placePaths(context, { stack, folder, spec: converted.spec, running });
+  const volumes = await findVolumes(context, project, paths.spec.Services);
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
     ...(await externalNetworkRemarks(context, project)),
   ];
   // The manager would only repeat what is refused already, in the words of specs.
-  if (!remarks.some(({ verdict }) => verdict === "refused")) {
-    const { Refusals } = await sendStack(context, stack, { Spec: spec, Prune, Check: true });
-    remarks.push(...Refusals.map((refusal) => fromManager(project, "refused", refusal)));
-  }
-  report(context, resolved, remarks, strict);
+  const isRefused = remarks.some(({ verdict }) => verdict === "refused");
+  const checked = isRefused ? undefined : await check(context, project, paths.spec, Prune);
+  report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
 
   if (!isPlan) await buildImages(resolved);
   else if (builtServices(resolved).length > 0) context.note("A plan builds no image.\n");
+  const { spec } = checked ?? paths;
   const { services, logins } = await nameImages(context, resolved, spec.Services, cluster, options);
-  const Spec = { ...spec, Services: services };
+  const deploy = {
+    Spec: { ...spec, Services: services },
+    Prune,
+    RegistryAuth: logins,
+    ...(volumes.found && { FoundVolumes: volumes.found }),
+  };
   const resolves = options.resolveImage === "never" ? "never" : "always";
-  const found = volumes.found && { FoundVolumes: volumes.found };
-  const result = await sendStack(
-    context,
-    stack,
-    { Spec, Prune, RegistryAuth: logins, ...found },
-    resolves,
-  );
-  report(
-    context,
-    resolved,
-    result.Warnings.map((warning) => fromManager(project, "notice", warning)),
-    false,
-  );
+  const result = await sendStack(context, stack, deploy, resolves);
+  const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
+  report(context, resolved, warnings, false);
   return result;
+}
+
+/** The manager names one fault of each service at a time, so a loss leads to another check. */
+async function check(
+  context: CliContext,
+  project: Project,
+  Spec: StackSpec,
+  Prune: boolean,
+): Promise<Conversion> {
+  const { Refusals } = await sendStack(context, project.name, { Spec, Prune, Check: true });
+  const lost = withoutRefusedLabels(project, Spec, Refusals);
+  if (lost.remarks.length === 0) {
+    return { spec: Spec, remarks: Refusals.map((one) => fromManager(project, "refused", one)) };
+  }
+  const { spec, remarks } = await check(context, project, lost.spec, Prune);
+  return { spec, remarks: [...lost.remarks, ...remarks] };
 }
 
 /** Prints the project as a file for `docker stack deploy`. Needs no cluster. */

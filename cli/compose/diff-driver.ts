@@ -36,7 +36,7 @@ export async function diffOf(
     const dockers = await attempt(context, (quiet) => planOfDocker(quiet, stack, options));
     if (sizeOf(dockers) < sizeOf(best)) best = dockers;
   }
-  context.note(best.notes);
+  if (sizeOf(best) > 0) context.note(best.notes);
   if ("error" in best) throw best.error;
   return best.report;
 }

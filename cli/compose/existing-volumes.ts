@@ -1,6 +1,6 @@
 /**
- * Decides what becomes of volumes that have data before the deploy. Compose would mount those of its
- * own machine, so a new service goes there, and not to a node where it would find an empty one.
+ * Decides what becomes of volumes that have data before the deploy. Compose would mount those of
+ * its own machine, so a new service goes there, and not to a node with an empty one.
  */
 import { type ConstrainedNode, nodeMeets } from "../../shared/domain/constraint.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";

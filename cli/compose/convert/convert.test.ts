@@ -215,6 +215,13 @@ describe("ports", () => {
     expect(service.EndpointSpec.Ports).toMatchObject(Ports);
   });
 
+  test("stay closed on internal networks, unless the service has them open", () => {
+    const given = [{ ports: [port("80")] }, { networks: { default: { internal: true } } }];
+    expect(convertWeb(...given).service.EndpointSpec).toEqual({});
+    const open = running({ EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 80 }] } });
+    expect(convertWeb(...given, open).service.EndpointSpec.Ports).toHaveLength(1);
+  });
+
   test("are not published from the host's network", () => {
     const { service, task, spec, said } = convertWeb({ network_mode: "host", ports: [port("80")] });
     expect([service.EndpointSpec, task.Networks, spec.Networks]).toEqual([

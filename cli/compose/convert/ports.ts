@@ -14,17 +14,12 @@ interface Published {
 }
 
 export function portsOf(scope: ServiceScope): Part {
-  const { service, stored, say } = scope;
-  const hasNoNetwork = networkKeysOf(service).length === 0;
-  if (hasNoNetwork && service.ports !== undefined) {
-    say("no-effect", ["ports"], `with network_mode: ${service.network_mode}, nothing is published`);
-  }
-  const given = hasNoNetwork
-    ? []
-    : (service.ports ?? []).map((port, at) => publishedOf(scope, port, at));
+  const { service, stored } = scope;
   const byPort = new Map<string, Published[]>();
-  for (const one of given)
+  for (const [at, port] of reachablePorts(scope).entries()) {
+    const one = publishedOf(scope, port, at);
     byPort.set(keyOf(one.port), [...(byPort.get(keyOf(one.port)) ?? []), one]);
+  }
   // Versions of Docker's CLI sort ports differently, and another order would replace the tasks.
   const order = (stored?.EndpointSpec?.Ports ?? []).map(keyOf);
   const groups = [...byPort]
@@ -44,6 +39,23 @@ export function portsOf(scope: ServiceScope): Part {
     service: { EndpointSpec: EndpointSpec ?? {} },
     labels: bindLabel([...byPort.values()].flatMap(bindsOf)),
   };
+}
+
+/** Compose publishes nothing from a container that has no network with a way out. */
+function reachablePorts({ project, service, stored, say }: ServiceScope): readonly Port[] {
+  const { ports = [], network_mode: mode } = service;
+  const networks = networkKeysOf(service);
+  if (ports.length === 0 || networks.some((key) => !project.networks?.[key]?.internal))
+    return ports;
+  if (networks.length === 0) {
+    say("no-effect", ["ports"], `with network_mode: ${mode}, nothing is published`);
+    return [];
+  }
+  // Swarm does publish them, and the service's clients may rely on that.
+  if (someOf(stored?.EndpointSpec?.Ports) !== undefined) return ports;
+  const instead = "Add a network that is not internal to open them";
+  say("notice", ["ports"], `as under Compose, they stay closed on internal networks. ${instead}`);
+  return [];
 }
 
 function keyOf({

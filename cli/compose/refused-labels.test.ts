@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { withoutRefusedLabels } from "./refused-labels.ts";
+import { convertProject } from "./testing.ts";
+
+const FIXED = { networks: { n: { ipv4_address: "172.31.7.2" } } };
+
+test.each([
+  ["a field's label is left out", FIXED, "skep.address", true],
+  [
+    "the file's own label stays refused",
+    { deploy: { labels: { "skep.address": "x" } } },
+    "skep.address",
+    false,
+  ],
+  [
+    "a port keeps its address",
+    { ports: [{ target: 1, host_ip: "127.0.0.1" }] },
+    "skep.publish.bind",
+    false,
+  ],
+])("%s", (_, service, label, isLost) => {
+  const project = { name: "shop", services: { dns: { image: "dns", ...service } } };
+  const refusal = { Kind: "service", Name: "shop_dns", Message: `Labels["${label}"]: in use` };
+  const { spec, remarks } = withoutRefusedLabels(project, convertProject(project).spec, [refusal]);
+  const lost = { verdict: "lost", path: ["services", "dns", "networks"], message: "in use" };
+  expect([label in spec.Services[0].Labels, remarks]).toEqual([!isLost, isLost ? [lost] : []]);
+});
