@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isOnSharedFileSystem } from "./mount-table.ts";
+import { isOnSharedFileSystem, mountAround } from "./mount-table.ts";
 
 const TABLE = `22 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw
 30 22 0:40 / /mnt/nas rw - autofs systemd-1 rw
@@ -19,4 +19,9 @@ test.for([
   ["/mnt/pool/x", false],
 ] as const)("%s is shared: %s", ([path, expected]) => {
   expect(isOnSharedFileSystem(TABLE, path)).toBe(expected);
+});
+
+test("gives a mount's point and its own options", () => {
+  const expected = { point: "/", type: "ext4", options: ["rw", "relatime"] };
+  expect(mountAround(TABLE, "/run/skep")).toEqual(expected);
 });

@@ -8,17 +8,30 @@ const SHARED_TYPES: ReadonlySet<string> = new Set([
   ...["mfs", "blobfuse2", "mountpoint-s3"],
 ]);
 
+export interface MountEntry {
+  readonly point: string;
+  readonly type: string;
+  /** The mount's own options, such as `noexec`. */
+  readonly options: readonly string[];
+}
+
 /** @param path without symbolic links */
 export function isOnSharedFileSystem(mountInfo: string, path: string): boolean {
-  let found = { point: "", type: "" };
+  return SHARED_TYPES.has(mountAround(mountInfo, path).type.replace(/^fuse\./, ""));
+}
+
+/** @param path without symbolic links */
+export function mountAround(mountInfo: string, path: string): MountEntry {
+  let found: MountEntry = { point: "", type: "", options: [] };
   for (const line of mountInfo.split("\n")) {
     const [own = "", ofFileSystem = ""] = line.split(" - ");
-    const point = decode(own.split(" ")[4] ?? "");
+    const [encoded = "", options = ""] = own.split(" ").slice(4);
+    const point = decode(encoded);
     // A later mount hides an earlier one at the same point.
     if (point === "" || point.length < found.point.length || !isAtOrIn(path, point)) continue;
-    found = { point, type: ofFileSystem.split(" ")[0] ?? "" };
+    found = { point, type: ofFileSystem.split(" ")[0] ?? "", options: options.split(",") };
   }
-  return SHARED_TYPES.has(found.type.replace(/^fuse\./, ""));
+  return found;
 }
 
 /** The kernel writes a space as `\040`. */

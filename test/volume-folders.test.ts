@@ -1,6 +1,7 @@
 /** The homes of bind mounts' folders, from the scheduler to the agent's task loop. */
 import { describe, expect, test } from "vitest";
 import { explainName } from "../manager/plan/why.ts";
+import { obstacleOf } from "../manager/rebalance/rebalance-plan.ts";
 import type { PathNotes } from "../shared/domain/folders.ts";
 import type { Mount, ServiceSpec } from "../shared/domain/spec.ts";
 import { labelled, on, START_FIRST } from "./lib/volume-cases.ts";
@@ -118,6 +119,10 @@ describe("services that share a folder", () => {
     await cluster.create("other", mounting([mount], replicas(count)));
     await cluster.run();
     expect(cluster.nodesOf("other")).toEqual(Array(count).fill(home));
+    const obstacle = cluster.store.view((tx) =>
+      obstacleOf(tx, tx.by("service", "name", "other")[0]),
+    );
+    expect(obstacle).toMatch(/^its tasks run where their/);
     await cluster.setAvailability(home, "drain");
     await cluster.run();
     expect(cluster.nodesOf("other")).toEqual([]);

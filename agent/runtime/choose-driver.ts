@@ -32,7 +32,7 @@ export async function chooseRuntime(
   choice: RuntimeChoice,
 ): Promise<DockerRuntime | ProcessRuntime> {
   const { clock, logger, dataRoot } = choice;
-  const files = new TaskFiles(choice.runFolder || join(dataRoot, "run"));
+  const files = new TaskFiles(choice.runFolder || join(dataRoot, "run"), logger);
   if (choice.engine !== "" && (await answers(choice))) {
     return new DockerRuntime({
       engine: choice.engine,

@@ -1,10 +1,22 @@
 /** Writes tasks' secrets and configs to a tmpfs, which containers mount read-only. */
 import { execFile } from "node:child_process";
-import { chmod, chown, mkdir, readdir, rm, statfs, writeFile } from "node:fs/promises";
+import {
+  chmod,
+  chown,
+  mkdir,
+  readdir,
+  readFile,
+  realpath,
+  rm,
+  statfs,
+  writeFile,
+} from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { mountAround } from "../../shared/mount-table.ts";
 import type { PlacedFile } from "./docker/file-mounts.ts";
 import type { RunnableFile, RunnableTask } from "./runtime.ts";
 
@@ -16,8 +28,11 @@ const TMPFS_OPTIONS = "size=512m,mode=0700,nosuid,nodev,noexec";
 export class TaskFiles {
   readonly #folder: string;
   #mounted: Promise<void> | null = null;
+  #executable: Promise<void> | null = null;
+  readonly #logger: Logger | undefined;
 
-  constructor(runFolder: string) {
+  constructor(runFolder: string, logger?: Logger) {
+    this.#logger = logger;
     this.#folder = join(runFolder, "files");
   }
 
@@ -33,6 +48,7 @@ export class TaskFiles {
       throw error;
     });
     await this.#mounted;
+    if (task.configs.some(({ mode }) => (mode & 0o111) !== 0)) await this.#allowPrograms();
     const folder = join(this.#folder, task.task.id);
     await mkdir(folder, { recursive: true, mode: 0o700 });
     return Promise.all(
@@ -42,6 +58,15 @@ export class TaskFiles {
         return { hostPath, target };
       }),
     );
+  }
+
+  /** A failure rejects no task, because many files have the mode of a program and are only read. */
+  #allowPrograms(): Promise<void> {
+    this.#executable ??= ensureExecutable(this.#folder).catch((error: unknown) => {
+      this.#executable = null;
+      this.#logger?.warn({ err: messageOf(error) }, "tasks may be unable to execute their configs");
+    });
+    return this.#executable;
   }
 
   async remove(taskId: TaskId): Promise<void> {
@@ -67,6 +92,19 @@ async function writeOwned(path: string, file: RunnableFile): Promise<void> {
   await chmod(path, file.mode & 0o7777);
 }
 
+/** Podman and older runc pass `noexec` on to a container's mount, and most systems have it on /run. */
+async function ensureExecutable(folder: string): Promise<void> {
+  const path = await realpath(folder);
+  const { point, options } = mountAround(await readFile("/proc/self/mountinfo", "utf8"), path);
+  if (!options.includes("noexec")) return;
+  if (point !== path) await mount("--bind", path, path);
+  await mount("-o", "remount,bind,nosuid,nodev,exec", path);
+}
+
+async function mount(...args: readonly string[]): Promise<void> {
+  await promisify(execFile)("mount", args, { timeout: COMMAND_BOUND_MS });
+}
+
 async function isMemory(folder: string): Promise<boolean> {
   const type = await statfs(folder).then(
     (stats) => stats.type,
@@ -78,9 +116,8 @@ async function isMemory(folder: string): Promise<boolean> {
 async function ensureMemory(folder: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   if (await isMemory(folder)) return;
-  const mount = ["-t", "tmpfs", "-o", TMPFS_OPTIONS, "tmpfs", folder];
   try {
-    await promisify(execFile)("mount", mount, { timeout: COMMAND_BOUND_MS });
+    await mount("-t", "tmpfs", "-o", TMPFS_OPTIONS, "tmpfs", folder);
   } catch (cause) {
     throw new ClusterError(
       "FAILED_PRECONDITION",

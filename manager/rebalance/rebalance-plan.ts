@@ -17,6 +17,7 @@ import { type Movable, type Move, planMoves } from "../scheduler/rebalance.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { clusterWaits, staysAtHome } from "../volumes/policy.ts";
+import { staysAtFolder } from "../volumes/shared-folders.ts";
 import { REBALANCE_LABEL } from "./labels.ts";
 
 /** The leader plans this many moves to choose the next few, so that these are no detour. */
@@ -41,6 +42,7 @@ export function obstacleOf(tx: ReadTx, service: Service): string | undefined {
   if (modeOf(spec) !== "replicated") return "only replicated services can be rebalanced";
   if (restartRulesOf(spec).condition === "none") return "its tasks must run only once";
   if (staysAtHome(service, clusterWaits(tx))) return "its tasks run where their volumes are";
+  if (staysAtFolder(tx, service)) return "its tasks run where their folders are";
   if (hasFixedAddress(spec)) return "a second task cannot start with its fixed address";
   const state = updateStatus?.state ?? "completed";
   // During an update, the scheduler places the tasks again anyway.

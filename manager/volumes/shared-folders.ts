@@ -1,10 +1,12 @@
 /** Finds the folders that services share: the same path, or one inside the other. */
 import { overlap, parseFolderName } from "../../shared/domain/folders.ts";
-import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import type { ReadTx } from "../store/types.ts";
 import { currentHome } from "./current-home.ts";
 import { binds, isOnEveryNode } from "./home.ts";
-import { isPerNode } from "./policy.ts";
+import { isPerNode, waitsForHome } from "./policy.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Returns the names of all folders that overlap this one, and none for a volume. */
@@ -55,4 +57,18 @@ export function followedHomes(
   const stack = spec.Labels?.[STACK_LABEL];
   const ofStack = homes.filter(({ id }) => stack !== undefined && id.startsWith(`${stack}_`));
   return ofStack.length > 0 ? ofStack : homes;
+}
+
+/** True if a task that moves would leave a folder behind that it or another service writes. */
+export function staysAtFolder(tx: ReadTx, { id, spec }: Service): boolean {
+  if (!waitsForHome(spec, true)) return false;
+  return localVolumesOf(spec, id, 1).some(({ name, folder }) => {
+    const own = parseFolderName(name);
+    if (own === undefined || folder?.isMade !== true) return false;
+    if (own.writes) return true;
+    return [...tx.all("volumeHome")].some((home) => {
+      const other = parseFolderName(home.id);
+      return other?.writes === true && binds(home) && overlap(own.path, other.path);
+    });
+  });
 }

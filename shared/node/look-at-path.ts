@@ -29,9 +29,10 @@ export function lookAtPath(path: string, signal: AbortSignal): Promise<SeenPath>
 async function look(path: string): Promise<SeenPath> {
   try {
     const stats = await stat(path, { bigint: true });
-    const IsShared = await isShared(path);
     const Kind = stats.isDirectory() ? "folder" : stats.isFile() ? "file" : "other";
     const HasContent = Kind !== "folder" || (await hasEntries(path));
+    // Opening the folder comes first, because it triggers an automount.
+    const IsShared = await isShared(path);
     const birth = `${stats.ino}-${stats.birthtimeNs}`;
     return { Kind, HasContent, IsShared, Stamp: await stampOf(stats, IsShared), birth };
   } catch (error) {

@@ -69,6 +69,18 @@ export function hostnameOf({ nodes }: Facts, id: string): string {
   return nodes.find((node) => node.id === id)?.description?.hostname ?? id;
 }
 
+/** Returns the node of the service's home for a path. After a `forget`, the label names another. */
+export function homeOf(
+  { homes }: Facts,
+  { Name }: ServiceSpec,
+  source: string,
+): string | undefined {
+  const home = homes.find(
+    (one) => one.Name === plainPath(source) && one.Services.includes(Name ?? ""),
+  );
+  return home?.NodeID || undefined;
+}
+
 /** Says why the node takes no task of the service. Returns undefined if it does. */
 export function obstacleAt(facts: Facts, nodeId: string, service: ServiceSpec): string | undefined {
   const node = facts.nodes.find(({ id }) => id === nodeId);

@@ -36,9 +36,9 @@ export interface Facts extends Project {
   readonly nodes: readonly ConstrainedNode[];
   /** The node of the skepd that the CLI talks to. */
   readonly ownNodeId: string;
-  /** True if that node has the very folder that the CLI reads the project from. */
-  readonly seesProject: boolean;
-  /** False while a manager runs 0.2.0. */
+  /** Whether that node has the very folder that the CLI reads. A skepd of 0.2.0 can't tell. */
+  readonly seesProject: boolean | undefined;
+  /** False while a manager runs 0.2.0, which knows neither the label nor homes. */
   readonly storesLabels: boolean;
   /** By source: as the CLI sees a path inside the project, and as skepd sees any other path. */
   readonly paths: ReadonlyMap<string, PathReport>;

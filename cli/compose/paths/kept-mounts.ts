@@ -3,11 +3,12 @@ import { relative } from "node:path/posix";
 import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
 import { PATHS_LABEL, type PathNote } from "../../../shared/domain/folders.ts";
 import { labelOf } from "../../../shared/domain/label-values.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   type Bind,
   type BindPlacing,
   hasOneTask,
+  homeOf,
   hostnameOf,
   isGlobal,
   isMade,
@@ -30,14 +31,9 @@ export function keptMount(
   file: ProjectFile | undefined,
 ): BindPlacing | undefined {
   const stored = facts.running.find(({ Name }) => Name === bind.service.Name);
-  const target = plainPath(bind.mount.Target ?? "");
-  const mount = mountsOf(stored ?? {}).find(
-    (one) => isBind(one) && plainPath(one.Target ?? "") === target,
-  );
-  const source = mount?.Source ?? "";
-  if (stored === undefined || mount === undefined || !isSameSource(facts, bind, source)) {
-    return undefined;
-  }
+  const mount = stored && storedMount(facts, bind, stored);
+  if (stored === undefined || mount === undefined) return undefined;
+  const source = mount.Source ?? "";
   const tasks = facts.tasks.filter(
     ({ service, sources }) => service === stored.Name && sources.includes(source),
   );
@@ -49,7 +45,23 @@ export function keptMount(
   const isPlaced = bind.scope === "project" ? note?.Node !== undefined : kept.isMade || note;
   if (nodes.length === 0 && !isPlaced) return undefined;
   const next = note ?? (kept.isMade ? undefined : adopted(facts, bind, nodes));
-  return { ...kept, note: next, remark: remarkOf(facts, bind, source, next) };
+  const isNews = note === undefined || plainPath(source) !== plainPath(bind.source);
+  return { ...kept, note: next, remark: isNews ? remarkOf(facts, bind, source, next) : undefined };
+}
+
+/** Finds the stored mount of the same folder, also if the file has changed its target. */
+function storedMount(facts: Facts, bind: Bind, stored: ServiceSpec): Mount | undefined {
+  const targetOf = ({ Target = "" }: Mount): string => plainPath(Target);
+  const targets = mountsOf(bind.service).map(targetOf);
+  const same = mountsOf(stored).filter(
+    (one) => isBind(one) && isSameSource(facts, bind, one.Source ?? ""),
+  );
+  const isWholeProject = relative(facts.folder, bind.source) === "";
+  return (
+    same.find((one) => targetOf(one) === targetOf(bind.mount)) ??
+    same.find(({ Source = "" }) => plainPath(Source) === plainPath(bind.source)) ??
+    same.find((one) => !isWholeProject && !targets.includes(targetOf(one)))
+  );
 }
 
 /** True also for the same relative path in another checkout, such as `./data` or `../data`. */
@@ -80,8 +92,9 @@ function keptFile(
   const isWell = current.length > 0 && current.every(({ outcome }) => outcome === "well");
   const stays = kept.note === undefined ? isWell && !kept.isMade : kept.note.Digest === Digest;
   if (!stays) return undefined;
+  if (kept.note !== undefined) return kept;
   const [Node] = hasOneTask(bind.service) ? nodesOf(tasks) : [];
-  const note = kept.note ?? { ...(Node !== undefined && { Node, Found: true }), Digest };
+  const note = { ...(Node !== undefined && { Node, Found: true }), Digest };
   const message = `${kept.source} stays a bind mount until it changes, and then travels as a config`;
   return { ...kept, note, remark: notice(message) };
 }
@@ -111,10 +124,8 @@ function remarkOf(
   note: PathNote | undefined,
 ): BindPlacing["remark"] {
   const isPinned = note?.Node !== undefined && note.Found !== true;
-  const home = facts.homes.find(({ Name, Services }) => {
-    return Name === plainPath(source) && Services.includes(bind.service.Name ?? "");
-  });
-  const place = isPinned ? ` on ${home?.Node || hostnameOf(facts, note.Node ?? "")}` : "";
+  const nodeId = homeOf(facts, bind.service, source) ?? note?.Node ?? "";
+  const place = isPinned ? ` on ${hostnameOf(facts, nodeId)}` : "";
   if (plainPath(source) === plainPath(bind.source)) {
     return isPinned ? notice(`the service stays${place}, which has ${source}`) : undefined;
   }

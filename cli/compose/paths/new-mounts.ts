@@ -7,6 +7,7 @@ import {
   type Bind,
   type BindPlacing,
   hasOneTask,
+  homeOf,
   hostnameOf,
   isGlobal,
   isMade,
@@ -31,7 +32,21 @@ export function placeNewMount(facts: Facts, bind: Bind, peers: Peers): BindPlaci
   const choice =
     besidePeer(facts, bind, peers) ??
     (bind.scope === "project" ? inProject(facts, bind, path, peers) : outside(facts, bind, path));
-  return { ...given, ...choice };
+  const placing = { ...given, ...choice };
+  return facts.storesLabels ? placing : withoutHomes(bind, path, placing);
+}
+
+/** A leader of 0.2.0 would start the next task on another node, which would make an empty folder. */
+function withoutHomes(bind: Bind, path: PathReport, placing: BindPlacing): BindPlacing {
+  const needsHome = bind.mount.ReadOnly !== true && hasOneTask(bind.service);
+  if (!placing.isMade || !needsHome || placing.note?.Node !== undefined) return placing;
+  const message = `no node makes ${bind.source} while a manager runs Skep 0.2.0: upgrade, or make it`;
+  const own = path.Kind === "missing" ? lost(message) : notice(message);
+  return {
+    ...placing,
+    isMade: false,
+    remark: placing.remark?.verdict === "lost" ? placing.remark : own,
+  };
 }
 
 type Choice = Partial<Omit<BindPlacing, "kind">>;
@@ -47,7 +62,7 @@ function besidePeer(facts: Facts, bind: Bind, peers: Peers): Choice | undefined 
   const { Node, Found } = peer.kept.note ?? {};
   // Without a node in the label, the scheduler follows the peer's home.
   if (Node === undefined || Found) return { source, note: {} };
-  return pinned(facts, bind, Node, source);
+  return pinned(facts, bind, homeOf(facts, peer.bind.service, peer.kept.source) ?? Node, source);
 }
 
 function pinned(facts: Facts, bind: Bind, Node: string, source = bind.source): Choice {
@@ -83,6 +98,10 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   }
   const what = `${source} ${whyItStays(bind, path)}`;
   const host = hostnameOf(facts, facts.ownNodeId);
+  if (facts.seesProject === undefined) {
+    const why = `${host} runs Skep 0.2.0 and can't tell whether it has this folder: upgrade it`;
+    return { ...unplaced, remark: lost(`${what}, and ${why}`) };
+  }
   if (!facts.seesProject) {
     const remedy = `deploy from a manager that has the project, ${WAYS_OUT}`;
     return {
@@ -115,7 +134,8 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
 }
 
 function whyItStays({ mount }: Bind, { Kind }: PathReport): string {
-  if (Kind === "missing" || Kind === "folder") return "is a folder of the project";
+  if (Kind === "missing") return "is missing and becomes a folder of the project";
+  if (Kind === "folder") return "is a folder of the project";
   if (Kind === "other") return "is a socket or a device";
   if (mount.ReadOnly !== true) return "is writable (with :ro, a file travels to every node)";
   return "can't travel as a config (it is too large, unreadable, or a service writes it)";

@@ -18,8 +18,8 @@ import {
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 
-/** A stack is one entry of the Raft log, which takes at most 8 MiB. */
-const MAX_TRAVELLING_BYTES = 4_000_000;
+/** A stack is one request of at most 4 MiB, which holds the files in Base64. */
+const MAX_TRAVELLING_BYTES = 2_500_000;
 
 /** Changes nothing: the node that runs a task makes its folders. */
 export async function placePaths(context: CliContext, project: Project): Promise<PlacedPaths> {
@@ -38,7 +38,7 @@ export async function placePaths(context: CliContext, project: Project): Promise
       : askNode(context, source));
     if (path !== undefined) paths.set(source, path);
   }
-  const seesProject = own.Stamp !== "" && seen?.Stamp === own.Stamp;
+  const seesProject = seen && own.Stamp !== "" && seen.Stamp === own.Stamp;
   const files = await readFiles(binds, paths);
   return planPaths({ ...project, ...cluster, seesProject, paths, files });
 }

@@ -74,7 +74,7 @@ describe("a read-only file of the project", () => {
 
 describe("what can't travel", () => {
   test.for([
-    ["a missing folder", DATA, {}, "is a folder of the project"],
+    ["a missing folder", DATA, {}, "is missing and becomes a folder"],
     ["a read-only folder", `${DATA}:ro`, WITH_DATA, "is a folder of the project"],
     ["a writable file", DATA, { files: { "/app/data": file("x") } }, "is writable"],
     ["a large file", `${DATA}:ro`, { paths: { "/app/data": FILE } }, "too large"],
@@ -152,6 +152,12 @@ describe("a path outside the project", () => {
   });
 });
 
+test("no node makes a database's folder while a manager of 0.2.0 could move it", () => {
+  const { container, said } = plan([service([bind("/srv/pg:/data")])], { storesLabels: false });
+  expect(container?.Mounts).toEqual([plain("/srv/pg:/data")]);
+  expect(said).toMatch(/^lost: no node makes/);
+});
+
 describe("a redeploy", () => {
   test.for([
     [DATA, {}, {}],
@@ -216,6 +222,12 @@ describe("a stack of 0.2.0", () => {
   ] as const)("keeps a mount that works: %s", ([, text, ran, spec, note]) => {
     const { container, notes } = redeploy(text, ran, WITH_DATA, spec);
     expect([container?.Mounts, Object.values(notes)[0]]).toEqual([[plain(text)], note]);
+  });
+
+  test("stays with its folder when the mount's target changes", () => {
+    const running = [service([plain("/app/data:/old")])];
+    const { container, notes } = redeploy(DATA, ["w1"], { running });
+    expect([container?.Mounts, notes]).toEqual([[plain(DATA)], { "/app/data": { Node: "w1" } }]);
   });
 
   test("gets a folder made that every node lacked", () => {
