@@ -7,6 +7,7 @@ const REMARKS = [
   { verdict: "no-effect", path: ["services", "web", "ports", 1, "name"], message: "a" },
   { verdict: "lost", path: ["services", "web", "pid"], message: "why. Instead" },
   { verdict: "notice", path: ["networks", "n"], message: "so" },
+  { verdict: "notice", path: ["services", "web"], message: "next runs: soon" },
 ];
 
 test("a lenient deploy names what it loses, and goes on", () => {
@@ -14,7 +15,7 @@ test("a lenient deploy names what it loses, and goes on", () => {
     notes:
       "A cluster ignores web.ports.name.\n" +
       "warning: not applied: compose.yaml:4: web.pid: why. Instead\n" +
-      "warning: networks.n: so\n",
+      "warning: networks.n: so\nweb: next runs: soon\n",
     refusal: undefined,
   });
 });

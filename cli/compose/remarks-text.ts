@@ -1,4 +1,5 @@
 /** Decides whether remarks stop a deploy, and words them. */
+import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
 import type { StackRemark } from "../../shared/domain/stack.ts";
 import { plainText } from "../../shared/plain-text.ts";
 import { fullName } from "./convert/scope.ts";
@@ -31,9 +32,17 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   const notes = [
     ...(ignored.length > 0 ? [`A cluster ignores ${ignored.join(", ")}.`] : []),
     ...linesOf(having("lost"), "warning: not applied: "),
-    ...linesOf(having("notice"), "warning: "),
+    ...linesOf(
+      having("notice").filter((remark) => !isSchedule(remark)),
+      "warning: ",
+    ),
+    ...remarks.filter(isSchedule).map(({ path, message }) => `${fieldOf(path)}: ${message}`),
   ];
   return { notes: plainText(notes.map((line) => `${line}\n`).join("")), refusal: undefined };
+}
+
+function isSchedule({ message }: Remark): boolean {
+  return message.startsWith(NEXT_RUNS);
 }
 
 function lineOf({ path, message }: Remark, placeOf: PlaceOf): string {

@@ -180,15 +180,22 @@ describe("a deploy", () => {
 });
 
 describe("a later deploy", () => {
-  test("of the same stack writes nothing, also after a restart and a scaling", async () => {
+  test("of the same stack writes nothing, also after a restart", async () => {
     const shop = await shopForTest();
     await shop.deploy(SHOP);
     expect((await shop.deploy(SHOP)).Version).toBe(1);
     await shop.ok("POST", "/skep/v1/services/shop_db/restart", {});
-    await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(3) }));
     const before = shop.index();
     expect(changesOf(await shop.deploy(SHOP))).toEqual([]);
     expect(shop.index()).toBe(before);
+  });
+
+  test("without replicas brings a scaled service back to one, as Swarm and Compose do", async () => {
+    const shop = await shopForTest();
+    await shop.deploy(SHOP);
+    await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(0) }));
+    expect(changesOf(await shop.deploy(SHOP))).toEqual(["update shop_web"]);
+    expect(shop.service("shop_web").spec.Mode?.Replicated?.Replicas ?? 1).toBe(1);
   });
 
   test("removes the services that it lacks only with Prune", async () => {

@@ -10,7 +10,7 @@ export interface StackSpec {
   readonly Networks: readonly NetworkSpec[];
   readonly Secrets: readonly SecretSpec[];
   readonly Configs: readonly ConfigSpec[];
-  /** A replicated service without `Replicas`, and each service's `ForceUpdate`, keep their values. */
+  /** Each service keeps its `ForceUpdate`. */
   readonly Services: readonly ServiceSpec[];
 }
 

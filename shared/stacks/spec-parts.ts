@@ -67,9 +67,7 @@ function isReplicated({ Mode = {} }: ServiceSpec): boolean {
 
 /** Fills in what a stack's file leaves to the stored service. */
 export function asUpdateOf(stored: ServiceSpec, spec: ServiceSpec): ServiceSpec {
-  const hasReplicas = spec.Mode?.Replicated?.Replicas !== undefined;
-  const scaled = hasReplicas ? spec : withReplicasOf(stored, spec);
-  return withPlatformsOf(stored, withForceUpdateOf(stored, scaled));
+  return withPlatformsOf(stored, withForceUpdateOf(stored, spec));
 }
 
 /** An image's digest decides its platforms, and clients list those in different ways. */
