@@ -4,6 +4,7 @@ import { removeFile } from "../manager/control/file-writes.ts";
 import { comingTasks, withHoldReason } from "../manager/start-order/shown-tasks.ts";
 import type { Task } from "../shared/domain/objects.ts";
 import type { ServiceSpec } from "../shared/domain/spec.ts";
+import { NOT_RUN_AGAIN } from "../shared/domain/start-condition.ts";
 import { member, OrderCluster } from "./lib/order-cluster.ts";
 
 const awaiting = (what: string, more = {}) => ({
@@ -243,6 +244,19 @@ describe.each(KINDS)("the migration is %s", (_, kind) => {
       await cluster.deploy(stack(1, 1, 3));
       await cluster.run(25);
       expect([cluster.images("app"), cluster.starts("migrate:1")]).toEqual([["app:3", "app:3"], 2]);
+    });
+
+    test("leaves no doubt that a skipped migration is done, when only a label changes", async () => {
+      const cluster = await up();
+      await cluster.deploy(stack(1, 2, 2));
+      await cluster.run(20);
+      await cluster.rollBackStack();
+      await cluster.run(7);
+      const relabelled = migrate(1, "complete", awaiting("db:healthy", { team: "shop" }));
+      await cluster.deploy(stack(1, 1, 1).with(2, relabelled));
+      await cluster.run(10);
+      const isSkipped = cluster.service("migrate").updateStatus?.message === NOT_RUN_AGAIN;
+      expect(cluster.starts("migrate:1")).toBe(isSkipped ? 1 : 2);
     });
 
     test("runs an unchanged migration for new tasks of the app, and for nothing else", async () => {

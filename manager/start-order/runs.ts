@@ -31,6 +31,8 @@ export function withCompletions(tx: ReadTx, write: ServiceWrite): Service {
   const isDone = meetsNow(tx, stored, "completed");
   const isBack = write.isRollback || write.stack === "rollback";
   if (!isBack && !needsRun(stored.spec, service.spec)) {
+    // A skipped service has no task of its spec, so only its status says that it is done.
+    if (isSkipped(service)) return service;
     if (isDone) return withStatus(service, "completed", "its tasks have completed", now);
     return failedForGood(tx, stored) === undefined ? service : retried(service, stored, now);
   }
