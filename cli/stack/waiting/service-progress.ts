@@ -20,7 +20,7 @@ import {
 import { describeEnd, describeWait } from "./task-words.ts";
 import type { Crash, Watch } from "./watch.ts";
 
-export interface Verdict {
+interface Verdict {
   /**
    * - `settling`: all tasks run, but some only for a moment yet.
    * - `held`: the service waits for others of its stack.
@@ -225,13 +225,11 @@ function arrived(input: Input): Verdict {
       text: isPerNode(service.Spec) ? "no node takes it" : "has no replicas",
     };
   }
-  const text = "started; watching that it stays up";
+  const runs = slots.some(({ kind }) => kind === "running");
+  const text = runs ? "started; watching that it stays up" : "completed";
   if (!slots.every((slot) => hasSettled(slot, input))) return { state: "settling", text };
   // The managers still watch the new tasks, and may yet roll them back.
   const isMonitored = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
   if (isMonitored) return { state: "waiting", text };
-  return {
-    state: "done",
-    text: slots.some(({ kind }) => kind === "running") ? "running" : "completed",
-  };
+  return { state: "done", text: runs ? "running" : text };
 }

@@ -7,7 +7,7 @@ import type { Snapshot, StackService, StackTask } from "./snapshot.ts";
 import { judgeStack, type StackProgress } from "./stack-progress.ts";
 import { afterOutage, applySnapshot, newWatch } from "./watch.ts";
 
-export const START = Date.parse("2026-01-01T12:00:00Z");
+const START = Date.parse("2026-01-01T12:00:00Z");
 
 type TaskFields = Partial<Omit<StackTask, "Status">> & Partial<StackTask["Status"]>;
 
