@@ -1,5 +1,6 @@
 /** First steps on a swarm of current Docker and Podman. */
-import { afterAll, beforeAll, describe, test } from "vitest";
+import { writeFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -10,6 +11,19 @@ const WHO = "/cgi-bin/whoami";
 /** A container's host name is this many digits of its id. */
 const SHORT_ID = 12;
 
+const card = (name: string, ...indexes: readonly number[]): object => ({
+  name,
+  containerEdits: {
+    deviceNodes: indexes.map((index) => ({ path: `/dev/card${index}`, hostPath: "/dev/null" })),
+  },
+});
+/** Two stand-ins for GPUs, under the names that NVIDIA's tool would give them. */
+const CDI_SPEC = {
+  cdiVersion: "0.6.0",
+  kind: "skep.test/gpu",
+  devices: [card("0", 0), card("1", 1), card("GPU-aa", 0), card("GPU-bb", 1), card("all", 0, 1)],
+};
+
 describe.skipIf(unavailable(...HOSTS_NEED))("current engines", { timeout: 4 * BOUND_MS }, () => {
   let hosts: Hosts;
   let swarm: (...args: string[]) => Promise<string>;
@@ -17,6 +31,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("current engines", { timeout: 4 * BO
   beforeAll(async () => {
     hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "podman"] });
     hosts.image();
+    await hosts.node(1).runOk("mkdir", "-p", "/etc/cdi");
+    writeFileSync(hosts.node(1).file("/etc/cdi/gpu.json"), JSON.stringify(CDI_SPEC));
     await hosts.init();
     swarm = (...args) => hosts.first.dockerOk(...args);
     for (const name of ["front", "back"]) {
@@ -120,6 +136,25 @@ describe.skipIf(unavailable(...HOSTS_NEED))("current engines", { timeout: 4 * BO
       return first.dockerOk("exec", probe, ...wget(`http://nick:8080${WHO}`));
     });
     await second.dockerOk("rm", "-f", "fresh");
+  });
+
+  test("three tasks on two GPUs: two see one card each, and the third waits", async () => {
+    const flags = ["--replicas", "3", "--generic-resource", "gpu=1", "--init"];
+    const labels = ["--label", "skep.device=/dev/zero:/dev/stick", "--label", "skep.shm-size=1m"];
+    const create = ["service", "create", "--detach", "--no-resolve-image", "--name", "train"];
+    await swarm(...create, ...flags, ...labels, BUSYBOX_IMAGE, "sleep", "1000000");
+    await eventually("two tasks run, and one waits", BOUND_MS, async () => {
+      const states = await swarm("service", "ps", "--no-trunc", "train");
+      return (
+        states.match(/Running +Running/g)?.length === 2 && states.includes("insufficient resources")
+      );
+    });
+    const host = hosts.node(1);
+    const ids = (await host.engine("ps", "-q", "--filter", "name=train")).split("\n");
+    const look = "echo /dev/card* /dev/stick* $(df /dev/shm | awk 'END { print $2 }')";
+    const seen = await Promise.all(ids.map((id) => host.engine("exec", id, "sh", "-c", look)));
+    expect(seen.sort()).toEqual(["/dev/card0 /dev/stick 1024", "/dev/card1 /dev/stick 1024"]);
+    await swarm("service", "rm", "train");
   });
 
   test("an attachable network can be removed right after its last container", async () => {

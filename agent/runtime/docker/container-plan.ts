@@ -15,7 +15,7 @@ import { type BoundPort, hostPortsOfTask } from "../../../shared/network/port-bi
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
-import { labelOptions, withOnlyTheseGpus } from "./label-options.ts";
+import { type LabelContext, labelOptions, withOnlyTheseGpus } from "./label-options.ts";
 import { securityOptions } from "./security-options.ts";
 
 type Document = Readonly<Record<string, unknown>>;
@@ -26,7 +26,7 @@ interface JoinedNetwork {
   readonly endpoint: Document;
 }
 
-export interface ContainerContext {
+export interface ContainerContext extends LabelContext {
   readonly apiVersion: string;
   readonly files: readonly PlacedFile[];
   /** True if the engine confines containers with SELinux. */
@@ -34,8 +34,6 @@ export interface ContainerContext {
   readonly logDriver?: Driver;
   /** The engine's name of the image, if it differs from the spec's. */
   readonly image?: string;
-  /** The CDI names of the task's own and shared devices. */
-  readonly cdiDevices?: readonly string[];
 }
 
 export interface ContainerPlan {
@@ -77,7 +75,7 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
   // Ingress ports reach the container over its network.
   const ports = onHost ? [] : hostPortsOfTask(task, runnable.spec);
   const { body, host } = translate(spec, apiVersion);
-  const ofLabels = labelOptions(spec, context.cdiDevices ?? []);
+  const ofLabels = labelOptions(spec, context);
   return {
     name: taskName(task),
     connect: networks.slice(created.length),

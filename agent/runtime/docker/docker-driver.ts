@@ -165,6 +165,7 @@ export class DockerRuntime implements Runtime {
       apiVersion: await this.#client.version(signal),
       image: known,
       cdiDevices,
+      isPodman: await this.#client.isPodman(signal),
       ...(await this.#files.place(runnable, signal)),
       ...(logDriver !== undefined && { logDriver }),
     });

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
 import { task } from "../../../test/lib/objects.ts";
 import { containerPlan } from "./container-plan.ts";
+import { labelOptions } from "./label-options.ts";
 
 function bodyOf(container: ContainerSpec, cdiDevices: readonly string[] = [], Labels = {}): object {
   const spec = { Labels, TaskTemplate: { ContainerSpec: { Image: "app", ...container } } };
@@ -46,6 +47,12 @@ test("security options add to the spec's, and unconfined system paths empty two 
       ReadonlyPaths: [],
     },
   });
+});
+
+test("Podman gets the option for system paths as it is", () => {
+  const SecurityOpt = ["systempaths=unconfined"];
+  const FromLabels = { EngineOptions: JSON.stringify({ SecurityOpt }) };
+  expect(labelOptions({ FromLabels }, { isPodman: true }).host).toEqual({ SecurityOpt });
 });
 
 test("NVIDIA's runtime adds no GPU to those from CDI, whatever the image or the spec says", () => {

@@ -7,20 +7,26 @@ import { securityOptions } from "./security-options.ts";
 
 type Document = Readonly<Record<string, unknown>>;
 
-/** Only the docker CLI knows this option. For the engine it means two empty lists of paths. */
+/** Podman takes this option as it is. Docker's engine refuses it, and needs two empty lists of paths. */
 const SYSTEM_PATHS = /^systempaths[=:]unconfined$/;
+
+export interface LabelContext {
+  /** The CDI names of the task's own and shared devices. */
+  readonly cdiDevices?: readonly string[];
+  readonly isPodman?: boolean;
+}
 
 /** The result's `host` replaces fields that follow from the rest of the spec. */
 export function labelOptions(
   { FromLabels, Privileges = {} }: ContainerSpec,
-  cdiDevices: readonly string[],
+  { cdiDevices = [], isPodman = false }: LabelContext,
 ): {
   readonly body: Document;
   readonly host: Document;
 } {
   const { Privileged, ShmSize, Devices = [], EngineOptions } = FromLabels ?? {};
   const { Domainname, SecurityOpt = [], ...options } = engineOptionsOf(EngineOptions);
-  const added = SecurityOpt.filter((option) => !SYSTEM_PATHS.test(option));
+  const added = SecurityOpt.filter((option) => isPodman || !SYSTEM_PATHS.test(option));
   const paths = Devices.flatMap((device) => parseDevicePath(device) ?? []);
   return {
     body: { ...(Domainname && { Domainname }) },
