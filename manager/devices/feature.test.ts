@@ -124,7 +124,7 @@ test.each<[Labels, TaskSpec, string]>([
     'Tmpfs: "/tmp": expected no other mount there',
   ],
   [{ "skep.device": "/dev/a:/dev/x,/dev/b:/dev/x" }, {}, 'would both be "/dev/x"'],
-  [{ "skep.device": "/dev/a," }, {}, '"/dev/a,": expected /dev/ON_HOST'],
+  [{ "skep.device": "ttyUSB0" }, {}, '"ttyUSB0": expected /dev/ON_HOST'],
 ])("refuses %j beside %j", async (labels, task, message) => {
   await expect(create(specOf(labels, task))).rejects.toThrow(message);
 });

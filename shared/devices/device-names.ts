@@ -17,7 +17,7 @@ export interface DevicePath {
 
 /** A node's description keeps this many characters of a resource's name. */
 const MAX_CDI_NAME = 128;
-export const MAX_DEVICE_PATH = 255;
+const MAX_DEVICE_PATH = 255;
 
 const CDI_NAME = /^([a-z][\w.-]*)\/([a-z][\w.-]*)=([a-z\d][\w.:-]*)$/i;
 

@@ -57,7 +57,7 @@ const OPTIONS = object({
 });
 
 export type EngineOptions = TypeOf<typeof OPTIONS>;
-export const ENGINE_OPTIONS: Shape<EngineOptions> = OPTIONS;
+const ENGINE_OPTIONS: Shape<EngineOptions> = OPTIONS;
 
 const ABSOLUTE = /^\/./;
 const CPU_SET = /^\d+(?:-\d+)?(?:,\d+(?:-\d+)?)*$/;

@@ -8,7 +8,7 @@ import { engineOptionsOf } from "./engine-options.ts";
 /** The class of CDI devices, and the kind of generic resources, that are GPUs. */
 export const GPU = "gpu";
 /** By convention, this id of a CDI spec stands for all of its devices. */
-export const ALL = "all";
+const ALL = "all";
 
 /** Managers keep this many items of each list in a report. */
 export const MAX_REPORTED = { paths: 600, others: 200 } as const;
