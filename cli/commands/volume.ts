@@ -8,9 +8,14 @@ const PATH = "/skep/v1/volumes";
 const COLUMNS = { Name: "NAME", Node: "HOME", State: "STATE", Services: "SERVICES" };
 
 export function registerVolume(program: Command, context: CliContext): void {
-  const volume = program.command("volume").description("Manage the homes of local volumes");
+  const volume = program
+    .command("volume")
+    .description("Manage the homes of local volumes and folders");
   withOutput(
-    volume.command("ls").alias("list").description("List volumes, their nodes and their services"),
+    volume
+      .command("ls")
+      .alias("list")
+      .description("List volumes and folders, their nodes and their services"),
   ).action(async (options: OutputOptions) => {
     const volumes = await context.api().call<VolumeReport[]>(PATH);
     const rows = volumes.map(({ Name, Node, State, Services }) => ({
@@ -31,7 +36,7 @@ export function registerVolume(program: Command, context: CliContext): void {
     .summary("Let a volume's tasks start without its data")
     .description(
       "Let a volume's tasks start on any node, without its data. You vouch that its last task " +
-        "has ended. Nothing is deleted.",
+        "has ended. Nothing is deleted. A folder's name is its path.",
     )
     .argument("<volume...>")
     .action(async (Names: string[]) => {

@@ -17,7 +17,7 @@ export interface LocalVolume {
   readonly folder?: LocalFolder;
 }
 
-export interface LocalFolder extends PathNote {
+interface LocalFolder extends PathNote {
   /** True if the agent makes the folder where it is missing. */
   readonly isMade: boolean;
 }

@@ -11,7 +11,7 @@ const seen = (Kind, HasContent, IsShared = false): PathReport => ({
   IsShared,
   Stamp: "",
 });
-export const MISSING: PathReport = seen("missing", false);
+const MISSING: PathReport = seen("missing", false);
 export const FILLED: PathReport = seen("folder", true);
 export const ON_NFS: PathReport = seen("folder", true, true);
 export const FILE: PathReport = seen("file", true);
