@@ -14,6 +14,7 @@ export interface ApiNode {
     readonly Hostname?: string;
     readonly Platform?: { readonly Architecture?: string };
     readonly Resources?: ResourceRequirements["Reservations"];
+    readonly Devices?: Readonly<Record<"Paths" | "UnlistedFolders" | "CDI", readonly string[]>>;
     readonly Engine?: { readonly EngineVersion?: string };
   };
   /** Managers of 0.2.0 send neither. */

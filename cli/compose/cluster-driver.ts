@@ -43,8 +43,16 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
   const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
   return {
     level: Math.min(...managers.map(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel)),
-    nodes: nodes.map(({ Description: { Platform, Resources } = {} }) => ({
+    nodes: nodes.map(({ Description: { Platform, Resources, Devices } = {} }) => ({
       architecture: Platform?.Architecture ?? "",
+      devices: Devices && {
+        paths: Devices.Paths,
+        unlistedFolders: Devices.UnlistedFolders,
+        cdi: Devices.CDI,
+        missingPaths: [],
+        runtimes: [],
+        hasCdi: true,
+      },
       hasGpu: (Resources?.GenericResources ?? []).some(
         (one) => (one.NamedResourceSpec ?? one.DiscreteResourceSpec)?.Kind?.toLowerCase() === "gpu",
       ),

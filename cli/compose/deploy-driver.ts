@@ -1,5 +1,6 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { StackChange, StackResult, StackSpec } from "../../shared/domain/stack.ts";
 import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import type { CliContext } from "../context.ts";
@@ -7,6 +8,8 @@ import { CliError, EXIT } from "../exit.ts";
 import { sendStack } from "../stack/send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
 import { type Conversion, convert } from "./convert/convert.ts";
+import { NOT_REPORTED } from "./convert/devices.ts";
+import type { ClusterFacts } from "./convert/scope.ts";
 import {
   buildImages,
   builtServices,
@@ -32,6 +35,10 @@ export interface DeployOptions extends ImageOptions {
   readonly isPlan: boolean;
 }
 
+/** Nodes report their devices every 20 s. */
+const LOOKS_FOR_DEVICES = 25;
+const LOOK_AGAIN_MS = 1_000;
+
 export async function deployProject(
   context: CliContext,
   resolved: ResolvedProject,
@@ -40,9 +47,8 @@ export async function deployProject(
   const { project, folder } = resolved;
   const { name: stack } = project;
   const { prune: Prune = false, strict = false, isPlan } = options;
-  const cluster = await clusterFacts(context, stack);
+  const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running } = cluster;
-  const converted = convert({ ...resolved, cluster, startTimeoutMs: options.timeoutMs });
   const paths = await placePaths(context, { stack, folder, spec: converted.spec, running });
   const volumes = await findVolumes(context, project, paths.spec.Services);
   const remarks = [
@@ -69,6 +75,22 @@ export async function deployProject(
   const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
   report(context, resolved, warnings, false);
   return result;
+}
+
+/** A device may be seconds old, so a strict deploy awaits the nodes' next reports before it refuses. */
+async function convertForCluster(
+  context: CliContext,
+  resolved: ResolvedProject,
+  { strict, isPlan, timeoutMs }: DeployOptions,
+): Promise<Conversion & { readonly cluster: ClusterFacts }> {
+  for (let look = 0; ; look++) {
+    const cluster = await clusterFacts(context, resolved.project.name);
+    const converted = convert({ ...resolved, cluster, startTimeoutMs: timeoutMs });
+    const lacks = converted.remarks.some(({ message }) => message.startsWith(NOT_REPORTED));
+    if (!lacks || !strict || isPlan || look === LOOKS_FOR_DEVICES) return { ...converted, cluster };
+    if (look === 0) context.note("Waiting for the nodes to report their devices.\n");
+    await sleep(LOOK_AGAIN_MS);
+  }
 }
 
 /** The manager names one fault of each service at a time, so a loss leads to another check. */

@@ -45,7 +45,12 @@ function renderDescription(description: NodeDescription | undefined): object {
       Plugins: description.plugins.map(({ type, name }) => ({ Type: type, Name: name })),
     },
     ...(devices !== undefined && {
-      Devices: { Paths: devices.paths, CDI: devices.cdi, Runtimes: devices.runtimes },
+      Devices: {
+        Paths: devices.paths,
+        UnlistedFolders: devices.unlistedFolders,
+        CDI: devices.cdi,
+        Runtimes: devices.runtimes,
+      },
     }),
     TLSInfo: {
       TrustRoot: tls.trustRootPem,

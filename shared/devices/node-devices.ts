@@ -1,7 +1,8 @@
 /** Tells from a node's report whether the node has the devices that a task asks for. */
-import { cached } from "../cached.ts";
+
 import type { NodeDevices, Task } from "../domain/objects.ts";
 import type { FromLabels } from "../domain/spec.ts";
+import { groupBy } from "../group-by.ts";
 import { parseCdiName, parseDevicePath } from "./device-names.ts";
 import { engineOptionsOf } from "./engine-options.ts";
 
@@ -108,12 +109,6 @@ function oneNaming(names: readonly string[]): readonly string[] {
       other.length - one.length || a.charCodeAt(0) - b.charCodeAt(0) || a.length - b.length,
   );
   return ranked[0]?.[1] ?? [];
-}
-
-function groupBy(names: readonly string[], keyOf: (name: string) => string): Map<string, string[]> {
-  const groups = new Map<string, string[]>();
-  for (const name of names) cached(groups, keyOf(name), (): string[] => []).push(name);
-  return groups;
 }
 
 /** Returns the CDI devices that the scheduler has given to this task alone. */

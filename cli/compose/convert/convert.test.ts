@@ -382,6 +382,26 @@ describe("devices", () => {
     expect(convertWeb(service).labels).toMatchObject(labels);
   });
 
+  test("a device that no node has is named, unless the service has it already", () => {
+    const devices = {
+      paths: ["/dev/fuse"],
+      unlistedFolders: [],
+      missingPaths: [],
+      cdi: [],
+      runtimes: [],
+    };
+    const given = [{ devices: ["/dev/fuse", "/dev/ttyUSB0"] }, {}];
+    const { labels, said } = convertWeb(...given, { cluster: { nodes: [{ devices }] } });
+    expect([labels["skep.device"], said]).toEqual([
+      "/dev/fuse",
+      saying("^lost .*reports /dev/ttyUSB0"),
+    ]);
+    const { cluster } = running({ Labels: { "skep.device": "/dev/ttyUSB0" } });
+    expect(convertWeb(...given, { cluster: { ...cluster, nodes: [{ devices }] } }).said).toEqual(
+      [],
+    );
+  });
+
   test("a GPU that no node has is named, and no task waits for it", () => {
     const nodes = [{ architecture: "x86_64", hasGpu: false }];
     const { task, said } = convertWeb({ gpus: [{ count: 1 }] }, {}, { cluster: { nodes } });

@@ -1,4 +1,5 @@
 /** Converts the limits on a container's CPU, memory, processes and disks. */
+import { GPU } from "../../../shared/devices/node-devices.ts";
 import type { ResourceRequirements, Ulimit } from "../../../shared/domain/spec.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import type { Amount, BlockLimits, BlockRate, Service } from "../project/model.ts";
@@ -58,7 +59,7 @@ function resourcesOf(service: Service, gpus: number): ResourceRequirements | und
       DiscreteResourceSpec: { Kind: one?.kind ?? "", Value: Number(one?.value ?? 0) },
     }),
   );
-  const ownGpus = gpus > 0 ? [{ DiscreteResourceSpec: { Kind: "gpu", Value: gpus } }] : [];
+  const ownGpus = gpus > 0 ? [{ DiscreteResourceSpec: { Kind: GPU, Value: gpus } }] : [];
   return defined<ResourceRequirements>({
     Limits: defined<Limits>({
       NanoCPUs: nanoCpus(limits?.cpus ?? service.cpus),

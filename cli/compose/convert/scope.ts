@@ -1,4 +1,5 @@
 /** What the parts of the conversion read, and what they return. */
+import type { NodeDevices } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { ContainerSpec, Labels, ServiceSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import { parseDuration } from "../../../shared/duration.ts";
@@ -12,7 +13,10 @@ export type FileFact =
 export interface NodeFact {
   /** As the node reports it, such as `x86_64`. */
   readonly architecture: string;
+  /** True if the scheduler can give tasks a GPU of this node. */
   readonly hasGpu: boolean;
+  /** Undefined if the managers have no report of them. */
+  readonly devices?: NodeDevices | undefined;
 }
 
 export interface ClusterFacts {
