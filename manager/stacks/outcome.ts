@@ -18,7 +18,7 @@ export interface StackWrite extends ClusterActionContext {
   readonly outcome: Outcome;
 }
 
-export class Outcome {
+class Outcome {
   readonly changes: StackChange[] = [];
   readonly warnings: StackRemark[] = [];
   readonly refusals: StackRemark[] = [];

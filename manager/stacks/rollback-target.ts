@@ -40,15 +40,12 @@ export function chooseTarget(stack: string, history: StackHistory, wanted?: numb
  * A rollback undoes the last change, whichever command made it. Scaling is no such change. Neither
  * is a service that has gone back by itself: undoing that would repeat the update that failed.
  */
-function versionBefore({ versions, stored }: StackHistory): StackVersion | undefined {
-  const [running, deployed, earlier] = [
-    versions.at(-1),
-    versions[stored - 1],
-    versions[stored - 2],
-  ];
-  if (running === undefined || deployed === undefined || running === deployed) {
-    return versions.at(-2);
-  }
+export function versionBefore({ versions, stored }: StackHistory): StackVersion | undefined {
+  const [running, deployed] = [versions.at(-1), versions[stored - 1]];
+  if (running === undefined || deployed === undefined) return versions.at(-2);
+  const earlier =
+    versions.find(({ version }) => version === deployed.goesBackTo) ?? versions[stored - 2];
+  if (running === deployed) return earlier;
   const isStillThatDeploy =
     running.services.length === deployed.services.length &&
     running.services.every(

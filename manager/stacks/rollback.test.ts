@@ -83,6 +83,34 @@ describe("a rollback", () => {
     expect(shop.dataOf("shop_old")).toEqual(["key 1"]);
   });
 
+  test("skips the deploys that never came up, however many they were", async () => {
+    const shop = await shopForTest();
+    const Labels = { "skep.after": "migrate:completed", "skep.after.updates": "on" };
+    const migrate = (v: number) =>
+      app("migrate", { Env: [`V=${v}`] }, { Mode: { ReplicatedJob: {} } });
+    await shop.deploy({ Services: [web(0)] });
+    await shop.deploy({ Services: [web(1)] });
+    // No task runs here, so each of these updates waits for its migration.
+    for (let v = 2; v <= 12; v++) await shop.deploy({ Services: [migrate(v), web(2, { Labels })] });
+    expect(await shop.history()).toHaveLength(10);
+    expect((await shop.rollBack()).To).toBe(2);
+    expect(shop.envOf("shop_web")).toEqual(["V=1"]);
+    expect(changesOf(await shop.rollBack())).toEqual([]);
+  });
+
+  test("skips no deploy because of a service whose update has failed long before", async () => {
+    const shop = await shopForTest();
+    const updateStatus = { state: "paused", startedMs: 1, message: "a task failed" };
+    await shop.deploy(pair(1));
+    for (const v of [2, 3, 4]) {
+      await shop.deploy({ Services: [web(v), worker(2)] });
+      await shop.store.update((tx) =>
+        tx.update("service", { ...shop.service("shop_worker"), updateStatus }),
+      );
+    }
+    expect((await shop.rollBack()).To).toBe(3);
+  });
+
   test("has the same versions in a snapshot or a backup", async () => {
     const shop = await shopForTest();
     for (const v of [1, 2]) {

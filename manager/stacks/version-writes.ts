@@ -7,6 +7,7 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { collectConfigs, endNeedlessRollouts } from "./file-writes.ts";
 import { hasMembers, membersOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
+import { versionBefore } from "./rollback-target.ts";
 import { type StackHistory, versionAfter } from "./versions.ts";
 
 const KEPT_VERSIONS = 10;
@@ -35,10 +36,16 @@ export function finishWrite(
   }
   const services = membersOf(tx, "service", stack);
   const origin = { cause, client: clientName(client), sinceMs: now };
-  const next = versionAfter(tx, stack, last, { services, declared, origin });
+  // A rollback from here must skip a deploy that has failed.
+  const lastGood = history.endsUnfinished ? versionBefore(history) : undefined;
+  const next = {
+    ...versionAfter(tx, stack, last, { services, declared, origin }),
+    ...(lastGood && { goesBackTo: lastGood.version }),
+  };
   if (storesVersions(tx)) {
     const earlier = history.endsUndeployed ? history.versions.slice(0, -1) : history.versions;
-    const kept = [...earlier, next].slice(-KEPT_VERSIONS);
+    const recent = [...earlier, next].slice(-KEPT_VERSIONS);
+    const kept = lastGood && !recent.includes(lastGood) ? recent.with(0, lastGood) : recent;
     const stored = tx.by("stackVersion", "stack", stack);
     for (const old of stored) if (!kept.includes(old)) tx.remove("stackVersion", old.id);
     for (const version of kept) if (!stored.includes(version)) tx.create("stackVersion", version);

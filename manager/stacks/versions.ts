@@ -18,6 +18,7 @@ import {
   withFileIds,
   withForceUpdateOf,
 } from "../../shared/stacks/spec-parts.ts";
+import { runsToAnEnd } from "../orchestrator/one-shot.ts";
 import { changedFields } from "../orchestrator/spec-changes.ts";
 import { isUndeployed } from "../secret-rollouts/undeployed.ts";
 import { dataVersionOf, type FileId } from "../secret-rollouts/versions.ts";
@@ -35,6 +36,8 @@ export interface StackHistory {
   readonly stored: number;
   /** True if the last version pairs old specs with new files. Nobody may go back to it. */
   readonly endsUndeployed: boolean;
+  /** True if the update to the last version waits or has failed. */
+  readonly endsUnfinished: boolean;
 }
 
 type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs">;
@@ -65,7 +68,22 @@ export function historyOfStack(tx: ReadTx, stack: string): StackHistory {
   );
   const deployed = versions.length;
   add(services, presentMs);
-  return { versions, stored: kept.length, endsUndeployed: versions.length > deployed };
+  return {
+    versions,
+    stored: kept.length,
+    endsUndeployed: versions.length > deployed,
+    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2]),
+  };
+}
+
+/** Counts only what has changed since `before`: an old fault says nothing about later versions. */
+function isUnfinished(services: readonly Service[], before: StackVersion | undefined): boolean {
+  const hasHolds = services.some(({ hold }) => hold !== undefined);
+  return services.some(({ spec, hold, updateStatus }) => {
+    const isAwaitedJob = hasHolds && runsToAnEnd(spec);
+    const waits = hold !== undefined || updateStatus?.state === "paused" || isAwaitedJob;
+    return waits && !runsAsIn(before, spec);
+  });
 }
 
 /**

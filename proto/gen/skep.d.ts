@@ -2136,6 +2136,8 @@ export namespace skep {
 
             networks: skep.v1.StackNetwork.$Properties[];
 
+            goesBackTo: number;
+
             static create(properties: skep.v1.StackVersion.$Shape): skep.v1.StackVersion & skep.v1.StackVersion.$Shape;
             static create(properties?: skep.v1.StackVersion.$Properties): skep.v1.StackVersion;
 
@@ -2173,6 +2175,8 @@ export namespace skep {
                 files?: (skep.v1.StackFile.$Properties[]|null);
 
                 networks?: (skep.v1.StackNetwork.$Properties[]|null);
+
+                goesBackTo?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }

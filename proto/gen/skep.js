@@ -7256,6 +7256,8 @@ export const skep = $root.skep = (() => {
 
             StackVersion.prototype.networks = $util.emptyArray;
 
+            StackVersion.prototype.goesBackTo = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
             StackVersion.create = function(properties) {
                 return new StackVersion(properties);
             };
@@ -7293,6 +7295,8 @@ export const skep = $root.skep = (() => {
                 if (message.networks != null && message.networks.length)
                     for (let i = 0; i < message.networks.length; ++i)
                         $root.skep.v1.StackNetwork.encode(message.networks[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.goesBackTo != null && $Object.hasOwnProperty.call(message, "goesBackTo") && (typeof message.goesBackTo === "object" ? message.goesBackTo.low || message.goesBackTo.high : message.goesBackTo !== 0))
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.goesBackTo);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7418,6 +7422,15 @@ export const skep = $root.skep = (() => {
                             message.networks.push($root.skep.v1.StackNetwork.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.goesBackTo = value;
+                            else
+                                delete message.goesBackTo;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7499,6 +7512,9 @@ export const skep = $root.skep = (() => {
                             return "networks." + error;
                     }
                 }
+                if (message.goesBackTo != null && $Object.hasOwnProperty.call(message, "goesBackTo"))
+                    if (!$util.isInteger(message.goesBackTo) && !(message.goesBackTo && $util.isInteger(message.goesBackTo.low) && $util.isInteger(message.goesBackTo.high)))
+                        return "goesBackTo: integer|Long expected";
                 return null;
             };
 

@@ -32,7 +32,6 @@ export type {
   Service,
   SpecRevision,
   StackFile,
-  StackNetwork,
   StackService,
   StackVersion,
   Task,

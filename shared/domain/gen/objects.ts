@@ -588,6 +588,8 @@ export interface StackVersion {
   readonly files: readonly StackFile[];
   /** those that the services name */
   readonly networks: readonly StackNetwork[];
+  /** Where a rollback goes, if the version before this one never came up. */
+  readonly goesBackTo?: number;
 }
 
 export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$Properties {
@@ -604,6 +606,7 @@ export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$P
   if (value.services.length > 0) wire.services = value.services.map(encodeStackService);
   if (value.files.length > 0) wire.files = value.files.map(encodeStackFile);
   if (value.networks.length > 0) wire.networks = value.networks.map(encodeStackNetwork);
+  if (value.goesBackTo !== undefined) wire.goesBackTo = value.goesBackTo;
   return wire;
 }
 
@@ -621,6 +624,7 @@ export function decodeStackVersion(wire: skep.v1.StackVersion.$Properties): Stac
     files: decodeList(wire.files, decodeStackFile),
     networks: decodeList(wire.networks, decodeStackNetwork),
   };
+  if (wire.goesBackTo) value.goesBackTo = wire.goesBackTo;
   return value;
 }
 
