@@ -1,18 +1,13 @@
 /** Makes the image `pg` from Debian's PostgreSQL, with only the files that it needs. */
-import { chownSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { runCommand } from "../lib/cluster.ts";
-import { layOutBusybox } from "../lib/engine.ts";
-import { debianRoot } from "../lib/hosts/debian.ts";
-import { POSTGRES } from "../lib/hosts/engines.ts";
-import { outputOf } from "../lib/hosts/lan.ts";
-import type { Hosts } from "../lib/hosts.ts";
+import { loadDebianImage } from "../lib/hosts/debian-image.ts";
+import type { Host } from "../lib/hosts.ts";
 
 const HOME = "/usr/lib/postgresql/15";
 const PROGRAMS = [
   "bin/postgres",
   "bin/initdb",
   "bin/psql",
+  "bin/pg_isready",
   "lib/plpgsql.so",
   "lib/dict_snowball.so",
 ];
@@ -51,27 +46,12 @@ const CHANGES = [
   'CMD ["serve"]',
 ];
 
-export async function loadPostgresImage(hosts: Hosts): Promise<void> {
-  const debian = await debianRoot(POSTGRES);
-  const root = layOutBusybox(join(hosts.folder, "image"), hosts.first.file("/bin/busybox"));
-  const programs = PROGRAMS.map((program) => `${HOME}/${program}`);
-  const linked = await mustRun("chroot", debian, "ldd", ...programs);
-  const libraries = [...linked.matchAll(/(\/\S+) \(0x/g)].map(([, path = ""]) => path);
-  // Links are resolved in that root, where they may be absolute.
-  for (const path of new Set([...programs, ...libraries, ...FOLDERS])) {
-    const real = await mustRun("chroot", debian, "realpath", path);
-    cpSync(join(debian, real), join(root, path), { recursive: true });
-  }
-  writeFileSync(join(root, "bin/serve"), SERVE, { mode: 0o755 });
-  writeFileSync(join(root, "bin/write-rows"), WRITE_ROWS, { mode: 0o755 });
-  mkdirSync(join(root, DATA), { recursive: true });
-  chownSync(join(root, DATA), USER, USER);
-  const archive = join(hosts.folder, "image", "pg.tar");
-  await mustRun("tar", "-C", root, "-cf", archive, ".");
-  const flags = CHANGES.flatMap((change) => ["--change", change]);
-  await Promise.all(hosts.nodes.map((host) => host.engine("import", ...flags, archive, "pg")));
-}
-
-async function mustRun(command: string, ...args: readonly string[]): Promise<string> {
-  return outputOf("this machine", [command, ...args], await runCommand(command, args));
+export function loadPostgresImage(hosts: readonly Host[]): Promise<void> {
+  return loadDebianImage(hosts, "pg", {
+    programs: PROGRAMS.map((program) => `${HOME}/${program}`),
+    files: FOLDERS,
+    scripts: { serve: SERVE, "write-rows": WRITE_ROWS },
+    folders: { [DATA]: USER },
+    changes: CHANGES,
+  });
 }

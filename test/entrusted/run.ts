@@ -110,7 +110,7 @@ class Scenario {
     const hosts = this.#hosts;
     this.#begin("deploy with 0.2.0", nothing);
     for (const host of hosts.nodes) this.#records.follow(host);
-    await loadPostgresImage(hosts);
+    await loadPostgresImage(hosts.nodes);
     await hosts.init();
     const flags = ["--detach", "--resolve-image", "never", "--compose-file", STACK_FILE];
     await hosts.first.dockerOk("stack", "deploy", ...flags, STACK);

@@ -70,10 +70,15 @@ export const TRIXIE: DebianRelease = {
   works: "dockerd --version && nft --version && node --version",
 };
 
-/** The source of the image `pg` in test/entrusted. */
-export const POSTGRES: DebianRelease = {
+/** The source of the images in test/entrusted and test/compose. */
+export const SERVERS: DebianRelease = {
   suite: "bookworm",
-  packages: ["postgresql-15"],
+  packages: [
+    "postgresql-15",
+    "nginx",
+    "redis-server",
+    ...["php8.2-cli", "php8.2-fpm", "php8.2-pgsql", "php8.2-redis"],
+  ],
   works: "/usr/lib/postgresql/15/bin/postgres --version",
 };
 
