@@ -1,50 +1,16 @@
 /** Deploys the stacks in deploy/. */
-import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiTask, ContainerCluster, containerOf } from "../lib/container-cluster.ts";
+import { ContainerCluster, containerOf } from "../lib/container-cluster.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 const deployed = (path: string): string =>
   fileURLToPath(new URL(`../../deploy/${path}`, import.meta.url));
-
-const hasCompose = spawnSync("docker", ["compose", "version"]).status === 0;
-
-/** Included by the other file, which also extends a service of it. */
-const BASE = `
-services:
-  db:
-    image: ${BUSYBOX_IMAGE}
-    command: sh -c "sleep 3; touch /ready; sleep 100000"
-    stop_signal: SIGKILL
-    healthcheck: { test: [CMD, test, -e, /ready], interval: 1s, retries: 20 }
-  sleeper:
-    command: sleep 100000
-    stop_signal: SIGKILL
-    profiles: [never]
-`;
-
-const COMPOSE = `
-include: [base.yaml]
-services:
-  migrate:
-    image: ${BUSYBOX_IMAGE}
-    command: "true"
-    depends_on: { db: { condition: service_healthy } }
-  web:
-    extends: { file: base.yaml, service: sleeper }
-    profiles: !reset []
-    build: { context: ., args: [WORD] }
-    depends_on:
-      db: { condition: service_healthy }
-      migrate: { condition: service_completed_successfully }
-  debug: { image: ${BUSYBOX_IMAGE}, profiles: [debug] }
-`;
 
 describe.skipIf(unavailable("docker", "dockerd", "busybox"))("stacks", () => {
   let world: ContainerCluster;
@@ -141,44 +107,6 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("stacks", () => {
     await world.docker("service", "rollback", "--detach", "motd_a");
     await shows("two 2");
     await world.docker("stack", "rm", "motd");
-  });
-
-  test.skipIf(!hasCompose)("skep deploys a Compose file, in its order", async () => {
-    const shop = join(folder, "shop");
-    mkdirSync(shop);
-    const file = join(shop, "compose.yaml");
-    const write = (word: string): void => {
-      writeFileSync(join(shop, ".env"), `WORD=${word}\n`);
-      writeFileSync(join(shop, "Dockerfile"), `FROM ${BUSYBOX_IMAGE}\nARG WORD\nENV SAYS=$WORD\n`);
-    };
-    write("one");
-    writeFileSync(join(shop, "base.yaml"), BASE);
-    writeFileSync(file, COMPOSE);
-    const deployShop = (): Promise<string> =>
-      world.manager.skepOk("stack", "deploy", "-c", file, "shop");
-    await deployShop();
-    await eventually("web waits", 10_000, async () => {
-      const [task] = await world.tasks("shop_web");
-      return task?.Status.Err === "waits for shop_db: healthy, shop_migrate: completed";
-    });
-    const [first] = await world.running("shop_web", 1);
-    const says = (task: ApiTask | undefined): string =>
-      world.engine.docker("exec", containerOf(task), "sh", "-c", "echo $SAYS");
-    expect(says(first)).toBe("one");
-    const ended = await world.tasks("shop_migrate");
-    expect(ended.map(({ Status }) => Status.State)).toEqual(["complete"]);
-    const names = await world.docker("stack", "services", "--format", "{{.Name}}", "shop");
-    expect(names.split("\n").sort()).toEqual(["shop_db", "shop_migrate", "shop_web"]);
-
-    await deployShop();
-    expect((await world.running("shop_web", 1))[0]?.ID).toBe(first?.ID);
-    write("two");
-    await deployShop();
-    await eventually("web has the new image", 30_000, async () => {
-      const [task] = await world.running("shop_web", 1);
-      return says(task) === "two";
-    });
-    await world.docker("stack", "rm", "shop");
   });
 
   test("monitoring.yml mounts its files where the programs look for them", async () => {

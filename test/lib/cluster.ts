@@ -15,7 +15,7 @@ import { eventually } from "./wait.ts";
 
 /** The current build. */
 export const SKEPD: string = fileURLToPath(new URL("../../dist/agent/main.js", import.meta.url));
-const SKEP = fileURLToPath(new URL("../../cli/bin/skep.js", import.meta.url));
+export const SKEP: string = fileURLToPath(new URL("../../cli/bin/skep.js", import.meta.url));
 const START_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 10_000;
 const COMMAND_TIMEOUT_MS = 120_000;

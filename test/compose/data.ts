@@ -1,0 +1,86 @@
+/** Cases about volumes, and about files and folders beside the Compose file. */
+import { eventually } from "../lib/wait.ts";
+import type { Cases } from "./compare.ts";
+import { outputsOf } from "./containers.ts";
+import { type Project, WAIT_MS } from "./project.ts";
+import { ensurePostgresImage } from "./shop-images.ts";
+
+/** Runs a script in the service's newest container. */
+async function exec(project: Project, service: string, script: string): Promise<string> {
+  const { host, Id } = await project.newest(service, "running");
+  return host.engine("exec", Id, "sh", "-c", script);
+}
+
+/** Deploys again with another variable, which replaces the service's container. */
+async function replace(project: Project, service: string): Promise<void> {
+  project.write("compose.override.yaml", `services: { ${service}: { environment: [AGAIN=1] } }`);
+  await project.up();
+}
+
+export const DATA: Cases = {
+  postgres: {
+    long: true,
+    see: async (project) => {
+      await ensurePostgresImage(project.home);
+      const ask = (sql: string): Promise<string> =>
+        eventually("the published port answers", WAIT_MS, () =>
+          exec(project, "db", `psql -h ${project.home.address} -Atc "${sql}"`),
+        );
+      await project.up();
+      await ask("insert into written values ('kept') on conflict do nothing");
+      await replace(project, "db");
+      return [await ask("select id from written"), await exec(project, "db", "echo $AGAIN")];
+    },
+    right: ["kept", "1"],
+  },
+  "shared-volume": {
+    see: async (project) => {
+      await project.up();
+      return project.firstLines("reader");
+    },
+    right: ["hello"],
+  },
+  subpath: { see: outputsOf("app"), right: { app: ["index.html"] } },
+  "missing-bind-folder": {
+    see: async (project) => {
+      await project.up();
+      await exec(project, "app", "echo kept > /data/note");
+      await replace(project, "app");
+      return [project.read("data/note"), await exec(project, "app", "cat /data/note; echo $AGAIN")];
+    },
+    right: ["kept\n", "kept\n1"],
+  },
+  "anonymous-volume": {
+    long: true,
+    see: async (project) => {
+      await project.up();
+      await exec(project, "app", "echo kept > /data/note");
+      await replace(project, "app");
+      return [await exec(project, "app", "cat /data/note; echo $AGAIN")];
+    },
+    right: ["kept\n1"],
+  },
+  "project-folders": {
+    long: true,
+    files: { "site/index.html": "site\n", "site/deep/page": "deep\n", "state.txt": "old\n" },
+    see: async (project) => {
+      project.write("start.sh", "#!/bin/sh\necho started\n", 0o755);
+      const outputs = await outputsOf("script", "folder", "writer", "reader")(project);
+      return { ...outputs, state: project.read("state.txt") };
+    },
+    right: { script: ["started"], folder: ["site", "deep"], reader: ["new"], state: "new\n" },
+  },
+  "relative-bind-file": {
+    files: { "site.conf": "title=one\n" },
+    see: async (project) => {
+      await project.up();
+      const first = await project.firstLines("app", 2);
+      project.write("site.conf", "title=two\n");
+      await project.up();
+      const running = await project.running("app");
+      const second = running.map(({ host, Id }) => host.engine("exec", Id, "cat", "/site.conf"));
+      return [...first, ...(await Promise.all(second))];
+    },
+    right: ["title=one", "title=one", "title=two", "title=two"],
+  },
+};

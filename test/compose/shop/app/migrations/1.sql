@@ -1,0 +1,1 @@
+create table orders (number int primary key, v1 boolean);

@@ -1,0 +1,57 @@
+/** Compose files do under Skep what they do under Compose. See test/compose/README.md. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, test, vi } from "vitest";
+import { LONG, runCase, type Sites } from "../compose/compare.ts";
+import { CDI_SPEC, CONTAINERS } from "../compose/containers.ts";
+import { DATA } from "../compose/data.ts";
+import { DEPLOYS } from "../compose/deploys.ts";
+import { NETWORKS } from "../compose/networks.ts";
+import { runShop } from "../compose/shop.ts";
+import { runUpgrade } from "../compose/upgrade.ts";
+import { HOSTS_NEED, type Hosts, type HostsOptions, startHosts } from "../lib/hosts.ts";
+import { unavailable } from "../lib/machine.ts";
+import { releaseUnavailable } from "../lib/release.ts";
+
+const CASES = { ...CONTAINERS, ...DATA, ...NETWORKS, ...DEPLOYS };
+
+vi.setConfig({ maxConcurrency: 4, testTimeout: 600_000 });
+
+describe.skipIf(unavailable(...HOSTS_NEED))("compose:", () => {
+  describe("on shared hosts:", () => {
+    const started: Hosts[] = [];
+    let sites: Sites;
+
+    async function start(options: HostsOptions): Promise<Hosts> {
+      const hosts = await startHosts(options);
+      started.push(hosts);
+      for (const host of hosts.nodes) {
+        mkdirSync(host.file("/etc/cdi"), { recursive: true });
+        writeFileSync(host.file("/etc/cdi/probe.json"), JSON.stringify(CDI_SPEC));
+      }
+      hosts.image();
+      return hosts;
+    }
+
+    beforeAll(async () => {
+      // Under "swarm" no skepd runs, and no swarm exists before `init`.
+      const compose = await start({ count: 1, orchestrator: "swarm" });
+      sites = { compose, skep: await start({ count: 3 }) };
+      await sites.skep.init();
+    }, 600_000);
+    afterAll(() => {
+      for (const hosts of started) hosts.stop();
+    });
+
+    test.concurrent("shop fails no request in deploys, a bad migration and rollbacks", () =>
+      runShop(sites.skep));
+
+    for (const [name, one] of Object.entries(CASES)) {
+      if (LONG || !one.long) test.concurrent(`case ${name}`, () => runCase(sites, name, one));
+    }
+  });
+
+  test.runIf(LONG && !releaseUnavailable("0.2.0"))(
+    "upgrade: a stack of 0.2.0 keeps the containers whose meaning was not lost",
+    runUpgrade,
+  );
+});
