@@ -7,9 +7,9 @@ interface Row {
   readonly field: Field;
 }
 
-/** A service's fields go without `services.*`. */
 function rowsOf(field: Field, path: readonly string[] = []): readonly Row[] {
-  if (field.use !== "fields") return [{ name: path.join(".").replace("services.*.", ""), field }];
+  if (field.use !== "fields")
+    return [{ name: path.join(".").replace("services.*.", "SERVICE."), field }];
   return Object.entries(field.fields).flatMap(([name, inner]) => rowsOf(inner, [...path, name]));
 }
 
@@ -29,7 +29,7 @@ export function renderComposeReference(): string {
 
 <!-- \`npm run generate\` writes this page from cli/compose/table/fields.ts. Do not edit it. -->
 
-What [\`skep up\`](../compose.md) does with each field of the Compose specification. Names without a section are a service's.
+What [\`skep up\`](../compose.md) does with each field of the Compose specification.
 A field that is not listed counts as refused, and one that begins with \`x-\` passes.
 
 ## Refused
