@@ -16,6 +16,12 @@ interface CommandOptions extends ProjectOptions, ImageOptions {
   readonly timeout?: number;
   readonly strict?: boolean;
   readonly wait?: boolean;
+  /** `docker stack deploy` names unchanged services too, and runs their jobs again. */
+  readonly isLikeDocker?: boolean;
+}
+
+interface UpOptions extends CommandOptions {
+  readonly file?: readonly string[];
   readonly detach?: boolean;
 }
 
@@ -25,27 +31,19 @@ export function registerStack(program: Command, context: CliContext): void {
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .addOption(new Option("-f, --file <file>", "The same as --compose-file").argParser(gather))
     .option("-d, --detach", "Do not wait")
-    .action(
-      (
-        stack: string | undefined,
-        { file = [], ...options }: CommandOptions & { file?: string[] },
-      ) => {
-        const composeFile = [...(options.composeFile ?? []), ...file];
-        return deploy(
-          context,
-          stack,
-          { ...options, composeFile, strict: true, wait: !options.detach },
-          "changes",
-        );
-      },
-    );
+    .action((stack: string | undefined, given: UpOptions) => {
+      const composeFile = [...(given.composeFile ?? []), ...(given.file ?? [])];
+      return deploy(context, stack, { ...given, composeFile, strict: true, wait: !given.detach });
+    });
   const stacks = program.command("stack").description("Deploy, list and roll back stacks");
   withDeployOptions(stacks.command("deploy"))
     .description("Create or change the services of a Compose file")
     .argument("<stack>")
     .option("--wait", "Wait until the stack runs")
     .option("--strict", "Refuse a file with a field that can't be applied")
-    .action((stack: string, options: CommandOptions) => deploy(context, stack, options, "all"));
+    .action((stack: string, options: CommandOptions) =>
+      deploy(context, stack, { ...options, isLikeDocker: true }),
+    );
   registerStackCommands(stacks, context);
 }
 
@@ -66,12 +64,10 @@ function withDeployOptions(command: Command): Command {
     .addOption(parsed("--timeout <duration>", "How long the stack may take to run (default: 10m)"));
 }
 
-/** @param shown `docker stack deploy` also prints a line for a service that stays as it is */
 async function deploy(
   context: CliContext,
   stack: string | undefined,
   options: CommandOptions,
-  shown: "all" | "changes",
 ): Promise<void> {
   const timeoutMs = options.timeout === undefined ? undefined : options.timeout / 1e6;
   if (timeoutMs !== undefined && timeoutMs < 1_000) {
@@ -81,8 +77,14 @@ async function deploy(
   if (options.dryRun === true) return printStackFile(context, resolved, options.strict === true);
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.
   const isPlan = process.env["SKEP_PLAN"] !== undefined;
-  const result = await deployProject(context, resolved, { ...options, timeoutMs, isPlan });
-  const changes = result.Changes.filter(({ Action }) => shown === "all" || Action !== "none");
+  const { isLikeDocker = false } = options;
+  const result = await deployProject(context, resolved, {
+    ...options,
+    timeoutMs,
+    isPlan,
+    rerunsJobs: isLikeDocker,
+  });
+  const changes = result.Changes.filter(({ Action }) => isLikeDocker || Action !== "none");
   context.write(changes.map(changeLine).join(""));
   if (options.wait !== true || isPlan) return;
   await awaitStack(context, resolved.project.name, result, timeoutMs ?? DEFAULT_TIMEOUT_MS);

@@ -27,6 +27,7 @@ import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 
 export interface DeployOptions extends ImageOptions {
   readonly prune?: boolean;
+  readonly rerunsJobs?: boolean;
   /** Refuses a file that would lose a field. */
   readonly strict?: boolean;
   /** How long a task may take to become healthy. Without one, a service keeps its time. */
@@ -68,6 +69,7 @@ export async function deployProject(
     Spec: { ...spec, Services: services },
     Prune,
     RegistryAuth: logins,
+    RerunJobs: options.rerunsJobs === true,
     ...(volumes.found && { FoundVolumes: volumes.found }),
   };
   const resolves = options.resolveImage === "never" ? "never" : "always";

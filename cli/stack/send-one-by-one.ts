@@ -70,7 +70,8 @@ export async function sendOneByOne(
     const spec = withIds(given, objects);
     const next = found ? keepUnchanged(found.Spec, asUpdateOf(found.Spec, spec)) : spec;
     const login = deploy.RegistryAuth?.[given.Name ?? ""];
-    if (next === found?.Spec && login === undefined) sender.keep("service", found);
+    const reruns = deploy.RerunJobs && (next.Mode?.ReplicatedJob ?? next.Mode?.GlobalJob);
+    if (next === found?.Spec && login === undefined && !reruns) sender.keep("service", found);
     else await sender.write("service", found, next, login);
   }
   return { Changes: sender.changes, Warnings: sender.warnings, Refusals: [] };

@@ -300,6 +300,16 @@ describe("a later deploy", () => {
     expect(shop.service("shop_migrate")).toMatchObject({ jobIteration: runs });
   });
 
+  test("runs an unchanged job again if the request says so", async () => {
+    const shop = await shopForTest();
+    const job = (name, Labels) => app(name, {}, { Labels, Mode: { ReplicatedJob: {} } });
+    const Spec = { Services: [app("web"), job("seed"), job("backup", { "skep.cron": "@daily" })] };
+    await shop.deploy(Spec);
+    expect(changesOf(await shop.deploy(Spec))).toEqual([]);
+    expect(changesOf(await shop.deploy(Spec, { RerunJobs: true }))).toEqual(["update shop_seed"]);
+    expect(shop.service("shop_seed").jobIteration).toBe(1);
+  });
+
   test("resumes an update that a failure has paused", async () => {
     const shop = await shopForTest();
     await shop.deploy(SHOP);

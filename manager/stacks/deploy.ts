@@ -61,7 +61,9 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   adoptVolumes(tx, stack, deploy.found);
   const renewed = afterDeploy(write);
-  const retries = wanted.filter(isUnchanged).flatMap((one) => keepService(write, one, renewed));
+  const retries = wanted
+    .filter(isUnchanged)
+    .flatMap((one) => keepService(write, one, renewed, deploy));
   const version = finishWrite(write, history, files, "deploy");
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   return outcome.result(version);
@@ -130,10 +132,11 @@ function keepService(
   { tx, outcome, now }: StackWrite,
   { stored: before, login }: WantedService,
   renewed: readonly ServiceId[],
+  { rerunsJobs }: Deploy,
 ): readonly Service[] {
   const stored = before && tx.get("service", before.id);
   if (stored === undefined) return [];
-  const retry = renewed.includes(stored.id) ? stored : retried(tx, stored, now);
+  const retry = renewed.includes(stored.id) ? stored : retried(tx, stored, now, rerunsJobs);
   const hasNewLogin = login && Buffer.compare(login, stored.registryAuth ?? Buffer.of()) !== 0;
   if (retry !== undefined || hasNewLogin) {
     put(tx, { ...(retry ?? stored), ...(login && { registryAuth: login }) });

@@ -29,6 +29,7 @@ const DEPLOY = object({
   Prune: boolean,
   RegistryAuth: map(string),
   Check: boolean,
+  RerunJobs: boolean,
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
 });
 
@@ -36,6 +37,7 @@ export interface Deploy {
   readonly documents: Readonly<Record<StackObjectKind, readonly { readonly Name?: string }[]>>;
   readonly prunes: boolean;
   readonly isCheck: boolean;
+  readonly rerunsJobs: boolean;
   readonly found: FoundVolumes;
   /** The decoded logins, by the service's name. */
   readonly logins: ReadonlyMap<string, Uint8Array>;
@@ -48,7 +50,7 @@ export function checkStackName(name: string): void {
 
 export function parseDeploy(document: unknown): Deploy {
   const given = conform(document, DEPLOY, "");
-  const { Spec, Prune = false, Check = false, RegistryAuth = {} } = given;
+  const { Spec, Prune = false, Check = false, RerunJobs = false, RegistryAuth = {} } = given;
   if (Spec?.Services === undefined) refuse("Spec.Services", "nothing: expected a list");
   const { Networks = [], Secrets = [], Configs = [], Services } = Spec;
   for (const [field, { length }] of Object.entries({ Networks, Secrets, Configs, Services })) {
@@ -65,7 +67,7 @@ export function parseDeploy(document: unknown): Deploy {
   }
   const documents = { network: Networks, secret: Secrets, config: Configs, service: Services };
   const found = { NodeID: "", Names: [], ...given.FoundVolumes };
-  return { documents, prunes: Prune, isCheck: Check, found, logins };
+  return { documents, prunes: Prune, isCheck: Check, rerunsJobs: RerunJobs, found, logins };
 }
 
 /**

@@ -18,10 +18,15 @@ export function isOneOffJob(spec: ServiceSpec): boolean {
 }
 
 /** Returns the service with another run or a resumed update, or undefined if it needs neither. */
-export function retried(tx: ReadTx, service: Service, now: Instant): Service | undefined {
+export function retried(
+  tx: ReadTx,
+  service: Service,
+  now: Instant,
+  rerunsJobs: boolean,
+): Service | undefined {
   if (isOneOffJob(service.spec)) {
     const jobIteration = (service.jobIteration ?? 0) + 1;
-    return hasFailed(tx, service)
+    return rerunsJobs || hasFailed(tx, service)
       ? { ...service, jobIteration, jobLastExecutionMs: now }
       : undefined;
   }

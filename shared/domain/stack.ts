@@ -22,6 +22,8 @@ export interface StackDeploy {
   readonly RegistryAuth?: Readonly<Record<string, string>>;
   /** Answers as a deploy would, and changes nothing. */
   readonly Check?: boolean;
+  /** Unchanged jobs without a schedule run again, as with `docker stack deploy`. */
+  readonly RerunJobs?: boolean;
   readonly FoundVolumes?: FoundVolumes;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { expandSpec } from "../../../shared/domain/expand-spec.ts";
-import { convertWeb } from "../testing.ts";
+import { convertProject, convertWeb } from "../testing.ts";
 
 const STACK = { "com.docker.stack.namespace": "shop" };
 const saying = (pattern) => [expect.stringMatching(pattern)];
@@ -458,6 +458,10 @@ describe("labels", () => {
     });
     expect(said).toEqual(saying("^refused .*skep.publish.bind"));
   });
+});
+
+test("a project without services is no application", () => {
+  expect(convertProject({}).remarks).toMatchObject([{ verdict: "lost" }]);
 });
 
 test("managers of 0.2.0 get no label that they lack, and no port that they would open", () => {

@@ -57,6 +57,9 @@ export function convert(input: Input): Conversion {
       remarks.push({ verdict, path: [...above, ...path], message });
     };
   const services = Object.entries(project.services ?? {});
+  if (services.length === 0) {
+    sayBelow()("lost", [], "the project has no service. Enable a profile with --profile");
+  }
   const networks = [...new Set(services.flatMap(([, service]) => networkKeysOf(service)))];
   const files = (kind: FileKind): StackSpec["Secrets"] =>
     ownFiles(project, kind).map(([key, object]) =>
