@@ -1,5 +1,7 @@
 /** Updates that wait for other services. They are sent one by one, or as a whole stack. */
+
 import { describe, expect, test } from "vitest";
+import { networkFor } from "../manager/allocator/testing.ts";
 import { removeFile } from "../manager/control/file-writes.ts";
 import { comingTasks, withHoldReason } from "../manager/start-order/shown-tasks.ts";
 import type { Task } from "../shared/domain/objects.ts";
@@ -80,6 +82,20 @@ describe.each(KINDS)("the migration is %s", (_, kind) => {
     expectOrder(cluster, "migrate:2 complete", "worker:2 starting");
   });
 
+  test("an update that needs no new run tells the client that it is done", async () => {
+    const cluster = await OrderCluster.start();
+    // A stack file leaves out the replicas, and `docker service update` sends the default back.
+    await cluster.send(migrate(1, "complete", { Mode: kind.Mode ?? { Replicated: {} } }), app(1));
+    await cluster.run(10);
+    await cluster.send(migrate(1, "complete", { Labels: { any: "label" } }));
+    await cluster.run(10);
+    const isJob = kind.Mode !== undefined;
+    const { updateStatus } = cluster.service("migrate");
+    expect([cluster.starts("migrate:1"), updateStatus?.state]).toEqual(
+      isJob ? [2, undefined] : [1, "completed"],
+    );
+  });
+
   test("a scaling, and a deploy that changes nothing, wait for nothing", async () => {
     const cluster = await deployed();
     await cluster.send(app(1, replicas(3)), migrate(1));
@@ -116,11 +132,21 @@ describe.each(KINDS)("the migration is %s", (_, kind) => {
     await cluster.crash(cluster.running("app")[0] as Task);
     await cluster.run(8);
     await cluster.send(migrate(3));
-    await cluster.run(20);
+    await cluster.run(45);
     expect(cluster.images("app")).toEqual(["app:3", "app:3"]);
     await cluster.rollBack("app");
     await cluster.run(10);
     expect([cluster.images("app"), cluster.starts("app:2")]).toEqual([["app:1", "app:1"], 0]);
+  });
+
+  test("a mended migration that comes first does not release the held version", async () => {
+    const cluster = await failed();
+    await cluster.send(migrate(3));
+    await cluster.run(20);
+    expect(cluster.why("app")).toContain("a later deploy may update s_app too");
+    await cluster.send(app(3));
+    await cluster.run(40);
+    expect([cluster.images("app"), cluster.starts("app:2")]).toEqual([["app:3", "app:3"], 0]);
   });
 
   test("the same deploy runs a failed migration again", async () => {
@@ -171,7 +197,7 @@ describe.each(KINDS)("the migration is %s", (_, kind) => {
     const cluster = await failed(more);
     await expect(cluster.act("app", "promote-update")).rejects.toThrow("waits for s_migrate");
     await cluster.send(migrate(3));
-    await cluster.run(20);
+    await cluster.run(45);
     expect(cluster.images("app")).toEqual(["app:1", "app:2"]);
     expect(cluster.service("app").canary?.phase).toBe("waiting");
   });
@@ -351,8 +377,33 @@ describe("a held service", () => {
         );
     expect(seen()).toEqual(["key1-x 1", "key1-x 1"]);
     await cluster.send(migrate(3, "complete"));
-    await cluster.run(20);
+    await cluster.run(45);
     expect(seen()).toEqual(["key2-x 2", "key2-x 2"]);
+  });
+
+  test("gives up a port that its deploy moves to another service", async () => {
+    const cluster = await OrderCluster.start();
+    await cluster.store.update((tx) =>
+      tx.create("network", networkFor(tx, "ingress", { Ingress: true })),
+    );
+    const on = (PublishedPort: number) => ({
+      EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort }] },
+    });
+    const port = () => cluster.service("app").endpoint?.ports[0]?.publishedPort;
+    await cluster.deploy([migrate(1, "complete"), app(1, on(80))]);
+    await cluster.run(10);
+    await cluster.deploy([migrate(2, "failed"), app(2, on(81))]);
+    await cluster.run(10);
+    expect(port()).toBe(80);
+    await cluster.deploy([
+      migrate(2, "failed"),
+      app(3, on(81)),
+      member("proxy", 1, "serve", on(80)),
+    ]);
+    await cluster.run(10);
+    expect([port(), cluster.images("app")]).toEqual([81, ["app:1", "app:1"]]);
+    await cluster.rollBackStack(1);
+    expect(port()).toBe(80);
   });
 
   test("keeps the nodes of its old constraints", async () => {
@@ -361,7 +412,7 @@ describe("a held service", () => {
     const cluster = await held(app(1, global), app(2, { ...global, TaskTemplate }));
     expect(cluster.images("app")).toEqual(["app:1", "app:1", "app:1"]);
     await cluster.send(migrate(3, "complete"));
-    await cluster.run(20);
+    await cluster.run(45);
     expect(cluster.images("app")).toEqual(["app:2"]);
   });
 
@@ -369,7 +420,7 @@ describe("a held service", () => {
     const cluster = await held(app(1, replicas(0)), app(2));
     expect(cluster.images("app")).toEqual([]);
     await cluster.send(migrate(3, "complete"));
-    await cluster.run(20);
+    await cluster.run(45);
     expect(cluster.images("app")).toEqual(["app:2", "app:2"]);
   });
 

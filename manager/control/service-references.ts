@@ -1,8 +1,10 @@
 /** Validates a service against the cluster's secrets, configs, networks and ports. */
+
 import { cached } from "../../shared/cached.ts";
 import { refuse } from "../../shared/document.ts";
-import type { Network, PublishMode, Service } from "../../shared/domain/objects.ts";
+import type { Network, Port, PublishMode, Service } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
+import { publishedSpec } from "../../shared/domain/served-spec.ts";
 import {
   DEFAULTS,
   type NetworkAttachmentConfig,
@@ -109,18 +111,18 @@ type PublishedAt = ReadonlyMap<string, readonly BindAddress[]>;
 const EVERYWHERE: readonly BindAddress[] = ["0.0.0.0", "::"];
 
 /** Includes ports that the allocator chose, whose numbers no other service may have anywhere. */
-function publishedModes({ spec, endpoint }: Service): PublishedAt {
-  const ports = [...portsOf(spec.EndpointSpec).entries(), ...(endpoint?.ports ?? []).entries()];
-  return new Map(
-    ports.map(([at, one]) => {
+function publishedModes(service: Service): PublishedAt {
+  const entriesOf = (spec: ServiceSpec, ports: readonly Port[]) =>
+    ports.map((one, at) => {
       const given = spec.EndpointSpec?.Ports?.[at];
       const bound = given?.PublishedPort ? boundAddresses(spec, given) : undefined;
-      return [
-        `${portKey(one.publishedPort, one.protocol)} ${one.publishMode}`,
-        bound ?? EVERYWHERE,
-      ];
-    }),
-  );
+      const key = `${portKey(one.publishedPort, one.protocol)} ${one.publishMode}`;
+      return [key, bound ?? EVERYWHERE] as const;
+    });
+  return new Map([
+    ...entriesOf(service.spec, portsOf(service.spec.EndpointSpec)),
+    ...entriesOf(publishedSpec(service), service.endpoint?.ports ?? []),
+  ]);
 }
 
 function conflict(port: number, other: Service, as: string): never {

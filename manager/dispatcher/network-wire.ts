@@ -15,7 +15,7 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { servedSpec } from "../../shared/domain/served-spec.ts";
+import { publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NetworkId, TaskId } from "../../shared/ids.ts";
@@ -115,7 +115,7 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
 
 /** Sends the ports that have addresses apart, because a 0.2.0 agent would open them to all. */
 function portsOfRow(service: Service): Pick<ServiceRow, "ports" | "boundPorts"> {
-  const [spec, { endpoint }] = [servedSpec(service), service];
+  const [spec, { endpoint }] = [publishedSpec(service), service];
   const unbound: Port[] = [];
   const byAddress = new Map<string, Port[]>();
   for (const [at, port] of (endpoint?.ports ?? NONE).entries()) {

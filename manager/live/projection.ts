@@ -5,6 +5,7 @@
 
 import { labelProblems } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { publishedSpec } from "../../shared/domain/served-spec.ts";
 import { type Label, STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
@@ -60,7 +61,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     ...modeOf(spec),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,
-    ports: servicePortTexts(spec, service.endpoint?.ports ?? []),
+    ports: servicePortTexts(publishedSpec(service), service.endpoint?.ports ?? []),
     ...(update !== undefined && { update }),
     ...(waitsFor !== undefined && { waitsFor }),
     ...(invalidLabels.length > 0 && { invalidLabels }),

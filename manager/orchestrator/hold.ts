@@ -5,12 +5,14 @@
  *
  * INVARIANT: while a service is held, `previousSpec` is the spec that it serves.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import { describeDependencies, updateDependenciesOf } from "../../shared/domain/after-labels.ts";
-import type { Hold, Service, Task } from "../../shared/domain/objects.ts";
-import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
+import type { Hold, Port, Service, Task } from "../../shared/domain/objects.ts";
+import { portKey } from "../../shared/domain/published-ports.ts";
+import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { endpointOf } from "../allocator/allocation.ts";
+import { endpointOf, portsOf } from "../allocator/allocation.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isSkipped } from "./one-shot.ts";
@@ -37,7 +39,8 @@ export function holdAfter(service: Service, next: ServiceSpec, now: Instant): Ho
   }
   const isIdle = isRun || service.hold?.isIdle === true;
   const isUndone = !isIdle && compareSpecs(servedSpec(service), next) !== "task";
-  return isUndone ? undefined : { ...hold, isIdle };
+  const ports = service.hold?.hasNewPorts && { hasNewPorts: true };
+  return isUndone ? undefined : { ...hold, isIdle, ...ports };
 }
 
 /** Shows the hold as the update's status, unless a user has paused the update. */
@@ -48,11 +51,25 @@ export function withHold(service: Service, hold: Hold): Service {
   return { ...service, hold, updateStatus: { state, startedMs, message: hold.reason } };
 }
 
+/** Gives a held service its new spec's ports at once, if one of these specs takes an old port. */
+export function yieldPorts(service: Service, specs: readonly ServiceSpec[]): Service {
+  const { hold, spec, endpoint } = service;
+  if (hold === undefined || !isHeld(service)) return service;
+  const keyOf = (port: Port): string => portKey(port.publishedPort, port.protocol);
+  const keysOf = (one: ServiceSpec): readonly string[] => portsOf(one.EndpointSpec).map(keyOf);
+  const own = new Set(keysOf(spec));
+  const old = (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0).map(keyOf);
+  const given = new Set(old.filter((key) => !own.has(key)));
+  if (given.size === 0 || !specs.flatMap(keysOf).some((key) => given.has(key))) return service;
+  const next = endpointOf(spec.EndpointSpec, { ...service, spec: publishedSpec(service) });
+  return { ...service, endpoint: next, hold: { ...hold, hasNewPorts: true } };
+}
+
 /** Lets the new spec reach the tasks, or a new service start. */
 export function released(service: Service): Service {
   const { hold, waitsFor, updateStatus, ...rest } = service;
   if (!isHeld(service)) return { ...rest, ...(updateStatus && { updateStatus }) };
-  const served = { ...service, spec: servedSpec(service) };
+  const served = { ...service, spec: publishedSpec(service) };
   const free = { ...rest, endpoint: endpointOf(service.spec.EndpointSpec, served) };
   // A job has no rolling update that would end the status.
   if (updateStatus === undefined || isJob(modeOf(service.spec))) return free;

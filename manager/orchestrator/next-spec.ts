@@ -7,7 +7,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
+import { isHeld, publishedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
@@ -76,7 +76,8 @@ export function changedService(
   const held = withHold(next.service, hold);
   // The old tasks keep their ports.
   const { endpoint } = service;
-  return { ...next, service: isHeld(held) && endpoint ? { ...held, endpoint } : held };
+  const keepsPorts = isHeld(held) && endpoint !== undefined && !hold.hasNewPorts;
+  return { ...next, service: keepsPorts ? { ...held, endpoint } : held };
 }
 
 /** Replaces all tasks with the same settings, like `docker service update --force`. */
@@ -179,7 +180,7 @@ function moved(
     ...fields,
     spec,
     specVersion: service.specVersion + 1,
-    endpoint: endpointOf(spec.EndpointSpec, { ...service, spec: servedSpec(service) }),
+    endpoint: endpointOf(spec.EndpointSpec, { ...service, spec: publishedSpec(service) }),
   };
   const moved = withRevision(next, registryAuth, now);
   return cause === undefined ? moved : { ...moved, revision: { ...moved.revision, cause } };

@@ -10,6 +10,7 @@ import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
 import { checkService } from "../control/service-checks.ts";
 import { admitted, askedBy, removeService } from "../control/service-writes.ts";
 import { keepRevision } from "../orchestrator/history.ts";
+import { yieldPorts } from "../orchestrator/hold.ts";
 import { changedService, newService, type ServiceWithRevision } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
 import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
@@ -56,7 +57,11 @@ export function writeServices(
   reason: Reason,
 ): void {
   const { tx, outcome, client } = write;
-  const planned = wanted.map((one) => ({ ...plan(write, one, reason), stored: one.stored }));
+  const specs = wanted.map(({ spec }) => spec);
+  const planned = wanted.map((one) => {
+    const { service, revision } = plan(write, one, reason);
+    return { service: yieldPorts(service, specs), revision, stored: one.stored };
+  });
   const accepted = tx.rehearse(() => {
     const staged = planned.filter(({ service, revision }) =>
       outcome.attempt("service", nameOf(service), () => {

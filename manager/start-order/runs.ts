@@ -9,7 +9,7 @@ import type { ServiceWrite } from "../feature.ts";
 import { compareSpecs } from "../orchestrator/dirty.ts";
 import { holdOfNew, withHold } from "../orchestrator/hold.ts";
 import { isSkipped, runsToAnEnd, skipped } from "../orchestrator/one-shot.ts";
-import { isJob, modeOf } from "../orchestrator/policy.ts";
+import { isJob, modeOf, replicasOf } from "../orchestrator/policy.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
 import type { ReadTx } from "../store/types.ts";
 import { failedForGood, meetsNow, rollbackTo } from "./present-spec.ts";
@@ -64,7 +64,7 @@ function isAwaited(tx: ReadTx, { service }: ServiceWrite): boolean {
 
 function needsRun(stored: ServiceSpec, next: ServiceSpec): boolean {
   if (isJob(modeOf(next)) || compareSpecs(stored, next) === "task") return true;
-  return stored.Mode?.Replicated?.Replicas !== next.Mode?.Replicated?.Replicas;
+  return replicasOf(stored, 0) !== replicasOf(next, 0);
 }
 
 function unforced(spec: ServiceSpec): ServiceSpec {

@@ -1,7 +1,9 @@
 /** Decides what a service with the label `skep.after.updates` still waits for. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { describeDependencies, updateDependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Hold, Service, Task } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { Dependency } from "../../shared/domain/start-condition.ts";
@@ -16,6 +18,7 @@ import { findCircle } from "./start-order.ts";
 const PAUSE_MS = 30_000;
 /** Calls that never pause extend the wait no further than this. */
 const MAX_EXPECTING_MS = 300_000;
+const AFTER_LAST_CALL = `until ${PAUSE_MS / 1000} s after the deploy's last call`;
 
 export interface Judgement {
   /** The service to store. */
@@ -49,13 +52,17 @@ export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant
   // Rollbacks can close a circle, in which nobody would ever be released.
   const isFree = service.waitsFor === undefined && findCircle(tx, service.spec) !== undefined;
   const chain = isFree ? [] : chainOf(tx, service.spec);
-  const until = hold.expectsUpdates ? expectedUntil(tx, service, hold, now) : now;
+  const until = hold.expectsUpdates ? expectedUntil(tx, service, hold.sinceMs, now) : now;
   const expected = chain.filter((one) => now < until && mayBeUpdated(tx, service, one));
   const obstacles = chain.flatMap((dependency): Obstacle | readonly Obstacle[] => {
     if (!expected.includes(dependency)) return obstacleOf(tx, hold, dependency) ?? [];
-    const wait = `${PAUSE_MS / 1000} s after the deploy's last call`;
-    return { dependency, remark: `an update of ${dependency.service} may come until ${wait}` };
+    return { dependency, remark: `an update of ${dependency.service} may come ${AFTER_LAST_CALL}` };
   });
+  const ownUntil = obstacles.length > 0 ? now : ownUpdateUntil(tx, service, chain, now);
+  if (ownUntil > now) {
+    const remark = `a later deploy may update ${service.spec.Name} too, ${AFTER_LAST_CALL}`;
+    obstacles.push(...chain.map((dependency) => ({ dependency, remark })));
+  }
   if (obstacles.length === 0) return { service: released(service), wakeAt: null };
   const isStuck = obstacles.some((one) => one.isStuck) && expected.length === 0;
   const unmet = describeDependencies(obstacles.map(({ dependency }) => dependency));
@@ -63,23 +70,47 @@ export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant
   const reason = [unmet, ...remarks].join("; ");
   const expectsUpdates = expected.length > 0;
   const waiting = service.waitsFor === undefined ? service : { ...service, waitsFor: reason };
+  const settled = !expectsUpdates && { settledIndex: hold.settledIndex ?? tx.index };
   return {
-    service: withHold(waiting, { ...hold, reason, isStuck, expectsUpdates }),
-    wakeAt: expectsUpdates ? until : null,
+    service: withHold(waiting, { ...hold, reason, isStuck, expectsUpdates, ...settled }),
+    wakeAt: expectsUpdates ? until : ownUntil > now ? ownUntil : null,
   };
 }
 
-function expectedUntil(tx: ReadTx, { spec }: Service, hold: Hold, now: Instant): Instant {
+/**
+ * A later deploy may send the mended job first. Its success must not release the held spec while
+ * that spec's successor is on its way.
+ */
+function ownUpdateUntil(
+  tx: ReadTx,
+  service: Service,
+  chain: readonly Dependency[],
+  now: Instant,
+): Instant {
+  const { hold, specSince = 0 } = service;
+  if (hold?.settledIndex === undefined || !isHeld(service)) return now;
+  const from = Math.max(hold.settledIndex, specSince + 1);
+  const others = chain.flatMap((one) => tx.by("service", "name", one.service));
+  const calls = others.filter((other) => (other.specSince ?? 0) >= from);
+  if (calls.length === 0) return now;
+  return expectedUntil(tx, service, Math.max(...calls.map((one) => writtenMs(tx, one))), now);
+}
+
+function writtenMs(tx: ReadTx, { id, specVersion }: Service): Instant {
+  return tx.get("specRevision", specRevisionId(id, specVersion))?.meta.createdMs ?? 0;
+}
+
+/** Returns when a deploy that was under way at `sinceMs` counts as finished. */
+function expectedUntil(tx: ReadTx, { spec }: Service, sinceMs: Instant, now: Instant): Instant {
   // An earlier leader's clock was far ahead.
-  if (hold.sinceMs > now + PAUSE_MS) return now;
+  if (sinceMs > now + PAUSE_MS) return now;
   const stack = spec.Labels?.[STACK_LABEL];
-  let lastCall = hold.sinceMs;
+  let lastCall = sinceMs;
   tx.each("service", (other) => {
     if (stack === undefined || other.spec.Labels?.[STACK_LABEL] !== stack) return;
-    const revision = tx.get("specRevision", specRevisionId(other.id, other.specVersion));
-    lastCall = Math.max(lastCall, revision?.meta.createdMs ?? 0);
+    lastCall = Math.max(lastCall, writtenMs(tx, other));
   });
-  return Math.min(lastCall + PAUSE_MS, hold.sinceMs + MAX_EXPECTING_MS);
+  return Math.min(lastCall + PAUSE_MS, sinceMs + MAX_EXPECTING_MS);
 }
 
 /**

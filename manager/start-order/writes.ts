@@ -85,8 +85,8 @@ export function afterDeploy(
   }
   // This deploy overrules the rollbacks before it, and no later call belongs to it.
   for (const service of read()) {
-    const { hold } = service;
-    if (hold === undefined || !(hold.isStuck || hold.expectsUpdates)) continue;
+    if (service.hold === undefined) continue;
+    const { settledIndex, ...hold } = service.hold;
     tx.update("service", { ...service, hold: { ...hold, sinceMs: now, expectsUpdates: false } });
   }
   return jobs.map(({ id }) => id);

@@ -1166,6 +1166,10 @@ export namespace skep {
 
             isStuck: boolean;
 
+            hasNewPorts: boolean;
+
+            settledIndex: number;
+
             static create(properties: skep.v1.Hold.$Shape): skep.v1.Hold & skep.v1.Hold.$Shape;
             static create(properties?: skep.v1.Hold.$Properties): skep.v1.Hold;
 
@@ -1191,6 +1195,10 @@ export namespace skep {
                 expectsUpdates?: (boolean|null);
 
                 isStuck?: (boolean|null);
+
+                hasNewPorts?: (boolean|null);
+
+                settledIndex?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }

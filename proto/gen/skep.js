@@ -3980,6 +3980,10 @@ export const skep = $root.skep = (() => {
 
             Hold.prototype.isStuck = false;
 
+            Hold.prototype.hasNewPorts = false;
+
+            Hold.prototype.settledIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
             Hold.create = function(properties) {
                 return new Hold(properties);
             };
@@ -4001,6 +4005,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.expectsUpdates);
                 if (message.isStuck != null && $Object.hasOwnProperty.call(message, "isStuck") && message.isStuck !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isStuck);
+                if (message.hasNewPorts != null && $Object.hasOwnProperty.call(message, "hasNewPorts") && message.hasNewPorts !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.hasNewPorts);
+                if (message.settledIndex != null && $Object.hasOwnProperty.call(message, "settledIndex") && (typeof message.settledIndex === "object" ? message.settledIndex.low || message.settledIndex.high : message.settledIndex !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.settledIndex);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4079,6 +4087,24 @@ export const skep = $root.skep = (() => {
                                 delete message.isStuck;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasNewPorts = value;
+                            else
+                                delete message.hasNewPorts;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.settledIndex = value;
+                            else
+                                delete message.settledIndex;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4118,6 +4144,12 @@ export const skep = $root.skep = (() => {
                 if (message.isStuck != null && $Object.hasOwnProperty.call(message, "isStuck"))
                     if (typeof message.isStuck !== "boolean")
                         return "isStuck: boolean expected";
+                if (message.hasNewPorts != null && $Object.hasOwnProperty.call(message, "hasNewPorts"))
+                    if (typeof message.hasNewPorts !== "boolean")
+                        return "hasNewPorts: boolean expected";
+                if (message.settledIndex != null && $Object.hasOwnProperty.call(message, "settledIndex"))
+                    if (!$util.isInteger(message.settledIndex) && !(message.settledIndex && $util.isInteger(message.settledIndex.low) && $util.isInteger(message.settledIndex.high)))
+                        return "settledIndex: integer|Long expected";
                 return null;
             };
 

@@ -100,7 +100,15 @@ test("a service keeps unknown spec fields and job iteration 0", () => {
       chosen: { moves: [{ taskId: "t", nodeId: "n" }] },
     },
     waitsFor: "waits for db: healthy",
-    hold: { sinceMs: 7, reason: "r", isIdle: true, expectsUpdates: true, isStuck: true },
+    hold: {
+      sinceMs: 7,
+      reason: "r",
+      isIdle: true,
+      expectsUpdates: true,
+      isStuck: true,
+      hasNewPorts: true,
+      settledIndex: 9,
+    },
     completed: [1, 3],
     spentVersion: 4,
   } as unknown as Service;

@@ -7,7 +7,12 @@ export function isHeld({ hold, waitsFor }: Service): boolean {
   return hold !== undefined && waitsFor === undefined;
 }
 
-/** The spec that decides the service's new tasks, networks and ports. */
+/** The spec that decides the service's new tasks and its networks. */
 export function servedSpec(service: Service): ServiceSpec {
   return isHeld(service) ? (service.previousSpec ?? service.spec) : service.spec;
+}
+
+/** The spec whose ports the service's endpoint lists. */
+export function publishedSpec(service: Service): ServiceSpec {
+  return service.hold?.hasNewPorts ? service.spec : servedSpec(service);
 }

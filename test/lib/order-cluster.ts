@@ -98,8 +98,8 @@ export class OrderCluster {
     return this.#actOnStack(deployStack({ Spec: { Services } }));
   }
 
-  rollBackStack(): Promise<readonly string[]> {
-    return this.#actOnStack(rollBackStack({}));
+  rollBackStack(To?: number): Promise<readonly string[]> {
+    return this.#actOnStack(rollBackStack(To === undefined ? {} : { To }));
   }
 
   async #actOnStack(act: ClusterAct): Promise<readonly string[]> {

@@ -998,6 +998,10 @@ export interface Hold {
   readonly expectsUpdates: boolean;
   /** only a person can meet the conditions */
   readonly isStuck: boolean;
+  /** another service has taken one of its old ports */
+  readonly hasNewPorts?: boolean;
+  /** calls from this index on are of a later deploy */
+  readonly settledIndex?: number;
 }
 
 export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
@@ -1008,6 +1012,8 @@ export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
     expectsUpdates: value.expectsUpdates,
     isStuck: value.isStuck,
   };
+  if (value.hasNewPorts !== undefined) wire.hasNewPorts = value.hasNewPorts;
+  if (value.settledIndex !== undefined) wire.settledIndex = value.settledIndex;
   return wire;
 }
 
@@ -1019,6 +1025,8 @@ export function decodeHold(wire: skep.v1.Hold.$Properties): Hold {
     expectsUpdates: wire.expectsUpdates ?? false,
     isStuck: wire.isStuck ?? false,
   };
+  if (wire.hasNewPorts) value.hasNewPorts = wire.hasNewPorts;
+  if (wire.settledIndex) value.settledIndex = wire.settledIndex;
   return value;
 }
 

@@ -36,9 +36,11 @@ export function checkEntrusted(
   return undefined;
 }
 
+/** A canary and a hold ask for the previous spec. */
 function isOlder(tx: Tx, { serviceId, specVersion }: Task): boolean {
   const service = tx.get("service", serviceId);
-  return service !== undefined && service.canary === undefined && specVersion < service.specVersion;
+  const mayBeOlder = (service?.canary ?? service?.hold) !== undefined;
+  return service !== undefined && !mayBeOlder && specVersion < service.specVersion;
 }
 
 /** By a removal, scaling, a drain, an update, or a job's next run. */
