@@ -79,7 +79,8 @@ export const NETWORKS: Cases = {
     files: { ".env": "SOCKET=/var/run/docker.sock\nREFRESH=1\n" },
     check: async (project) => {
       const { home, hosts } = project;
-      await loadProgramImage([home], "traefik-local", [condaProgram("traefik")]);
+      // Traefik needs the dynamic loader, which ldd names only for the other program.
+      await loadProgramImage([home], "traefik-local", [condaProgram("traefik"), "true"]);
       await project.up();
       for (const site of ["web.test", "vip.test", "cs.test"]) {
         const ask = () => hosts.client.curl(`http://${home.address}/`, "-H", `Host: ${site}`);
