@@ -93,7 +93,14 @@ describe("more changes than an entry holds", { timeout: 120_000 }, () => {
 
   test("a service gets its tasks, although each copies 3,000 ports", async () => {
     const ports = Array.from({ length: 3_000 }, (_, at) => hostPort(20_000 + at));
-    const web = { ...replicated("web", 250), endpoint: { spec: {}, ports, virtualIps: [] } };
+    const Ports = ports.map(({ publishedPort, targetPort }) => ({
+      PublishedPort: publishedPort,
+      TargetPort: targetPort,
+      PublishMode: "host",
+    }));
+    const given = replicated("web", 250);
+    const spec = { ...given.spec, EndpointSpec: { Ports } };
+    const web = { ...given, spec, endpoint: { spec: {}, ports, virtualIps: [] } };
     const world = await worldOf({ services: [web] });
     await world.lead();
     expect(world.errors).toEqual([]);
