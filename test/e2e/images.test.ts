@@ -245,7 +245,8 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
       return stderr;
     };
     const WITH_LOGIN = "--with-registry-auth";
-    afterAll(() => builder.dockerOk("service", "rm", service));
+    // The history of a stack keeps its images until the whole stack is removed.
+    afterAll(() => builder.skepOk("stack", "rm", stack));
 
     test("a push ends the rank of a build, so the registry's newer image runs", async () => {
       await pushFrom(manager(), "v1");
