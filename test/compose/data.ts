@@ -40,8 +40,9 @@ export const DATA: Cases = {
     },
     right: ["hello"],
   },
-  subpath: { see: outputsOf("app"), right: { app: ["index.html"] } },
+  subpath: { long: true, see: outputsOf("app"), right: { app: ["index.html"] } },
   "missing-bind-folder": {
+    long: true,
     see: async (project) => {
       await project.up();
       await exec(project, "app", "echo kept > /data/note");
@@ -71,6 +72,7 @@ export const DATA: Cases = {
     right: { script: ["started"], folder: ["site", "deep"], reader: ["new"], state: "new\n" },
   },
   "relative-bind-file": {
+    long: true,
     files: { "site.conf": "title=one\n" },
     see: async (project) => {
       await project.up();

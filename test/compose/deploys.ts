@@ -41,6 +41,7 @@ export const DEPLOYS: Cases = {
     right: { starts: 1 },
   },
   "own-name-healthcheck": {
+    long: true,
     see: async (project) => {
       await project.up();
       await project.newest("front", "running");
@@ -50,6 +51,7 @@ export const DEPLOYS: Cases = {
     right: { health: "healthy", starts: 1 },
   },
   "no-restart": {
+    long: true,
     see: async (project) => {
       await project.up();
       return { output: await project.output("seed"), starts: await project.starts("seed") };

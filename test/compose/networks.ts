@@ -37,6 +37,7 @@ export const NETWORKS: Cases = {
     },
   },
   "fixed-address": {
+    long: true,
     see: async (project) => {
       await project.up();
       return project.firstLines("dns");
@@ -47,6 +48,7 @@ export const NETWORKS: Cases = {
   "loopback-port-with-label": { ...ports({ 8081: LOOPBACK_ONLY }), long: true },
   "mixed-ports": ports({ 8090: OPEN, 8091: LOOPBACK_ONLY, 8092: OPEN, 8093: OPEN }),
   "host-network": {
+    long: true,
     see: async (project) => {
       await project.up();
       return project.reach(8080, (await project.newest("web", "running")).host);

@@ -21,7 +21,8 @@ export async function runShop(hosts: Hosts): Promise<void> {
     expect(await shop.up()).toContain(":8000");
     await expectServed(shop, "one", 1);
     const stores = await idsOf(shop, "db", "cache");
-    const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
+    // The requests take much of the machine, so CI sends them to one host.
+    const urls = hosts.nodes.slice(LONG ? 0 : -1).map(({ address }) => `http://${address}:8000/`);
     const before = await countOrders(shop);
     const { requests, failures } = await askSteadily(hosts.client, urls, () => change(shop));
     expect(failures).toEqual([]);
