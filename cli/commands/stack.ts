@@ -23,17 +23,29 @@ interface CommandOptions extends ProjectOptions, ImageOptions {
 interface UpOptions extends CommandOptions {
   readonly file?: readonly string[];
   readonly detach?: boolean;
+  readonly projectName?: string;
+  readonly removeOrphans?: boolean;
 }
 
 export function registerStack(program: Command, context: CliContext): void {
   withDeployOptions(program.command("up"))
     .description("Run a Compose file on the cluster, and wait until it runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
-    .addOption(new Option("-f, --file <file>", "The same as --compose-file").argParser(gather))
     .option("-d, --detach", "Do not wait")
+    // These are for the fingers that know docker compose.
+    .option("-f, --file <file>", "The same as --compose-file", gather)
+    .option("-p, --project-name <stack>", "The same as the argument")
+    .option("--remove-orphans", "The same as --prune")
+    .option("--wait", "Wait, also with --detach")
+    .option("--build", "Build the images, which every deploy does")
     .action((stack: string | undefined, given: UpOptions) => {
-      const composeFile = [...(given.composeFile ?? []), ...(given.file ?? [])];
-      return deploy(context, stack, { ...given, composeFile, strict: true, wait: !given.detach });
+      const { projectName = stack, composeFile = [], file = [], wait = !given.detach } = given;
+      if (stack !== undefined && projectName !== stack) {
+        throw usageError("--project-name", String(projectName), `${stack}, as the argument says`);
+      }
+      const prune = given.prune === true || given.removeOrphans === true;
+      const options = { ...given, composeFile: [...composeFile, ...file], prune, wait };
+      return deploy(context, projectName, { ...options, strict: true });
     });
   const stacks = program.command("stack").description("Deploy, list and roll back stacks");
   withDeployOptions(stacks.command("deploy"))

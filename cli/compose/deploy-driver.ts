@@ -7,7 +7,7 @@ import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { sendStack } from "../stack/send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
-import { type Conversion, convert } from "./convert/convert.ts";
+import { type Conversion, convert, orphanRemarks } from "./convert/convert.ts";
 import { NOT_REPORTED } from "./convert/devices.ts";
 import type { ClusterFacts } from "./convert/scope.ts";
 import {
@@ -55,6 +55,7 @@ export async function deployProject(
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
     ...(await externalNetworkRemarks(context, project)),
+    ...(Prune ? [] : orphanRemarks(paths.spec, running)),
   ];
   // The manager would only repeat what is refused already, in the words of specs.
   const isRefused = remarks.some(({ verdict }) => verdict === "refused");

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { expandSpec } from "../../../shared/domain/expand-spec.ts";
 import { convertProject, convertWeb } from "../testing.ts";
+import { orphanRemarks } from "./convert.ts";
 
 const STACK = { "com.docker.stack.namespace": "shop" };
 const saying = (pattern) => [expect.stringMatching(pattern)];
@@ -263,6 +264,14 @@ describe("names", () => {
     ]);
   });
 
+  test("host-gateway is named as any node", () => {
+    const { container, said } = convertWeb({ extra_hosts: ["host=host-gateway"] });
+    expect([container.Hosts, said]).toEqual([
+      ["host-gateway host"],
+      saying("^notice .*constraint"),
+    ]);
+  });
+
   test("a fixed address needs one task", () => {
     const networks = { n: { ipv4_address: "172.31.7.53" } };
     expect(convertWeb({ networks }).labels["skep.address"]).toBe("shop_n=172.31.7.53");
@@ -458,6 +467,12 @@ describe("labels", () => {
     });
     expect(said).toEqual(saying("^refused .*skep.publish.bind"));
   });
+});
+
+test("services that the file lacks are named", () => {
+  const { spec } = convertWeb({});
+  expect(orphanRemarks(spec, [{ Name: "shop_web" }])).toEqual([]);
+  expect(orphanRemarks(spec, [{ Name: "shop_old" }])[0].message).toContain("lacks shop_old.");
 });
 
 test("a project without services is no application", () => {

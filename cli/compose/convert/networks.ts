@@ -95,6 +95,7 @@ function overlayOptions({ driver, driver_opts = {} }: Network, say: Say): Networ
 export function networksOf(scope: ServiceScope): Part {
   const { service } = scope;
   checkLinks(scope);
+  checkGateway(scope);
   const container = defined<ContainerSpec>({
     Hosts: someOf(
       service.extra_hosts?.map((entry) => entry.replace(/^([^=:]*)[=:](.*)$/, "$2 $1")),
@@ -188,6 +189,15 @@ function checkLinks({ project, service, say }: ServiceScope): void {
       `${text}: ${why}. Give ${target} the alias on a network that both join`,
     );
   }
+}
+
+/** Under Compose, `host-gateway` leads to the programs of the one machine that there is. */
+function checkGateway({ service, cluster, say }: ServiceScope): void {
+  const isPlaced =
+    service.deploy?.placement?.constraints !== undefined || cluster.nodes?.length === 1;
+  if (isPlaced || !service.extra_hosts?.some((entry) => entry.endsWith("host-gateway"))) return;
+  const instead = "For a program of one machine, add a constraint for that node";
+  say("notice", ["extra_hosts"], `host-gateway is the node that the task runs on. ${instead}`);
 }
 
 function addressesOf({ project, service, say }: ServiceScope): readonly FieldLabel[] {

@@ -37,7 +37,7 @@ export function placesIn(sources: readonly Source[]): PlaceOf {
     const places = files.map((file) => ({ ...file, ...find(file.document, path) }));
     // Of files that have the field, the last one wins.
     const best = places.toSorted((a, b) => a.depth - b.depth).at(-1);
-    if (best === undefined || best.depth < Math.min(LEAST_DEPTH, path.length)) return undefined;
+    if (best === undefined || best.depth < LEAST_DEPTH) return undefined;
     return `${best.name}:${best.lineCounter.linePos(best.offset).line}`;
   };
 }
