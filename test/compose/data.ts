@@ -1,4 +1,5 @@
 /** Cases about volumes, and about files and folders beside the Compose file. */
+import { expect } from "vitest";
 import { eventually } from "../lib/wait.ts";
 import type { Cases } from "./compare.ts";
 import { outputsOf } from "./containers.ts";
@@ -32,6 +33,26 @@ export const DATA: Cases = {
       return [await ask("select id from written"), await exec(project, "db", "echo $AGAIN")];
     },
     right: ["kept", "1"],
+  },
+  // Compose 2.40 runs pre_stop for `stop` and `down`, but not when it replaces a container.
+  hooks: {
+    long: true,
+    check: async (project) => {
+      await project.up();
+      await replace(project, "app");
+      const log = await exec(project, "app", "cat /d/log");
+      expect(log.split("\n")).toEqual(["started well in /d", "stops", "started well in /d"]);
+    },
+  },
+  "existing-volume": {
+    long: true,
+    see: async (project) => {
+      const write = ["skep-test/busybox", "sh", "-c", "echo kept > /d/note"];
+      await project.home.engine("run", "--rm", "--volume", "made-by-hand:/d", ...write);
+      await project.up();
+      return project.output("app");
+    },
+    right: ["kept"],
   },
   "shared-volume": {
     see: async (project) => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { expandSpec } from "../../../shared/domain/expand-spec.ts";
+import { expandTemplate } from "../../../shared/domain/template.ts";
 import { convertProject, convertWeb } from "../testing.ts";
 import { orphanRemarks } from "./convert.ts";
 
@@ -353,6 +354,14 @@ describe("secrets and configs", () => {
       ...saying("^refused secrets.s.environment: S is not set"),
       "refused secrets.t.file: /t: no such file",
     ]);
+  });
+
+  test("may be empty", () => {
+    const given = [{ secrets: [{ source: "s" }] }, { secrets: { s: { environment: "S" } } }];
+    const { spec, container } = convertWeb(...given, { variables: new Map([["S", ""]]) });
+    const [{ Name, Data, Templating }] = spec.Secrets;
+    expect([Name, Templating]).toEqual([container.Secrets[0].SecretName, { Name: "golang" }]);
+    expect(expandTemplate(atob(Data), { dot: {} })).toBe("");
   });
 
   test("a script stays executable", () => {

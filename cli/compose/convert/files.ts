@@ -15,6 +15,9 @@ import {
 
 export type FileKind = "secrets" | "configs";
 
+/** A secret or a config can't be empty, but a template can print nothing. */
+export const EMPTY_FILE: ConfigSpec = { Data: btoa('{{""}}'), Templating: { Name: "golang" } };
+
 export function ownFiles(
   project: Project,
   kind: FileKind,
@@ -31,9 +34,10 @@ export function fileSpecOf(
   const { project } = input;
   const { driver, driver_opts, template_driver } = object;
   const data = driver === undefined ? dataOf(input, object, say) : undefined;
+  const named = { Name: nameOf(input, key, object), Labels: stackLabels(project, object.labels) };
+  if (data?.length === 0) return { ...named, ...EMPTY_FILE };
   return {
-    Name: fullName(project, key, object),
-    Labels: stackLabels(project, object.labels),
+    ...named,
     ...defined<SecretSpec>({
       Data: data && Buffer.from(data).toString("base64"),
       Driver:
@@ -41,6 +45,13 @@ export function fileSpecOf(
       Templating: template_driver === undefined ? undefined : { Name: template_driver },
     }),
   };
+}
+
+/** No update may add the template that `EMPTY_FILE` is, so an empty file is another object. */
+function nameOf(input: Input, key: string, object: FileObject = { external: true }): string {
+  const hasData = object.external !== true && object.driver === undefined;
+  const isEmpty = hasData && dataOf(input, object, () => {})?.length === 0;
+  return fullName(input.project, key, object) + (isEmpty ? ".empty" : "");
 }
 
 function dataOf({ files, variables }: Input, object: FileObject, say: Say): Uint8Array | undefined {
@@ -79,7 +90,7 @@ function usesOf(
       const file = kind === "configs" ? files.get(object?.file ?? "") : undefined;
       // Compose mounts the file itself, so a script stays one.
       const isScript = file !== undefined && "data" in file && file.isExecutable;
-      return { name: fullName(project, use.source, object), File: targetOf(use, isScript) };
+      return { name: nameOf(scope, use.source, object), File: targetOf(use, isScript) };
     })
     .toSorted(byText(({ name }) => name));
 }

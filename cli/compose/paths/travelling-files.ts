@@ -1,9 +1,11 @@
 /** Turns the project's read-only files into configs. */
+
 import { createHash } from "node:crypto";
 import { basename, relative } from "node:path/posix";
 import { overlap } from "../../../shared/domain/folders.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { ConfigReference, ConfigSpec } from "../../../shared/domain/spec.ts";
+import { EMPTY_FILE } from "../convert/files.ts";
 import { type Bind, isGlobal } from "./binds.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 
@@ -38,7 +40,7 @@ export function configOf(
   source: string,
   file: ProjectFile,
 ): ConfigSpec {
-  // A config can't be empty, but a template can print nothing. No update may add the templating.
+  // No update may add the template that stands for an empty file, so that is another config.
   const isEmpty = file.data.length === 0;
   const key = `${stack}\0${relative(folder, source)}${isEmpty ? "\0empty" : ""}`;
   const start = `${stack}_${basename(source)}`.replace(/[^\w.-]/g, "-");
@@ -46,8 +48,7 @@ export function configOf(
   return {
     Name: `${start.slice(0, MAX_NAME - HASH_LENGTH - 1)}-${hash}`,
     Labels: { [STACK_LABEL]: stack },
-    Data: Buffer.from(isEmpty ? '{{""}}' : file.data).toString("base64"),
-    ...(isEmpty && { Templating: { Name: "golang" } }),
+    ...(isEmpty ? EMPTY_FILE : { Data: Buffer.from(file.data).toString("base64") }),
   };
 }
 
