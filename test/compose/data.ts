@@ -93,7 +93,6 @@ export const DATA: Cases = {
     right: { script: ["started"], folder: ["site", "deep"], reader: ["new"], state: "new\n" },
   },
   "relative-bind-file": {
-    long: true,
     files: { "site.conf": "title=one\n" },
     see: async (project) => {
       await project.up();

@@ -14,7 +14,6 @@ async function migrate(project: Project, version: number): Promise<object> {
 
 export const DEPLOYS: Cases = {
   "migrate-again": {
-    long: true,
     see: async (project) => [await migrate(project, 1), await migrate(project, 2)],
     right: [1, 2].map((v) => ({ lines: [`migrated to ${v}`, `app ${v} started`], inOrder: true })),
   },
@@ -51,7 +50,6 @@ export const DEPLOYS: Cases = {
     right: { health: "healthy", starts: 1 },
   },
   "no-restart": {
-    long: true,
     see: async (project) => {
       await project.up();
       return { output: await project.output("seed"), starts: await project.starts("seed") };

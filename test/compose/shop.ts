@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import type { Hosts } from "../lib/hosts.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
-import { LONG, using } from "./compare.ts";
+import { using } from "./compare.ts";
 import { WAIT_MS } from "./project.ts";
 import { loadShopImages } from "./shop-images.ts";
 import { SkepProject } from "./sides.ts";
@@ -21,8 +21,7 @@ export async function runShop(hosts: Hosts): Promise<void> {
     expect(await shop.up()).toContain(":8000");
     await expectServed(shop, "one", 1);
     const stores = await idsOf(shop, "db", "cache");
-    // The requests take much of the machine, so CI sends them to one host.
-    const urls = hosts.nodes.slice(LONG ? 0 : -1).map(({ address }) => `http://${address}:8000/`);
+    const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
     const before = await countOrders(shop);
     const { requests, failures } = await askSteadily(hosts.client, urls, () => change(shop));
     expect(failures).toEqual([]);
@@ -49,7 +48,6 @@ async function change(shop: SkepProject): Promise<void> {
   await shop.skepOk("stack", "rollback", "shop");
   await expectServed(shop, "two", 2);
   expect(await idsOf(shop, "app")).toEqual(apps);
-  if (!LONG) return;
 
   await shop.skepOk("stack", "rollback", "--to", "1", "shop");
   await expectServed(shop, "one", 1);

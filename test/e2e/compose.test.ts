@@ -42,8 +42,11 @@ describe.skipIf(unavailable(...HOSTS_NEED))("compose:", () => {
       for (const hosts of started) hosts.stop();
     });
 
-    test.concurrent("shop fails no request in deploys, a bad migration and rollbacks", () =>
-      runShop(sites.skep));
+    test
+      .runIf(LONG)
+      .concurrent("shop fails no request in deploys, a bad migration and rollbacks", () =>
+        runShop(sites.skep),
+      );
 
     for (const [name, one] of Object.entries(CASES)) {
       if (LONG || !one.long) test.concurrent(`case ${name}`, () => runCase(sites, name, one));
