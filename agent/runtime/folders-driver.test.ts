@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -27,6 +35,18 @@ test("makes a folder with its parents only if the mount asks for it", async () =
   const { spec } = await ensureFolders(mounting(path), OPTIONS, signal);
   expect(existsSync(path)).toBe(true);
   expect(spec.TaskTemplate?.ContainerSpec?.Mounts?.[0]?.BindOptions).toEqual({});
+});
+
+test("a skepd in a container makes the folder on the host, through the host's links", async () => {
+  const root = scratch();
+  mkdirSync(join(root, "mnt/disk"), { recursive: true });
+  symlinkSync("/mnt/disk", join(root, "link"));
+  symlinkSync("../link", join(root, "mnt/again"));
+  expect(await identityOfFolder("/mnt/again/pg", signal, root)).toBe(MISSING);
+  await ensureFolders(mounting("/mnt/again/pg"), { ...OPTIONS, root }, signal);
+  const made = await identityOfFolder(join(root, "mnt/disk/pg"), signal);
+  expect(made).not.toBe(MISSING);
+  expect(await identityOfFolder("/link/pg", signal, root)).toBe(made);
 });
 
 test("makes nothing for a task whose folder is gone from its home", async () => {

@@ -1,10 +1,12 @@
 /** Makes the missing sources of bind mounts, and tells which folder lies at a path. */
+
 import { chown, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isBind } from "../../shared/domain/api-access.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import { folderIdentity } from "../../shared/domain/volume-identity.ts";
 import { messageOf } from "../../shared/errors.ts";
+import { followLinks } from "../../shared/node/host-root.ts";
 import { lookAtPath } from "../../shared/node/look-at-path.ts";
 import { type RunnableTask, TaskRejected } from "./runtime.ts";
 
@@ -13,10 +15,16 @@ export interface FolderOptions {
   owner(): Promise<{ readonly uid: number; readonly gid: number } | undefined>;
   /** True if the engine makes a folder that skepd may not make. */
   readonly engineMakes: boolean;
+  /** Precedes each path, if the engine's files are not skepd's own. */
+  readonly root?: string;
 }
 
-export async function identityOfFolder(path: string, signal: AbortSignal): Promise<string> {
-  const seen = await lookAtPath(path, signal);
+export async function identityOfFolder(
+  path: string,
+  signal: AbortSignal,
+  root = "",
+): Promise<string> {
+  const seen = await lookAtPath(path, signal, root);
   return folderIdentity(seen, seen.birth);
 }
 
@@ -51,13 +59,15 @@ function asksForFolder(mount: Mount): boolean {
 
 /** Returns false if the engine must see to the path. */
 async function ensure(path: string, options: FolderOptions, signal: AbortSignal): Promise<boolean> {
-  const { Kind } = await lookAtPath(path, signal);
+  const { root = "" } = options;
+  const { Kind } = await lookAtPath(path, signal, root);
   if (Kind !== "missing") return Kind !== "unknown" || !options.engineMakes;
   const owner = await options.owner();
   try {
-    const first = await mkdir(path, { recursive: true, mode: 0o755 });
+    const folder = root + (await followLinks(root, path));
+    const first = await mkdir(folder, { recursive: true, mode: 0o755 });
     if (owner === undefined || first === undefined) return true;
-    for (let made = path; made.length >= first.length; made = dirname(made)) {
+    for (let made = folder; made.length >= first.length; made = dirname(made)) {
       await chown(made, owner.uid, owner.gid);
     }
     return true;

@@ -1,9 +1,11 @@
 /** Says what this machine has at a path, after all symbolic links. */
+
 import type { BigIntStats } from "node:fs";
 import { opendir, readFile, realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { PathReport } from "../domain/path-report.ts";
 import { isOnSharedFileSystem } from "../mount-table.ts";
+import { followLinks } from "./host-root.ts";
 import { Slots } from "./slots.ts";
 import { untilAborted } from "./until-aborted.ts";
 
@@ -19,27 +21,28 @@ export const UNKNOWN_PATH: SeenPath = { ...NOTHING, Kind: "unknown" };
 /** A dead NFS server blocks the thread that asks, and Node.js has only four for all files. */
 const THREAD = new Slots(1);
 
-export function lookAtPath(path: string, signal: AbortSignal): Promise<SeenPath> {
+/** @param root precedes each path of the machine; see host-root.ts */
+export function lookAtPath(path: string, signal: AbortSignal, root = ""): Promise<SeenPath> {
   return untilAborted(
-    THREAD.run(signal, () => look(path)),
+    THREAD.run(signal, async () => look(root, await followLinks(root, path))),
     signal,
   );
 }
 
-async function look(path: string): Promise<SeenPath> {
+async function look(root: string, path: string): Promise<SeenPath> {
   try {
-    const stats = await stat(path, { bigint: true });
+    const stats = await stat(root + path, { bigint: true });
     const Kind = stats.isDirectory() ? "folder" : stats.isFile() ? "file" : "other";
-    const HasContent = Kind !== "folder" || (await hasEntries(path));
+    const HasContent = Kind !== "folder" || (await hasEntries(root + path));
     // Opening the folder comes first, because it triggers an automount.
-    const IsShared = await isShared(path);
+    const IsShared = await isShared(root, path);
     const birth = `${stats.ino}-${stats.birthtimeNs}`;
     return { Kind, HasContent, IsShared, Stamp: await stampOf(stats, IsShared), birth };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EACCES" || code === "ELOOP" || code === "ENAMETOOLONG") return UNKNOWN_PATH;
     if (code !== "ENOENT" && code !== "ENOTDIR") throw error;
-    return { ...NOTHING, Kind: "missing", IsShared: (await look(dirname(path))).IsShared };
+    return { ...NOTHING, Kind: "missing", IsShared: (await look(root, dirname(path))).IsShared };
   }
 }
 
@@ -57,7 +60,8 @@ async function hasEntries(path: string): Promise<boolean> {
   }
 }
 
-async function isShared(path: string): Promise<boolean> {
+async function isShared(root: string, path: string): Promise<boolean> {
+  if (root !== "") return isOnSharedFileSystem(await kernelText("/proc/1/mountinfo"), path);
   return isOnSharedFileSystem(await kernelText("/proc/self/mountinfo"), await realpath(path));
 }
 

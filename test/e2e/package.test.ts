@@ -173,6 +173,14 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     const host = ["--privileged", "--network=host", "--pid=host", ...volumes];
     await engine("run", "--detach", "--name=skepd", ...host, `skep:${SKEP_VERSION}`);
     await eventually("skepd answers", 60_000, () => machine.runOk("docker", "version"));
+    await machine.runOk("mkdir", "-p", "/srv/only-on-the-host");
+    const ask = ["--silent", "--unix-socket", "/run/skep/skep.sock"];
+    const seen = await machine.runOk(
+      "curl",
+      ...ask,
+      "http://skep/skep/v1/path?path=/srv/only-on-the-host",
+    );
+    expect(JSON.parse(seen)).toMatchObject({ Kind: "folder" });
   });
 
   /** Starts Docker after Skep is configured, as the recommended docker.io may. */

@@ -1,7 +1,9 @@
 /** Declares and answers the routes that skepd serves by itself. */
+
 import { refuse, show } from "../../../shared/document.ts";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
 import { ClusterError } from "../../../shared/errors.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { createRouteFinder, withoutTrailingSlashes } from "../../../shared/routes/route-finder.ts";
 import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
@@ -136,7 +138,8 @@ async function describePath(parts: ProxyParts, exchange: Exchange): Promise<void
   }
   // Containers of an engine at a TCP address mount the files of that engine's machine.
   const isRemote = parts.engine !== undefined && parts.engine.kind !== "unix";
-  const seen = isRemote ? UNKNOWN_PATH : await lookAtPath(path, exchange.signal);
+  const root = parts.engine === undefined ? "" : hostRoot();
+  const seen = isRemote ? UNKNOWN_PATH : await lookAtPath(path, exchange.signal, root);
   const { birth: _, ...report } = seen;
   sendJson(exchange.response, report satisfies PathReport);
 }

@@ -1,5 +1,6 @@
 /** Reads the device files and the CDI specs of the engine's machine. */
-import { type Dirent, existsSync } from "node:fs";
+
+import type { Dirent } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { isDevicePath } from "../../../shared/devices/device-names.ts";
 import { MAX_REPORTED } from "../../../shared/devices/node-devices.ts";
@@ -7,6 +8,7 @@ import { plainPath } from "../../../shared/domain/api-access.ts";
 import type { NodeDevices } from "../../../shared/domain/objects.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
 import { type CdiDevice, parseCdiSpec } from "./cdi-spec.ts";
 
 export type ListedPaths = Pick<NodeDevices, "paths" | "unlistedFolders">;
@@ -22,10 +24,7 @@ const MAX_SPEC_BYTES = 4 * 1024 * 1024;
 /** Returns undefined if the engine may run on another machine. */
 export function hostFilesOf(engine: string, logger: Logger): HostFiles | undefined {
   if (!engine.startsWith("unix:") || process.platform !== "linux") return undefined;
-  // A skepd in a container has the host's processes, and finds the host's files below the first.
-  const isInContainer = existsSync("/.dockerenv") || existsSync("/run/.containerenv");
-  const root = isInContainer && existsSync("/proc/1/root/dev") ? "/proc/1/root" : "";
-  return new HostFiles(root, logger);
+  return new HostFiles(hostRoot(), logger);
 }
 
 export class HostFiles {

@@ -7,6 +7,7 @@ import type { ContainerHook } from "../../../shared/domain/spec.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/ids.ts";
 import type { Logger } from "../../../shared/logger.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import { parseEngineAddress, speaks } from "../../engine/address.ts";
@@ -113,7 +114,9 @@ export class DockerRuntime implements Runtime {
     this.#options = options;
     this.#client = new EngineClient(options.engine);
     const isLocal = parseEngineAddress(options.engine).kind === "unix";
-    this.folderIdentity = isLocal ? identityOfFolder : undefined;
+    this.folderIdentity = isLocal
+      ? (path, signal) => identityOfFolder(path, signal, hostRoot())
+      : undefined;
     this.#checks = new HealthChecks({ client: this.#client, ...options });
     this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
     this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
@@ -187,7 +190,7 @@ export class DockerRuntime implements Runtime {
     if (this.folderIdentity === undefined) return runnable;
     const engineMakes = speaks(await this.#client.version(signal), CREATE_MOUNTPOINT_SINCE);
     const owner = (): ReturnType<ContainerFiles["rootOnHost"]> => this.#files.rootOnHost(signal);
-    return ensureFolders(runnable, { owner, engineMakes }, signal);
+    return ensureFolders(runnable, { owner, engineMakes, root: hostRoot() }, signal);
   }
 
   /**
