@@ -1,6 +1,10 @@
 /** The labels for commands that run in a container after its start and before its stop. */
 import { conform, list } from "../../shared/document.ts";
-import type { Label, LabelValues } from "../../shared/domain/service-labels.ts";
+import {
+  HOOK_LABEL_NAMES,
+  type Label,
+  type LabelValues,
+} from "../../shared/domain/service-labels.ts";
 import { CONTAINER_HOOK, type ContainerHook } from "../../shared/domain/spec.ts";
 import { ClusterError } from "../../shared/errors.ts";
 
@@ -27,14 +31,14 @@ function isComplete(hook: ContainerHook | undefined): boolean {
 }
 
 export const POST_START_LABEL: Label<Hooks> = {
-  name: "skep.post-start",
+  name: HOOK_LABEL_NAMES.postStart,
   level: 3,
   ...HOOKS,
   about: "[These commands](../compose.md#hooks) run in each container after its start.",
 };
 
 export const PRE_STOP_LABEL: Label<Hooks> = {
-  name: "skep.pre-stop",
+  name: HOOK_LABEL_NAMES.preStop,
   level: 3,
   ...HOOKS,
   about: "[These commands](../compose.md#hooks) run in each container before its stop signal.",

@@ -6,7 +6,7 @@
 import { labelProblems } from "../../shared/domain/label-values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { publishedSpec } from "../../shared/domain/served-spec.ts";
-import { type Label, STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { type Label, STACK_LABEL, withoutHooks } from "../../shared/domain/service-labels.ts";
 import { DEFAULTS, type Labels, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type {
   LiveChanges,
@@ -50,7 +50,7 @@ function engineOf(description: Node["description"]): string {
 
 function liveService(service: Service, known: readonly Label[]): LiveService {
   const { id, meta, spec, specVersion, waitsFor, schedule } = service;
-  const labels = spec.Labels ?? NO_LABELS;
+  const labels = withoutHooks(spec.Labels ?? NO_LABELS);
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);
   const invalidLabels = [...labelProblems(spec, known).keys()];

@@ -6,6 +6,8 @@
  * variables and the output of health checks.
  */
 
+import { withoutHooks } from "../../shared/domain/service-labels.ts";
+
 /** `true` keeps a value that has no fields of its own to choose from: a scalar, or labels. */
 export interface Fields {
   readonly [name: string]: true | Fields;
@@ -108,7 +110,9 @@ export function keepFields(value: unknown, fields: Fields): unknown {
   const kept: Record<string, unknown> = {};
   for (const [name, inner] of Object.entries(value)) {
     const wanted = Object.hasOwn(fields, name) ? fields[name] : undefined;
-    if (wanted !== undefined) kept[name] = wanted === true ? inner : keepFields(inner, wanted);
+    if (wanted === undefined) continue;
+    if (wanted !== true) kept[name] = keepFields(inner, wanted);
+    else kept[name] = name === "Labels" && inner ? withoutHooks(inner) : inner;
   }
   return kept;
 }

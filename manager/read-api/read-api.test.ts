@@ -8,6 +8,7 @@ import { META, node, revision, service, task } from "../../test/lib/objects.ts";
 import type { EventSource } from "../gateway/ports.ts";
 import { gatewayForTest } from "../gateway/testing/gateway.ts";
 import type { SwarmEvent } from "../telemetry/swarm-event.ts";
+import { keepFields, SERVICE_FIELDS } from "./allowed-fields.ts";
 import { MAX_CALLS, ReadApi } from "./read-api-server.ts";
 
 const HIDDEN = "hunter2";
@@ -121,6 +122,13 @@ describe("what a node reads", () => {
   ])("%s is refused", async (target) => {
     const { text, error } = await (await world()).get(target);
     expect([text, error?.code]).toEqual(["", "PERMISSION_DENIED"]);
+  });
+
+  test("the labels with a container's hooks are hidden", () => {
+    const Labels = { team: "a", "skep.post-start": "password", "skep.pre-stop": "password" };
+    expect(keepFields({ Spec: { Labels } }, SERVICE_FIELDS)).toEqual({
+      Spec: { Labels: { team: "a" } },
+    });
   });
 
   test("an encoded slash leads to no other route", async () => {

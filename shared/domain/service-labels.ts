@@ -7,7 +7,7 @@ import { parseSize } from "../size.ts";
 import { lettersOf } from "../spelling.ts";
 import { respellDuration } from "../typed-duration.ts";
 import { parseSwitch, type Unclear } from "../typed-text.ts";
-import type { ServiceSpec } from "./spec.ts";
+import type { Labels, ServiceSpec } from "./spec.ts";
 
 export const LABEL_PREFIX = "skep.";
 
@@ -114,4 +114,16 @@ export const DURATION: LabelValues<number> = {
 /** For `misplaced`, if a label has a meaning only beside the label `other`. */
 export function lacks({ Labels }: ServiceSpec, other: string): string | undefined {
   return Labels?.[other] === undefined ? `expected the label ${other} too` : undefined;
+}
+
+/** These labels hold commands and variables, which readers of labels must not see. */
+export const HOOK_LABEL_NAMES = { postStart: "skep.post-start", preStop: "skep.pre-stop" } as const;
+
+export function withoutHooks(labels: Labels): Labels {
+  const {
+    [HOOK_LABEL_NAMES.postStart]: postStart,
+    [HOOK_LABEL_NAMES.preStop]: preStop,
+    ...others
+  } = labels;
+  return postStart === undefined && preStop === undefined ? labels : others;
 }
