@@ -1,4 +1,5 @@
 /** Converts small projects, written as `docker compose config` prints them. */
+import { expect } from "vitest";
 import { convert } from "./convert/convert.ts";
 
 export const GPU_NODE = { architecture: "x86_64", hasGpu: true };
@@ -30,3 +31,6 @@ export function convertWeb(web, { services = {}, ...project } = {}, input = {}) 
     said: remarks.map(({ verdict, path, message }) => `${verdict} ${path.join(".")}: ${message}`),
   };
 }
+
+export const saying = (pattern) => [expect.stringMatching(pattern)];
+export const running = (spec) => ({ cluster: { running: [{ Name: "shop_web", ...spec }] } });
