@@ -228,7 +228,10 @@ export async function readObjects(
       if (one.Endpoint) objects[`${at}/endpoint`] = [one.Endpoint.Ports, one.Endpoint.VirtualIPs];
       if (one.IPAM) objects[`${at}/subnets`] = one.IPAM.Config;
       const hasHistory = release !== "0.1.0" && /services|secrets|configs/.test(path);
-      if (hasHistory) objects[`${at}/history`] = await manager.api(`/skep/v1${at}/history`);
+      if (!hasHistory) continue;
+      const versions = await manager.api<{ Tasks?: unknown }[]>(`/skep/v1${at}/history`);
+      // A file's readers follow from the running tasks, and 0.2.0 does not list them.
+      objects[`${at}/history`] = versions.map(({ Tasks: _, ...stored }) => stored);
     }
   }
   if (release === "0.1.0") return objects;
