@@ -13,7 +13,7 @@ import type { ProxyAddress } from "../../../shared/node/docker-client/connection
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { RouteFacts } from "../../../shared/routes/route-facts.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
-import { forward } from "../../http/forward-driver.ts";
+import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { type NodeLife, swarmHeader } from "../../membership/lifecycle.ts";
@@ -112,6 +112,21 @@ export function toManager(parts: ProxyParts, exchange: Exchange, body?: Uint8Arr
     headers: clientHeader(parts, incoming),
     signal,
   });
+}
+
+/** Passes the request on with another body, and returns the answer for the caller to add to. */
+export function askManager(
+  parts: ProxyParts,
+  manager: Upstream,
+  { incoming, signal }: Exchange,
+  body: Uint8Array,
+): ReturnType<Upstream["json"]> {
+  const headers = {
+    ...endToEnd(incoming),
+    ...clientHeader(parts, incoming),
+    "content-length": body.length,
+  };
+  return manager.json({ method: "POST", target: incoming.url ?? "/", headers, body, signal });
 }
 
 export function clientHeader(parts: ProxyParts, incoming: IncomingMessage): Record<string, string> {

@@ -2,14 +2,13 @@
 import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
-import { endToEnd } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import {
   announce,
-  clientHeader,
+  askManager,
   type Exchange,
   engineOf,
   type NodeRoute,
@@ -96,7 +95,7 @@ export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): R
 
 /** Creates or updates a service, in the cluster or in a plan. */
 export async function writeService(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { incoming, response, target, query, signal } = exchange;
+  const { incoming, response, target, query } = exchange;
   const manager = parts.manager();
   const images = parts.images?.();
   if (images === undefined) return toManager(parts, exchange);
@@ -108,13 +107,7 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const settled = await images.names.settle({ document, query, userAgent, servicePath, registry });
   const body = settled.document ? Buffer.from(JSON.stringify(settled.document)) : bytes;
   if (settled.warnings.length === 0) return toManager(parts, exchange, body);
-  const headers = {
-    ...endToEnd(incoming),
-    ...clientHeader(parts, incoming),
-    "content-length": body.length,
-  };
-  const request = { method: "POST", target: incoming.url ?? "/", headers, body, signal };
-  const { status, value } = await manager.json(request);
+  const { status, value } = await askManager(parts, manager, exchange, body);
   const answer = Object(value) as { readonly Warnings?: readonly string[] | null };
   const Warnings = [...(answer.Warnings ?? []), ...settled.warnings];
   announce(response, parts, undefined);

@@ -12,11 +12,10 @@ import {
 import { refusalText, type StackRemark, type StackResult } from "../../../shared/domain/stack.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { Slots } from "../../../shared/node/slots.ts";
-import { endToEnd } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { imageOfSpec } from "../../images/service-image.ts";
 import { decodedName } from "../network-name.ts";
-import { announce, clientHeader, type Exchange, type ProxyParts } from "./exchange.ts";
+import { announce, askManager, type Exchange, type ProxyParts } from "./exchange.ts";
 import { registryOf } from "./image-calls.ts";
 import { refuseTakenName } from "./network-owner.ts";
 
@@ -39,7 +38,7 @@ interface Call extends Exchange {
 
 /** Deploys a stack, in the cluster or in a plan. */
 export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { incoming, response, target, signal } = exchange;
+  const { incoming, response, target } = exchange;
   const manager = parts.manager();
   const [, root = "", stack = ""] = /^(.*)\/skep\/v1\/stacks\/([^/]+)\//.exec(target.path) ?? [];
   const call = { ...exchange, parts, root };
@@ -51,13 +50,7 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
     ? { deploy: { ...given, Check: true }, warnings: [] }
     : await settleImages(call, given);
   const body = Buffer.from(JSON.stringify(deploy));
-  const headers = {
-    ...endToEnd(incoming),
-    ...clientHeader(parts, incoming),
-    "content-length": body.length,
-  };
-  const request = { method: "POST", target: incoming.url ?? "/", headers, body, signal };
-  const { status, value } = await manager.json(request);
+  const { status, value } = await askManager(parts, manager, exchange, body);
   announce(response, parts, undefined);
   if (status !== 200) return sendJson(response, value, status);
   const result = value as StackResult;
