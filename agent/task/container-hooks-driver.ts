@@ -2,11 +2,13 @@
  * Runs the commands that a task's container has for after its start and before its stop. An agent
  * runs them once. If it restarts before the task's state has moved on, they run again.
  */
+
 import type { Clock } from "../../shared/clock.ts";
 import type { ContainerHook } from "../../shared/domain/spec.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
+import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import { type Runtime, TaskRejected } from "../runtime/runtime.ts";
@@ -36,11 +38,7 @@ export class ContainerHooks {
   async afterStart(hooks: readonly ContainerHook[], signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     this.#started ??= this.#run("post_start", hooks, this.#host.stopped);
-    const started = this.#started;
-    await new Promise((resolve, reject) => {
-      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-      started.then(resolve, reject);
-    });
+    await untilAborted(this.#started, signal);
   }
 
   /** A command that fails, or takes longer than `limitMs`, does not keep the container running. */
