@@ -13,10 +13,9 @@ import { portKey } from "../../shared/domain/published-ports.ts";
 import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { endpointOf, portsOf } from "../allocator/allocation.ts";
-import { isScheduled } from "../cron/labels.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isSkipped } from "./one-shot.ts";
-import { isJob, modeOf, replicasOf } from "./policy.ts";
+import { isJob, isOneOffJob, modeOf, replicasOf } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 
 /** Returns undefined for a spec whose updates wait for nothing. */
@@ -32,7 +31,7 @@ export function holdAfter(service: Service, next: ServiceSpec, now: Instant): Ho
   const hold = holdOfNew(next, now);
   if (hold === undefined) return undefined;
   // Each spec of a job is another run.
-  const isRun = isJob(modeOf(next)) && !isScheduled(next);
+  const isRun = isOneOffJob(next);
   if (!isRun && compareSpecs(service.spec, next) !== "task") return service.hold;
   if (!isHeld(service)) {
     return { ...hold, isIdle: isRun || isSkipped(service) || replicasOf(service.spec, 1) === 0 };

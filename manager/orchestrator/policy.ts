@@ -42,6 +42,11 @@ export function isJob(mode: Mode): boolean {
   return mode === "replicated-job" || mode === "global-job";
 }
 
+/** A new spec starts such a job. */
+export function isOneOffJob(spec: ServiceSpec): boolean {
+  return isJob(modeOf(spec)) && !isScheduled(spec);
+}
+
 export interface RestartRules {
   readonly condition: "none" | "on-failure" | "any";
   readonly delayMs: number;

@@ -5,9 +5,8 @@ import type { Config, Secret, Service } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { groupBy } from "../../shared/group-by.ts";
 import { specRevisionId } from "../../shared/ids.ts";
-import { isScheduled } from "../cron/labels.ts";
 import { rollbackOf } from "../orchestrator/next-spec.ts";
-import { isJob, modeOf } from "../orchestrator/policy.ts";
+import { isOneOffJob } from "../orchestrator/policy.ts";
 import type { ReadTx } from "../store/types.ts";
 import {
   DEPLOY_DELAY_MS,
@@ -80,8 +79,7 @@ export function followersOf(tx: ReadTx, rollout: Rollout): readonly Follower[] {
 function followerOf(tx: ReadTx, rollout: Rollout, service: Service): Follower | undefined {
   const { kind, newest, dueMs, deploy } = rollout;
   const { id, spec, specVersion } = service;
-  // A new spec starts a job, unless it has a schedule.
-  if (isJob(modeOf(spec)) && !isScheduled(spec)) return undefined;
+  if (isOneOffJob(spec)) return undefined;
   if (!fileIds(kind, spec).some((fileId) => newest.has(fileId))) return undefined;
   if (deploy === undefined) return { service, dueMs, isOfDeploy: false };
   // The rollout stays open for minutes, and must not undo a rollback in that time.

@@ -1,4 +1,5 @@
 /** Lists the versions of a secret or a config. */
+
 import type { Task } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isOnNode } from "../../shared/domain/task-state.ts";
@@ -7,7 +8,7 @@ import { renderMeta } from "../api/json.ts";
 import { lookUp } from "../api/lookup.ts";
 import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
 import type { ReadTx } from "../store/types.ts";
-import { dataVersionOf, type FileKind, versionsOf } from "./versions.ts";
+import { dataVersionOf, type FileKind, fileIds, versionsOf } from "./versions.ts";
 
 /** Lists the versions of a file, newest first, and the services and tasks that use each. */
 function history(kind: FileKind): Handler {
@@ -38,11 +39,7 @@ function readersOf(tx: ReadTx, kind: FileKind, name: string): ReadonlyMap<string
     if (!isOnNode(task)) return;
     const revision = specRevisionId(task.serviceId, task.specVersion);
     const template = task.ownSpec ?? tx.get("specRevision", revision)?.spec.TaskTemplate;
-    const container = template?.ContainerSpec;
-    const ids =
-      kind === "secret"
-        ? container?.Secrets?.map(({ SecretID = "" }) => SecretID)
-        : container?.Configs?.map(({ ConfigID = "" }) => ConfigID);
+    const ids = fileIds(kind, template && { TaskTemplate: template });
     for (const id of new Set(ids)) readers.get(id)?.push(task);
   });
   return readers;

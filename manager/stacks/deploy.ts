@@ -12,7 +12,7 @@ import { parseNetworkSpec } from "../control/network-rules.ts";
 import { resolveNetworks } from "../control/service-references.ts";
 import { parseServiceSpec } from "../control/service-spec.ts";
 import { completeSpec, labelsOf } from "../feature.ts";
-import { modeOf } from "../orchestrator/policy.ts";
+import { isOneOffJob, modeOf } from "../orchestrator/policy.ts";
 import { FILE_KINDS } from "../secret-rollouts/versions.ts";
 import { nameKey } from "../store/schema.ts";
 import { ensureFile } from "./file-writes.ts";
@@ -21,7 +21,7 @@ import { membersOf, nameOf, ownObject } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
-import { isOneOffJob, retried } from "./retries.ts";
+import { retried } from "./retries.ts";
 import {
   isUnchanged,
   put,

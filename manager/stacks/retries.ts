@@ -3,19 +3,13 @@
  * but a user who deploys the same file again expects another try of what has failed. The jobs that
  * other services await are up to ../start-order.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { isScheduled } from "../cron/labels.ts";
-import { isJob, modeOf } from "../orchestrator/policy.ts";
+import { isOneOffJob } from "../orchestrator/policy.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
 import type { ReadTx } from "../store/types.ts";
-
-/** A new spec starts such a job. */
-export function isOneOffJob(spec: ServiceSpec): boolean {
-  return isJob(modeOf(spec)) && !isScheduled(spec);
-}
 
 /** Returns the service with another run or a resumed update, or undefined if it needs neither. */
 export function retried(
