@@ -1,4 +1,5 @@
 /** `skep service` manages services. */
+
 import { type Command, Option } from "commander";
 import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
@@ -14,6 +15,7 @@ import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../stack/stack-api.ts";
 import { parseCount } from "../units.ts";
 import type { ApiService } from "./api-types.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
@@ -29,9 +31,6 @@ const COLUMNS = {
   Image: "IMAGE",
   Ports: "PORTS",
 };
-
-/** The answer waits until two managers have the new image. */
-const NEW_IMAGE_TIMEOUT_MS = 30 * 60_000;
 
 export interface WaitOptions {
   readonly detach?: boolean;

@@ -1,5 +1,6 @@
 /** Asks the cluster what the conversion of a project depends on. */
 
+import { GPU } from "../../shared/devices/node-devices.ts";
 import { isLocalDriver } from "../../shared/domain/local-volumes.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -54,7 +55,7 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
         hasCdi: true,
       },
       hasGpu: (Resources?.GenericResources ?? []).some(
-        (one) => (one.NamedResourceSpec ?? one.DiscreteResourceSpec)?.Kind?.toLowerCase() === "gpu",
+        (one) => (one.NamedResourceSpec ?? one.DiscreteResourceSpec)?.Kind?.toLowerCase() === GPU,
       ),
     })),
     running: await runningSpecs(context, stack),

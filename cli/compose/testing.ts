@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { convert } from "./convert/convert.ts";
 
-export const GPU_NODE = { architecture: "x86_64", hasGpu: true };
+const GPU_NODE = { architecture: "x86_64", hasGpu: true };
 
 export function convertProject(project, { cluster = {}, ...others } = {}) {
   return convert({

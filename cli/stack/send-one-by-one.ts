@@ -1,4 +1,5 @@
 /** Deploys a stack through Docker's routes, for managers of Skep 0.2.0. */
+
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { Labels, SecretSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import {
@@ -18,11 +19,10 @@ import {
   withNetworks,
 } from "../../shared/stacks/spec-parts.ts";
 import type { CallOptions } from "../api-client.ts";
+import { PREDEFINED } from "../compose/convert/networks.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "./stack-api.ts";
-
-const PREDEFINED_NETWORKS: readonly string[] = ["host", "bridge", "none"];
 
 interface Found {
   readonly ID: string;
@@ -107,7 +107,7 @@ function refusalsOf(
       return [{ Kind, Name, Message: "already exists and does not belong to this stack" }];
     });
   const missing = Spec.Services.flatMap((spec) => {
-    const networks = networksOf(spec).filter((name) => !PREDEFINED_NETWORKS.includes(name));
+    const networks = networksOf(spec).filter((name) => !PREDEFINED.includes(name));
     return [...filesOf(spec), ...networks.map((name) => ({ kind: "network" as const, name }))]
       .filter(({ kind, name }) => !objects[kind].has(name))
       .filter(({ kind, name }) => !declared[kind].some(({ Name }) => Name === name))

@@ -5,12 +5,13 @@ import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
-import { isPerNode, needsHome, waitsForHome } from "../volumes/policy.ts";
+import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";

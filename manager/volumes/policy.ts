@@ -11,9 +11,11 @@
  * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
  * service of an upgraded cluster relies on a start with an empty one.
  */
+
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VOLUME_LABEL } from "./labels.ts";
@@ -23,10 +25,6 @@ type Described = Pick<Service, "id" | "spec">;
 export function clusterWaits(tx: Pick<ReadTx, "all">): boolean {
   const [cluster] = tx.all("cluster");
   return cluster?.waitsForVolumes === true;
-}
-
-export function isPerNode({ Mode: mode }: ServiceSpec): boolean {
-  return mode?.Global !== undefined || mode?.GlobalJob !== undefined;
 }
 
 /**

@@ -3,10 +3,11 @@ import { overlap, parseFolderName } from "../../shared/domain/folders.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { ReadTx } from "../store/types.ts";
 import { currentHome } from "./current-home.ts";
 import { binds, isOnEveryNode } from "./home.ts";
-import { isPerNode, waitsForHome } from "./policy.ts";
+import { waitsForHome } from "./policy.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Returns the names of all folders that overlap this one, and none for a volume. */

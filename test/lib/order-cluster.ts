@@ -28,7 +28,7 @@ import { node } from "./objects.ts";
 
 const STEP_MS = 500;
 const NO_BYTES = new Uint8Array();
-export const IN_STACK = { [STACK_LABEL]: "s" };
+const IN_STACK = { [STACK_LABEL]: "s" };
 
 /**
  * A service of the stack `s`, whose image is `NAME:VERSION`. Its command is its script: `slow` takes

@@ -44,7 +44,7 @@ export function variablesOf(project: Project): readonly string[] {
 }
 
 /** The name that `docker compose build` gives the image, if the file has none. */
-export function imageOf(project: Project, name: string, service: Service): string {
+function imageOf(project: Project, name: string, service: Service): string {
   return service.image ?? `${project.name}-${name}`;
 }
 

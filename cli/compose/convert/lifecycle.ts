@@ -1,6 +1,8 @@
 /** Converts how many tasks a service has, where they run, and when they start and restart. */
+
 import type { ServiceSpec, TaskSpec, UpdateConfig } from "../../../shared/domain/spec.ts";
 import type { StartCondition } from "../../../shared/domain/start-condition.ts";
+import { BASE_LEVEL } from "../../../shared/feature-level.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import type { Changes, Dependency, Project, Service } from "../project/model.ts";
 import {
@@ -130,7 +132,7 @@ function defaultRestartOf({
   if (service.deploy?.mode?.endsWith("-job") === true) return undefined;
   // Managers of 0.2.0 replace a service's tasks for another policy.
   const staysWithout =
-    cluster.level < 3 && stored !== undefined && !stored.TaskTemplate?.RestartPolicy;
+    cluster.level <= BASE_LEVEL && stored !== undefined && !stored.TaskTemplate?.RestartPolicy;
   return staysWithout ? undefined : { Condition: "on-failure" };
 }
 
@@ -140,7 +142,7 @@ function isAwaited({ services = {} }: Project, name: string): boolean {
   );
 }
 
-function conditionOf({ condition = "" }: Dependency): StartCondition {
+export function conditionOf({ condition = "" }: Dependency): StartCondition {
   return CONDITIONS[condition] ?? "started";
 }
 

@@ -1,7 +1,9 @@
 /** Lists the bind mounts of a stack, and says what may become of one. */
+
 import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
 import { nodeMeets } from "../../../shared/domain/constraint.ts";
 import { isAtOrIn, isSystemPath, type PathNote } from "../../../shared/domain/folders.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Remark } from "../remark.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
@@ -56,13 +58,9 @@ export function isMade({ BindOptions }: Mount): boolean {
   return BindOptions?.CreateMountpoint === true;
 }
 
-export function isGlobal({ Mode }: ServiceSpec): boolean {
-  return Mode?.Global !== undefined || Mode?.GlobalJob !== undefined;
-}
-
 export function hasOneTask(service: ServiceSpec): boolean {
   const { Replicated, ReplicatedJob } = service.Mode ?? {};
-  return !isGlobal(service) && (Replicated?.Replicas ?? ReplicatedJob?.MaxConcurrent ?? 1) <= 1;
+  return !isPerNode(service) && (Replicated?.Replicas ?? ReplicatedJob?.MaxConcurrent ?? 1) <= 1;
 }
 
 export function hostnameOf({ nodes }: Facts, id: string): string {

@@ -14,11 +14,6 @@ export type DescribedNode = ApiNode & {
   };
 };
 
-export type DescribedTask = ApiTask & {
-  readonly Spec?: TaskSpec;
-  readonly Status: { readonly ContainerStatus?: { readonly ContainerID?: string } };
-};
-
 /** The result has only the fields that constraints read. */
 export function nodeFrom({ ID, Spec, Status, Description }: DescribedNode): ConstrainedNode {
   const description = {
@@ -39,7 +34,7 @@ export function managersKnowLabel(nodes: readonly ApiNode[]): boolean {
 
 /** Returns the newest task first. */
 export function tasksFrom(
-  tasks: readonly DescribedTask[],
+  tasks: readonly ApiTask[],
   services: readonly ApiService[],
 ): readonly PastTask[] {
   const names = new Map(services.map(({ ID, Spec }) => [ID, Spec.Name ?? ID]));
@@ -65,7 +60,7 @@ export function tasksFrom(
     });
 }
 
-function outcomeOf({ Status: { State, ContainerStatus } }: DescribedTask): PastTask["outcome"] {
+function outcomeOf({ Status: { State, ContainerStatus } }: ApiTask): PastTask["outcome"] {
   if (["starting", "running", "complete"].includes(State)) return "well";
   const hasEnded = ["failed", "shutdown", "orphaned"].includes(State);
   return hasEnded && ContainerStatus?.ContainerID ? "ran" : "never";

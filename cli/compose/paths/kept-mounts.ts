@@ -3,6 +3,7 @@ import { relative } from "node:path/posix";
 import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
 import { PATHS_LABEL, type PathNote } from "../../../shared/domain/folders.ts";
 import { labelOf } from "../../../shared/domain/label-values.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   type Bind,
@@ -10,7 +11,6 @@ import {
   hasOneTask,
   homeOf,
   hostnameOf,
-  isGlobal,
   isMade,
   mountsOf,
   notice,
@@ -112,7 +112,7 @@ function adopted(facts: Facts, bind: Bind, nodes: readonly string[]): PathNote |
   if (scope === "node" || (scope === "outside" && !isMade(mount))) return undefined;
   const [Node, ...others] = nodes;
   const path = facts.paths.get(source);
-  if (Node === undefined || others.length > 0 || isGlobal(service)) return {};
+  if (Node === undefined || others.length > 0 || isPerNode(service)) return {};
   if (scope === "project" && path?.IsShared !== true) return { Node };
   return hasOneTask(service) && path?.Kind !== "other" ? { Node, Found: true } : {};
 }

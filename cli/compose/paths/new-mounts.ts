@@ -3,13 +3,13 @@ import { join, relative } from "node:path/posix";
 import { nodeMeets } from "../../../shared/domain/constraint.ts";
 import { type FolderName, overlap, parseFolderName } from "../../../shared/domain/folders.ts";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import {
   type Bind,
   type BindPlacing,
   hasOneTask,
   homeOf,
   hostnameOf,
-  isGlobal,
   isMade,
   lost,
   mountsOf,
@@ -56,7 +56,7 @@ function besidePeer(facts: Facts, bind: Bind, peers: Peers): Choice | undefined 
   const peer = peers.find(
     (one) => one.kept && one.bind.scope === bind.scope && overlap(one.bind.source, bind.source),
   );
-  if (peer?.kept === undefined || isGlobal(bind.service)) return undefined;
+  if (peer?.kept === undefined || isPerNode(bind.service)) return undefined;
   const source = join(peer.kept.source, relative(peer.bind.source, bind.source));
   if (bind.scope !== "project") return source === bind.source ? undefined : { source };
   const { Node, Found } = peer.kept.note ?? {};
@@ -90,7 +90,7 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   const earlier = writtenFolders(facts).find(
     (one) => one.service.startsWith(`${facts.stack}_`) && overlap(one.path, source),
   );
-  if (earlier !== undefined && !isGlobal(service)) return pinned(facts, bind, earlier.nodeId);
+  if (earlier !== undefined && !isPerNode(service)) return pinned(facts, bind, earlier.nodeId);
   // A node that lacks a path with content must reject the task instead of making an empty folder.
   const unplaced = { note: {}, ...(path.HasContent && { isMade: false }) };
   if (path.Kind === "missing" && !isMade(bind.mount)) {
@@ -114,14 +114,14 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   const isWantedElsewhere = peers.some(
     ({ bind: other }) =>
       !path.HasContent &&
-      !isGlobal(other.service) &&
+      !isPerNode(other.service) &&
       overlap(other.source, source) &&
       obstacleFor(facts, other) !== undefined,
   );
   const settled = settledNode(facts, bind, peers);
   const isAway = settled !== undefined && settled !== facts.ownNodeId;
   if (obstacle === undefined && !isWantedElsewhere && !isAway) {
-    if (isGlobal(service)) return unplaced;
+    if (isPerNode(service)) return unplaced;
     return {
       note: { Node: facts.ownNodeId },
       remark: notice(`${what}, so the service stays on ${host}`),
@@ -149,7 +149,7 @@ function obstacleFor(facts: Facts, { service }: Bind): string | undefined {
   const { Constraints, MaxReplicas = 0 } = service.TaskTemplate?.Placement ?? {};
   if (nodes.every((node) => node.id === ownNodeId || !nodeMeets(Constraints, node)))
     return undefined;
-  if (isGlobal(service)) return "a global service runs on other nodes too";
+  if (isPerNode(service)) return "a global service runs on other nodes too";
   const isTooMany = MaxReplicas > 0 && (service.Mode?.Replicated?.Replicas ?? 1) > MaxReplicas;
   return isTooMany ? "max_replicas_per_node sends replicas to other nodes" : undefined;
 }
@@ -178,7 +178,7 @@ function outside(facts: Facts, bind: Bind, path: PathReport): Choice {
   const writes = mount.ReadOnly !== true;
   if (path.IsShared && path.Kind !== "missing") return { isMade: false, note: {} };
   if (!path.HasContent) return writes ? { remark: madeRemark(bind) } : {};
-  if (isGlobal(service) && writes && path.Kind === "folder") return {};
+  if (isPerNode(service) && writes && path.Kind === "folder") return {};
   // The path has content on this node, so an empty folder on another node would be wrong.
   const obstacle = obstacleAt(facts, facts.ownNodeId, service);
   if (obstacle === undefined && hasOneTask(service) && path.Kind !== "other") {

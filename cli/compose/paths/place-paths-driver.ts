@@ -1,20 +1,15 @@
 /** Asks the disk and the cluster about a project's bind mounts, and lets plan-paths.ts decide. */
+
 import { readFile, stat } from "node:fs/promises";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import { lookAtPath } from "../../../shared/node/look-at-path.ts";
-import type { ApiService } from "../../commands/api-types.ts";
+import type { ApiService, ApiTask } from "../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../context.ts";
 import { type Bind, bindsOf } from "./binds.ts";
-import {
-  type DescribedNode,
-  type DescribedTask,
-  managersKnowLabel,
-  nodeFrom,
-  tasksFrom,
-} from "./cluster-facts.ts";
+import { type DescribedNode, managersKnowLabel, nodeFrom, tasksFrom } from "./cluster-facts.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 
@@ -63,7 +58,7 @@ async function askCluster(
     api.call<DescribedNode[]>("/nodes", { signal }),
     api.find<VolumeReport[]>("/skep/v1/volumes"),
     ofStack<ApiService>("/services"),
-    ofStack<DescribedTask>("/tasks"),
+    ofStack<ApiTask>("/tasks"),
   ]);
   return {
     nodes: nodes.map(nodeFrom),

@@ -4,9 +4,10 @@ import { createHash } from "node:crypto";
 import { basename, relative } from "node:path/posix";
 import { overlap } from "../../../shared/domain/folders.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ConfigReference, ConfigSpec } from "../../../shared/domain/spec.ts";
 import { EMPTY_FILE } from "../convert/files.ts";
-import { type Bind, isGlobal } from "./binds.ts";
+import type { Bind } from "./binds.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 
 const MAX_NAME = 64;
@@ -27,7 +28,7 @@ export function travellingFile(
       relative(facts.folder, source) !== "" &&
       overlap(source, bind.source),
   );
-  return isWritten && !isGlobal(bind.service) ? undefined : facts.files.get(bind.source);
+  return isWritten && !isPerNode(bind.service) ? undefined : facts.files.get(bind.source);
 }
 
 export function digestOf(data: Uint8Array | string): string {

@@ -1,7 +1,8 @@
 /** Writes a resolved Compose project as a file that `docker stack deploy` takes, for `--dry-run`. */
-import type { StartCondition } from "../../../shared/domain/start-condition.ts";
+
 import { isUnknownLabel, unknownLabelWarning } from "../../../shared/domain/unknown-labels.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
+import { conditionOf } from "../convert/lifecycle.ts";
 import { KEPT, type KeptFields, keep } from "./kept-fields.ts";
 
 export interface StackFile {
@@ -9,12 +10,6 @@ export interface StackFile {
   /** The fields that a stack file has no place for, such as `web.privileged`. */
   readonly lacks: readonly string[];
 }
-
-const CONDITIONS: Readonly<Record<string, StartCondition>> = {
-  service_started: "started",
-  service_healthy: "healthy",
-  service_completed_successfully: "completed",
-};
 
 export function toStackFile(stack: string, config: KeptFields): StackFile {
   const lacks: string[] = [];
@@ -126,19 +121,17 @@ function restartOf(restart: unknown, isAwaited: boolean): KeptFields | undefined
 function afterOf(dependencies: KeptFields, services: KeptFields): string {
   return Object.entries(dependencies)
     .filter(([name]) => services[name] !== undefined)
-    .map(([name, given]) => `${name}:${conditionOf(given)}`)
+    .map(([name, given]) => `${name}:${conditionOf(fieldsOf(given))}`)
     .join(",");
-}
-
-function conditionOf(dependency: unknown): StartCondition {
-  return CONDITIONS[String(fieldsOf(dependency)["condition"])] ?? "started";
 }
 
 function completedServices(services: KeptFields): ReadonlySet<string> {
   const all = Object.values(services).flatMap((service) =>
     Object.entries(fieldsOf(fieldsOf(service)["depends_on"])),
   );
-  return new Set(all.flatMap(([name, one]) => (conditionOf(one) === "completed" ? [name] : [])));
+  return new Set(
+    all.flatMap(([name, one]) => (conditionOf(fieldsOf(one)) === "completed" ? [name] : [])),
+  );
 }
 
 function fieldsOf(value: unknown): KeptFields {

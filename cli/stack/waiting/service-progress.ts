@@ -1,6 +1,7 @@
 /** Decides whether one service of a deploy has arrived, is on its way, or has failed. */
 
 import type { Instant } from "../../../shared/clock.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { StackChange } from "../../../shared/domain/stack.ts";
 import { NOT_RUN_AGAIN } from "../../../shared/domain/start-condition.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
@@ -10,7 +11,6 @@ import {
   hasCrashed,
   hasEnded,
   isJob,
-  isPerNode,
   mustComplete,
   type Snapshot,
   type StackService,

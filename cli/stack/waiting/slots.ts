@@ -1,10 +1,10 @@
 /** Says for each place of a service's tasks whether it has reached the present spec. */
 
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import { groupBy } from "../../../shared/group-by.ts";
 import {
   hasEnded,
-  isPerNode,
   isWanted,
   mayGiveUp,
   mustComplete,

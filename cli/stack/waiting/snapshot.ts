@@ -1,6 +1,8 @@
 /** One reading of a stack through Docker's API, and what it says about single tasks and services. */
+
 import { isOwnFailure } from "../../../shared/domain/interrupted.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { type Dependency, parseAfter } from "../../../shared/domain/start-condition.ts";
 import { isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
@@ -25,10 +27,6 @@ export interface Snapshot {
 
 export function isJob({ Mode }: ServiceSpec): boolean {
   return Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
-}
-
-export function isPerNode({ Mode }: ServiceSpec): boolean {
-  return Mode?.Global !== undefined || Mode?.GlobalJob !== undefined;
 }
 
 /** True if the restart policy replaces even a task that exits with 0, without a limit. */
