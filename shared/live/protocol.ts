@@ -5,6 +5,7 @@
 import type { Instant } from "../clock.ts";
 import type { NodeRole, NodeState, UpdateState } from "../domain/objects.ts";
 import type { DesiredState, TaskState } from "../domain/task-state.ts";
+import type { ProblemList } from "../problems/problem.ts";
 
 export interface LiveNode {
   readonly id: string;
@@ -142,6 +143,8 @@ export type LiveLine =
       /** Only of the past, and only if it was measured then. */
       readonly usage?: UsageTotals;
     }
+  /** After each `state` line of the present, and whenever the list changes. */
+  | ({ readonly kind: "problems" } & ProblemList)
   | {
       readonly kind: "changes";
       /** Of the last Raft entry in it: `?since=INDEX` resumes after it. */
