@@ -36,10 +36,12 @@ mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$3" \
   --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
   --aptopt='Acquire::Check-Valid-Until "false"' "$2" "$1.partial" "deb $mirror $2 main" >&2
 runs "$1.partial" "$4" >/dev/null
+touch "$1.partial"
 mv "$1.partial" "$1"
-# Removes the root file systems of earlier package lists after a week without use.
+# Removes the root file systems of earlier package lists after a week without use. One that is
+# being built has the date of an unpacked package, so it would seem old.
 find "\${1%/*}" -mindepth 1 -maxdepth 1 -type d ! -name 'docker-*' ! -name 'conda-*' \\
-  -mtime +7 -exec rm -rf {} +
+  ! -name '*.partial' -mtime +7 -exec rm -rf {} +
 `;
 
 const roots = new Map<string, Promise<string>>();
