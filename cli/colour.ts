@@ -7,6 +7,13 @@ export function paint(colour: Colour, text: string): string {
   return `\u001b[${CODES[colour]}m${text}\u001b[0m`;
 }
 
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with ESC
+export const COLOUR_CODE: RegExp = /(\u001b\[[\d;]*m)/g;
+
+export function withoutColours(text: string): string {
+  return text.replace(COLOUR_CODE, "");
+}
+
 export function paintWarning(text: string): string {
   return text.replace(/^warning:/, (word) => paint("yellow", word));
 }

@@ -12,6 +12,7 @@ export const EXIT = {
   notFound: 3,
   /** No skepd, manager or quorum is reachable; a retry may help. */
   unavailable: 4,
+  /** Also of `status`, when the cluster has problems. */
   notConverged: 5,
   interrupted: 130,
 } as const;

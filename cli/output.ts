@@ -22,12 +22,12 @@ export function renderRows(
   options: OutputOptions,
 ): string {
   if (options.json === true) return `${JSON.stringify(raw, null, 2)}\n`;
-  if (options.quiet === true) return lines(rows.map((row) => String(row["ID"] ?? "")));
+  if (options.quiet === true) return joinLines(rows.map((row) => String(row["ID"] ?? "")));
   const format = options.format ?? "table";
-  if (format === "json") return lines(rows.map((row) => JSON.stringify(row)));
+  if (format === "json") return joinLines(rows.map((row) => JSON.stringify(row)));
   if (format === "table") return table(rows, columns);
   if (format.startsWith("table ")) return templateTable(rows, columns, format.slice(6));
-  return lines(rows.map((row) => expand(format, row)));
+  return joinLines(rows.map((row) => expand(format, row)));
 }
 
 /** @param text for people, without `--json` and `--format` */
@@ -39,13 +39,13 @@ export function renderObject(
   if (json !== true && format === undefined) return text();
   return format === undefined || format === "json"
     ? `${JSON.stringify(object, null, 4)}\n`
-    : lines([expand(format, object)]);
+    : joinLines([expand(format, object)]);
 }
 
 export function renderObjects(objects: readonly unknown[], options: OutputOptions): string {
   if (options.format !== undefined && options.format !== "json") {
     const template = options.format;
-    return lines(objects.map((object) => expand(template, object)));
+    return joinLines(objects.map((object) => expand(template, object)));
   }
   return `${JSON.stringify(objects, null, 4)}\n`;
 }
@@ -78,7 +78,7 @@ function align(given: readonly (readonly string[])[]): string {
   const widths = (cells[0] ?? []).map((_cell, column) =>
     Math.max(...cells.map((row) => [...(row[column] ?? "")].length)),
   );
-  return lines(
+  return joinLines(
     cells.map((row) =>
       row
         .map((cell, column) => cell + " ".repeat((widths[column] ?? 0) - [...cell].length))
@@ -93,7 +93,7 @@ export type Fact = readonly [name: string, value: string | undefined];
 /** Lines like `Term:   7`; facts without a value are left out. */
 export function factLines(width: number, facts: readonly Fact[]): string {
   const known = facts.filter(([, value]) => value !== undefined);
-  return lines(
+  return joinLines(
     known.map(([name, value]) => `${`${name}:`.padEnd(width)}${plainLine(value ?? "")}`),
   );
 }
@@ -102,7 +102,7 @@ export function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-function lines(texts: readonly string[]): string {
+export function joinLines(texts: readonly string[]): string {
   return texts.length === 0 ? "" : `${texts.join("\n")}\n`;
 }
 

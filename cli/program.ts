@@ -32,6 +32,7 @@ import type { CliContext } from "./context.ts";
 import type { DockerEndpoint } from "./docker-context.ts";
 import { registerLocal } from "./local/command.ts";
 import { registerLogs } from "./logs/command.ts";
+import { registerStatus } from "./status/command.ts";
 
 export interface GlobalOptions extends Partial<DockerEndpoint> {
   readonly context?: string;
@@ -46,7 +47,14 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     ...[registerRebalance, registerStack],
     ...[registerPs, registerLogs, registerExec, registerForward, registerFiles, registerImages],
   ],
-  "Questions:": [registerPlan, registerTrace, registerObserve, registerRaft, registerUi],
+  "Questions:": [
+    registerStatus,
+    registerPlan,
+    registerTrace,
+    registerObserve,
+    registerRaft,
+    registerUi,
+  ],
   "Cluster:": [
     registerCluster,
     registerNode,
@@ -77,7 +85,7 @@ export function programFor(context: (options: () => GlobalOptions) => CliContext
     .addHelpText(
       "after",
       "\nExit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 not found, 4 unreachable," +
-        "\n5 accepted but not converged, 130 interrupted. With --exit-code, 2 is: would change.",
+        "\n5 accepted but not converged (of status: problems), 130 interrupted.\nWith --exit-code, 2 is: would change.",
     );
   const shared = context(() => program.opts<GlobalOptions>());
   for (const [heading, registers] of Object.entries(COMMANDS)) {

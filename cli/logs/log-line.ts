@@ -1,5 +1,6 @@
 /** Parses the lines of a service's log, and shows them with the name of their task. */
 import { plainText } from "../../shared/plain-text.ts";
+import { COLOUR_CODE } from "../colour.ts";
 import type { Screen } from "../context.ts";
 
 export interface LogLine {
@@ -21,9 +22,6 @@ export function parseLogLine(line: string): LogLine {
   const idOf = (pattern: RegExp): string => pattern.exec(details)?.[1] ?? "";
   return { time, taskId: idOf(TASK_ID), nodeId: idOf(NODE_ID), text };
 }
-
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with ESC
-const COLOUR_CODE = /(\u001b\[[\d;]*m)/;
 
 /**
  * Returns the text after its prefix, with a line break. On a terminal a task can't move the cursor

@@ -1,0 +1,137 @@
+import { describe, expect, test } from "vitest";
+import { changesBetween, noticesBetween } from "./changes.ts";
+import { statusLines } from "./status-text.ts";
+
+const NOW = Date.parse("2026-01-02T03:04:05Z");
+const PIPE = { hasColours: false, columns: Number.POSITIVE_INFINITY };
+
+const crash = {
+  id: "crash",
+  kind: "crash-loop",
+  severity: "critical",
+  title: "shop_web keeps crashing",
+  cause: "Its process exits with code 3 after about 40 s, and has done so four times.",
+  startedMs: NOW - 240_000,
+  evidence: {
+    task: "shop_web.1",
+    exitCode: 3,
+    outOfMemory: true,
+    healthOutput: "curl: (7) refused\n",
+    logLines: ["starting", "\u001b[31mno database\u001b[0m"],
+    deploy: { version: 5, atMs: NOW - 300_000, by: "root", changed: ["image shop:4 → shop:5"] },
+  },
+  consequences: [{ text: "shop_web runs 0 of 1 replicas" }],
+  next: { text: "Go back to version 4.", command: "skep service rollback shop_web" },
+  services: [],
+  nodes: [],
+};
+const disk = { ...crash, id: "disk", severity: "warning", title: "a's disk fills", evidence: {} };
+const statusOf = (problems, more = {}) => ({
+  list: { cluster: "prod", atMs: NOW, problems },
+  leader: "a",
+  ...more,
+});
+
+test("a calm cluster gets a verdict and a summary", () => {
+  const node = (Availability, ManagerStatus) => ({
+    Spec: { Availability },
+    Status: { State: "ready" },
+    ManagerStatus,
+  });
+  const service = (Spec, RunningTasks, DesiredTasks) => ({
+    Spec,
+    ServiceStatus: { RunningTasks, DesiredTasks },
+  });
+  const summary = {
+    nodes: [node("active", { Reachability: "reachable" }), node("drain")],
+    services: [
+      service({ Labels: { "com.docker.stack.namespace": "shop" } }, 4, 3),
+      service({ Mode: { ReplicatedJob: {} } }, 0, 1),
+    ],
+  };
+  expect(statusLines(statusOf([], { summary }), PIPE)).toEqual([
+    "✔ All is well in cluster prod.",
+    "  Nodes:    2 of 2 ready, 1 drained",
+    "  Managers: 1 of 1 reachable, a leads",
+    "  Services: 2 (1 stack), 3 of 3 replicas running",
+  ]);
+});
+
+test("a problem has its start, cause, evidence, consequences and next step", () => {
+  expect(statusLines(statusOf([crash]), PIPE)).toEqual([
+    "✘ 1 critical problem in cluster prod.",
+    "",
+    "CRITICAL: shop_web keeps crashing",
+    "  Since:    4 minutes ago, 2026-01-02T03:00:05Z",
+    `  Cause:    ${crash.cause}`,
+    "  Task:     shop_web.1, exit code 3, out of memory",
+    "  Health:   | curl: (7) refused",
+    "  Log:      | starting",
+    "            | no database",
+    "  Deploy:   version 5 by root, 5 minutes ago: image shop:4 → shop:5",
+    "  Effects:  shop_web runs 0 of 1 replicas",
+    "  Next:     Go back to version 4.",
+    "            skep service rollback shop_web",
+  ]);
+});
+
+test.each([
+  [[disk], "! 1 warning in cluster prod."],
+  [[crash, disk, disk], "✘ 1 critical problem and 2 warnings in cluster prod."],
+])("the verdict counts by severity", (problems, verdict) => {
+  expect(statusLines(statusOf(problems), PIPE)[0]).toBe(verdict);
+});
+
+test("a narrow terminal gets every word, and the command in one piece", () => {
+  const long = { ...crash, evidence: { logLines: ["x".repeat(70)] } };
+  const lines = statusLines(statusOf([long]), { hasColours: false, columns: 48 });
+  expect(lines.filter((line) => line.length > 48)).toEqual([]);
+  expect(lines.join(" ").replace(/ +/g, " ")).toContain(crash.cause);
+  expect(lines.join("").match(/x{2,}/g).join("")).toHaveLength(70);
+  expect(lines.at(-1).trim()).toBe(crash.next.command);
+});
+
+test("no text forges or erases a line", () => {
+  const evil = "a\nCRITICAL: forged\r\u001b[2K\u202e";
+  const deploy = { version: 1, atMs: NOW, by: evil, changed: [evil] };
+  const evidence = { task: evil, healthOutput: evil, logLines: [evil], deploy };
+  const next = { text: evil, command: evil };
+  const consequences = [{ text: evil }];
+  const problem = { ...crash, title: evil, cause: evil, evidence, consequences, next };
+  const lines = statusLines({ list: { cluster: evil, atMs: NOW, problems: [problem] } }, PIPE);
+  expect(lines.join("")).not.toMatch(/[\p{Cc}\u202e]/u);
+  expect(lines.filter((line) => /^\s*CRITICAL/.test(line))).toHaveLength(1);
+});
+
+describe("a watch", () => {
+  test("says what began and ended, then the verdict", () => {
+    const changes = changesBetween(statusOf([crash]), statusOf([disk]), PIPE);
+    expect(changes.map(([first]) => first)).toEqual([
+      "ENDED after 4 minutes: shop_web keeps crashing",
+      "WARNING: a's disk fills",
+      "! 1 warning in cluster prod.",
+    ]);
+  });
+
+  test("is silent while a problem only counts further, and speaks when it gets worse", () => {
+    const changed = (change) =>
+      changesBetween(statusOf([disk]), statusOf([{ ...disk, ...change }]), PIPE);
+    expect(changed({ cause: "It is 91 % full." })).toEqual([]);
+    expect(changed({ severity: "critical" })[0][0]).toBe("CRITICAL: a's disk fills");
+  });
+
+  const well = { status: statusOf([]) };
+  const lost = { ...well, failure: "refused" };
+  const ledBy = (leader) => ({ status: statusOf([], { leader }) });
+  const elected = "The managers have elected b as their leader.";
+  test.each([
+    ["nothing", well, well, []],
+    ["a lost connection", well, lost, ["No answer, asking again: refused"]],
+    ["a connection that stays lost", lost, lost, []],
+    ["an election", well, ledBy("b"), [elected]],
+    ["a lost leader", well, ledBy(undefined), ["The managers have no leader."]],
+    ["a manager that is back", lost, ledBy("b"), ["The manager answers again.", elected]],
+  ])("reports %s", (_name, before, after, notices) => {
+    expect(noticesBetween(before, after)).toEqual(notices);
+  });
+});
