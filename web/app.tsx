@@ -2,13 +2,14 @@
 import type { ComponentType, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { routeOf } from "./address.ts";
-import { address, link, moment } from "./address-client.ts";
+import { address, moment } from "./address-client.ts";
 import { session } from "./api-client.ts";
-import { Help } from "./help.tsx";
 import { LoginForm } from "./login.tsx";
 import { Notices } from "./notices.tsx";
-import { ThemeButton } from "./theme.tsx";
-import { overview } from "./views/map/map-signals.ts";
+import { Empty } from "./parts/empty.tsx";
+import type { IconName } from "./parts/icon.tsx";
+import { clusterName, problems } from "./problems.ts";
+import { type Destination, SideBar } from "./side-bar.tsx";
 import { MapView } from "./views/map.tsx";
 import { TimelineStrip } from "./views/timeline-strip.tsx";
 
@@ -19,45 +20,53 @@ interface ViewProps {
 
 interface View {
   readonly title: string;
-  /** True if the navigation lists the view. Links in other views lead to the unlisted ones. */
-  readonly listed: boolean;
+  /** The navigation lists the views that have an icon. Links in other views lead to the rest. */
+  readonly icon?: IconName;
+  /** Starts a new group in the navigation. */
+  readonly apart?: true;
   /** A view is fetched when it is first opened. */
   readonly load: () => Promise<ComponentType<ViewProps>>;
 }
 
 const VIEWS: Readonly<Record<string, View>> = {
-  "": { title: "Map", listed: true, load: async () => MapView },
+  "": { title: "Overview", icon: "overview", load: async () => MapView },
+  nodes: { title: "Nodes", icon: "node", load: async () => MapView },
   services: {
     title: "Services",
-    listed: true,
+    icon: "service",
+    apart: true,
     load: async () => (await import("./views/service.tsx")).ServiceView,
   },
   sites: {
     title: "Sites",
-    listed: true,
+    icon: "route",
     load: async () => (await import("./views/sites.tsx")).SitesView,
   },
   timeline: {
     title: "Timeline",
-    listed: true,
+    icon: "timeline",
+    apart: true,
     load: async () => (await import("./views/timeline.tsx")).TimelineView,
   },
   logs: {
     title: "Logs",
-    listed: true,
+    icon: "logs",
     load: async () => (await import("./views/logs.tsx")).LogsView,
   },
   usage: {
     title: "Usage",
-    listed: true,
+    icon: "usage",
     load: async () => (await import("./views/usage.tsx")).UsageView,
   },
   console: {
     title: "Console",
-    listed: false,
     load: async () => (await import("./views/console.tsx")).ConsoleView,
   },
 };
+
+const DESTINATIONS: readonly Destination[] = Object.entries(VIEWS).flatMap(
+  ([view, { icon, ...rest }]) => (icon === undefined ? [] : { ...rest, view, icon }),
+);
 
 export function App(): JSX.Element {
   if (session.value === undefined) return <LoginForm />;
@@ -67,24 +76,7 @@ export function App(): JSX.Element {
       <a class="skip" href="#view">
         Skip to the view
       </a>
-      <header class="bar">
-        <strong class="brand">Skep</strong>
-        <nav aria-label="Views">
-          {Object.entries(VIEWS)
-            .filter(([, { listed }]) => listed)
-            .map(([path, { title }]) => (
-              <a
-                key={path}
-                href={link(`/${path}`)}
-                aria-current={path === view ? "page" : undefined}
-              >
-                {title}
-              </a>
-            ))}
-        </nav>
-        <ThemeButton />
-        <Help />
-      </header>
+      <SideBar destinations={DESTINATIONS} current={VIEWS[view]?.title} />
       <Notices />
       <main id="view" tabIndex={-1}>
         <Shown key={view} view={VIEWS[view]} name={name} />
@@ -97,11 +89,12 @@ export function App(): JSX.Element {
 function Shown({ view, name }: { readonly view: View | undefined; readonly name: string }) {
   const [Loaded, setLoaded] = useState<ComponentType<ViewProps>>();
   const [problem, setProblem] = useState<string>();
-  const problems = overview.value.concerns.length;
+  const count = problems.value.length;
+  const cluster = clusterName.value;
   useEffect(() => {
-    const title = [name, view?.title, "Skep"].filter(Boolean).join(" · ");
-    document.title = problems === 0 ? title : `(${problems}) ${title}`;
-  }, [name, view, problems]);
+    const title = [name, view?.title, cluster, "Skep"].filter(Boolean).join(" · ");
+    document.title = count === 0 ? title : `(${count}) ${title}`;
+  }, [name, view, cluster, count]);
   useEffect(() => {
     document.getElementById("view")?.scrollTo(0, 0);
     view?.load().then(
@@ -109,7 +102,7 @@ function Shown({ view, name }: { readonly view: View | undefined; readonly name:
       (error: unknown) => setProblem(String(error)),
     );
   }, [view]);
-  if (view === undefined) return <p class="empty">There is no such view.</p>;
+  if (view === undefined) return <Empty icon="help" title="There is no such view." />;
   if (problem !== undefined)
     return (
       <p class="empty" role="alert">

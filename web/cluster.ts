@@ -13,6 +13,7 @@ import type {
   Usage,
   UsageTotals,
 } from "../shared/live/protocol.ts";
+import type { ProblemList } from "../shared/problems/problem.ts";
 import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";
 import { onItsNode } from "./task-marks.ts";
@@ -28,6 +29,8 @@ export const shownAt: Signal<Instant> = signal(0);
 /** The newest events from the live stream, oldest first. */
 export const recentEvents: Signal<readonly TimelineEvent[]> = signal([]);
 export const hasLeader: Signal<boolean> = signal(true);
+/** The list that the manager sent last. Views read `problems` of problems.ts instead. */
+export const problemList: Signal<ProblemList | undefined> = signal(undefined);
 
 export type Connection =
   /** The live stream has not delivered anything yet. */

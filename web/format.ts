@@ -4,6 +4,12 @@ import type { Instant } from "../shared/clock.ts";
 const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit" } as const;
 const MINUTE = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" });
 const DAY = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric" });
+const DATE = new Intl.DateTimeFormat("en-GB", {
+  day: "numeric",
+  month: "short",
+  hour: "2-digit",
+  minute: "2-digit",
+});
 const MOMENT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", ...CLOCK });
 
 const UNITS: readonly (readonly [ms: number, name: string])[] = [
@@ -49,4 +55,14 @@ export function formatMoment(at: Instant): string {
 /** Formats a label for a time axis: "Thu 24" if `byDay` is true, otherwise "03:12". */
 export function formatTick(at: Instant, byDay: boolean): string {
   return (byDay ? DAY : MINUTE).format(at);
+}
+
+/** Formats a time like "03:12" if it is less than a day before `now`, else like "24 Dec, 03:12". */
+export function formatWhen(at: Instant, now: Instant): string {
+  return (now - at < 86_400_000 ? MINUTE : DATE).format(at);
+}
+
+/** Cuts every digest in a text to 12 digits, as Docker does: "nginx:1.27@sha256:0123456789ab". */
+export function shortDigests(text: string): string {
+  return text.replace(/(sha256:[0-9a-f]{12})[0-9a-f]{52}/g, "$1");
 }

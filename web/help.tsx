@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { logout, session } from "./api-client.ts";
 import { helpOpen, VIEW_KEYS } from "./keyboard-client.ts";
+import { Icon } from "./parts/icon.tsx";
 
 export function Help(): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -16,11 +17,17 @@ export function Help(): JSX.Element {
   };
   return (
     <>
-      <button type="button" class="quiet" aria-label="Keys" title="Keys (?)" onClick={show(true)}>
-        ?
+      <button
+        type="button"
+        class="quiet"
+        aria-label="Keyboard shortcuts and logout"
+        title="Keyboard shortcuts and logout (?)"
+        onClick={show(true)}
+      >
+        <Icon name="help" />
       </button>
       <dialog ref={dialog} onClose={show(false)} aria-labelledby="keys">
-        <h2 id="keys">Keys</h2>
+        <h2 id="keys">Keyboard shortcuts</h2>
         <dl class="pairs">
           <Row keys="/">search in this view</Row>
           {Object.entries(VIEW_KEYS).map(([key, [, name]]) => (
@@ -28,7 +35,7 @@ export function Help(): JSX.Element {
               {name}
             </Row>
           ))}
-          <Row keys="[ ]">to the event before, or after</Row>
+          <Row keys="[ ]">go to the previous or next event</Row>
           <Row keys="Esc">back to now</Row>
           <Row keys="?">this list</Row>
         </dl>

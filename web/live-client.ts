@@ -9,6 +9,7 @@ import {
   hasLeader,
   now,
   past,
+  problemList,
   recentEvents,
   showAll,
   shownAt,
@@ -110,6 +111,9 @@ function take(line: LiveLine): void {
       index = line.index;
       if (line.events !== undefined)
         recentEvents.value = [...recentEvents.peek(), ...line.events].slice(-MOST_EVENTS);
+      return;
+    case "problems":
+      problemList.value = line;
       return;
     case "usage":
       usage = line;

@@ -22,8 +22,9 @@ async function submit(event: TargetedEvent<HTMLFormElement>): Promise<void> {
 export function LoginForm(): JSX.Element {
   return (
     <main class="login">
-      <h1>Skep</h1>
-      <form onSubmit={(event) => void submit(event)}>
+      <img src="/icon.svg" alt="" width={48} height={48} />
+      <h1>Log in to Skep</h1>
+      <form class="card" onSubmit={(event) => void submit(event)}>
         <label>
           Token
           <input name="token" type="password" autoComplete="off" required autofocus />

@@ -6,14 +6,14 @@ import { formatDuration, formatMoment } from "./format.ts";
 
 export function Notices(): JSX.Element {
   return (
-    <div>
+    <div class="notices">
       <p class="unseen" role="status">
         {spoken()}
       </p>
       <Past />
       <Lost />
       {!hasLeader.value && moment.value === undefined && (
-        <p class="notice bad">
+        <p class="notice" data-tone="critical">
           <strong>The managers have no leader.</strong> Tasks go on running; nothing is scheduled
           and no change is accepted until a majority of the managers reach each other.
         </p>
@@ -34,7 +34,7 @@ function Past(): JSX.Element | null {
   if (at === undefined) return null;
   const state = past.value;
   return (
-    <p class="notice time">
+    <p class="notice" data-tone="busy">
       <strong>{formatMoment(at)}</strong>
       {state.kind === "fetching" && " – loading…"}
       {state.kind === "shown" && " – the cluster as it was then."}
@@ -50,7 +50,7 @@ function Lost(): JSX.Element | null {
   const state = connection.value;
   if (state.kind !== "lost" || moment.value !== undefined) return null;
   return (
-    <p class="notice bad">
+    <p class="notice" data-tone="critical">
       <strong>No connection for {formatDuration(now.value - state.sinceMs)}</strong>
       <span>({state.reason}). This is the last known state; the page keeps trying.</span>
     </p>

@@ -1,6 +1,7 @@
 /** Lets the user choose the dark theme, the light theme or the system's. */
 import { effect, type Signal, signal } from "@preact/signals";
 import type { JSX } from "preact";
+import { Icon } from "./parts/icon.tsx";
 
 const THEMES = ["system", "light", "dark"] as const;
 type Theme = (typeof THEMES)[number];
@@ -26,7 +27,7 @@ export function ThemeButton(): JSX.Element {
         theme.value = next;
       }}
     >
-      <span aria-hidden="true">{{ system: "◐", light: "○", dark: "●" }[theme.value]}</span>
+      <Icon name={theme.value} />
     </button>
   );
 }

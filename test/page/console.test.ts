@@ -18,7 +18,7 @@ describe.skipIf(unavailable("chromium"))("the page's console", () => {
       if (message.type() === "error") errors.push(message.text());
     });
     await page.goto(await server.start());
-    await page.getByRole("heading", { name: "Map" }).waitFor({ state: "attached" });
+    await page.locator("[data-verdict]").waitFor();
     await page.goto(`${server.origin}/console/shop_web.1`);
   });
   afterAll(async () => {

@@ -18,7 +18,7 @@ describe.skipIf(unavailable("chromium"))("the page's logs", () => {
     browser = await openBrowser();
     page = await browser.newPage({ acceptDownloads: true });
     await page.goto(address);
-    await page.getByRole("heading", { name: "Map" }).waitFor({ state: "attached" });
+    await page.locator("[data-verdict]").waitFor();
   });
   afterAll(async () => {
     await browser?.close();

@@ -19,7 +19,7 @@ describe.skipIf(unavailable("chromium"))("docs/page.md shows the view", () => {
     browser = await openBrowser();
     page = await browser.newPage({ viewport: SIZE });
     await page.goto(await server.start());
-    await page.getByRole("heading", { name: "Map" }).waitFor({ state: "attached" });
+    await page.locator("[data-verdict]").waitFor();
   });
   afterAll(async () => {
     await browser?.close();

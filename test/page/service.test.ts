@@ -15,7 +15,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     browser = await openBrowser();
     page = await browser.newPage();
     await page.goto(await server.start());
-    await page.getByRole("heading", { name: "Map" }).waitFor({ state: "attached" });
+    await page.locator("[data-verdict]").waitFor();
   });
   beforeEach(async () => {
     server.calls.splice(0);
@@ -92,7 +92,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await page.getByText("the cluster as it was then").waitFor();
     expect(await actions.count()).toBe(0);
     await page.goto(await readOnly.start());
-    await page.getByRole("heading", { name: "Map" }).waitFor({ state: "attached" });
+    await page.locator("[data-verdict]").waitFor();
     await page.goto(`${readOnly.origin}/services/mail_queue`);
     await page.getByRole("heading", { name: "mail_queue" }).waitFor();
     expect(await actions.count()).toBe(0);

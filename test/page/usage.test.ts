@@ -14,7 +14,7 @@ describe.skipIf(unavailable("chromium"))("the page's usage", () => {
     browser = await openBrowser();
     page = await browser.newPage();
     await page.goto(await server.start());
-    await page.getByRole("heading", { name: "Map" }).waitFor({ state: "attached" });
+    await page.locator("[data-verdict]").waitFor();
     await page.goto(`${server.origin}/usage?by=services`);
     await page.getByRole("link", { name: "shop_web" }).waitFor();
   });

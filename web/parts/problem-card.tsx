@@ -1,0 +1,165 @@
+/** Shows problems: what is wrong, since when, why, the next step, and the evidence. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type {
+  Consequence,
+  Evidence,
+  Problem,
+  RecentDeploy,
+} from "../../shared/problems/problem.ts";
+import { link } from "../address-client.ts";
+import { shownAt } from "../cluster.ts";
+import { formatCount, formatDuration, formatMoment, formatWhen, shortDigests } from "../format.ts";
+import { pathOf } from "../verdict.ts";
+import { Command } from "./command.tsx";
+import { Icon } from "./icon.tsx";
+
+/** With more problems than this, each shows less evidence, so that four fit on the first screen. */
+const MOST_IN_FULL = 2;
+const MOST_AT_FIRST = 8;
+const LOG_LINES = { full: 6, brief: 3 } as const;
+const CONSEQUENCES = { full: 5, brief: 3 } as const;
+type Size = keyof typeof LOG_LINES;
+
+export function ProblemCards(props: { readonly problems: readonly Problem[] }): JSX.Element | null {
+  const { problems } = props;
+  const [showsAll, setShowsAll] = useState(false);
+  if (problems.length === 0) return null;
+  const shown = showsAll ? problems : problems.slice(0, MOST_AT_FIRST);
+  const size = problems.length > MOST_IN_FULL ? "brief" : "full";
+  return (
+    <section class={`problem-cards ${size}`} aria-label="Problems">
+      {shown.map((problem) => (
+        <ProblemCard key={problem.id} problem={problem} size={size} />
+      ))}
+      {shown.length < problems.length && (
+        <button type="button" onClick={() => setShowsAll(true)}>
+          Show {formatCount(problems.length - shown.length, "more problem")}
+        </button>
+      )}
+    </section>
+  );
+}
+
+interface ProblemProps {
+  readonly problem: Problem;
+  readonly size: Size;
+}
+
+function ProblemCard({ problem, size }: ProblemProps): JSX.Element {
+  const { kind, severity, cause, next } = problem;
+  const title = shortDigests(problem.title);
+  const path = pathOf(problem);
+  return (
+    <article class="card problem-card" data-problem={kind} data-tone={severity}>
+      <div class="problem-story">
+        <header>
+          <Icon name={severity} tone={severity} />
+          <h2>{path === undefined ? title : <a href={link(path)}>{title}</a>}</h2>
+          <Since problem={problem} />
+        </header>
+        <p class="problem-cause">{shortDigests(cause)}</p>
+        <div class="problem-next">
+          <p>
+            <strong>Next step:</strong> {next.text}
+          </p>
+          {next.command !== undefined && <Command text={next.command} />}
+        </div>
+      </div>
+      <EvidenceColumn problem={problem} size={size} />
+    </article>
+  );
+}
+
+/** This is a component of its own, because it is drawn again every second. */
+function Since({ problem }: { readonly problem: Problem }): JSX.Element {
+  const { severity, startedMs } = problem;
+  return (
+    <span class="problem-since" title={formatMoment(startedMs)}>
+      <strong>{severity === "critical" ? "Critical" : "Warning"}</strong> for{" "}
+      {formatDuration(shownAt.value - startedMs)}, since {formatWhen(startedMs, shownAt.value)}
+    </span>
+  );
+}
+
+function EvidenceColumn({ problem, size }: ProblemProps): JSX.Element | null {
+  const { evidence, consequences, services } = problem;
+  const { healthOutput, logLines = [], deploy } = evidence;
+  const tags = tagsOf(evidence);
+  const hasOutput = logLines.length > 0 || Boolean(healthOutput);
+  if (!hasOutput && tags.length + consequences.length === 0 && deploy === undefined) return null;
+  const service = services[0]?.name;
+  return (
+    <div class="problem-evidence">
+      {(hasOutput || tags.length > 0) && (
+        <div class="row">
+          <h3>Last failure</h3>
+          {tags.map((tag) => (
+            <span key={tag} class="tag">
+              {tag}
+            </span>
+          ))}
+          <span class="grow" />
+          {service !== undefined && <a href={link(`/logs/${service}`)}>All logs</a>}
+        </div>
+      )}
+      {healthOutput && <Output lines={[`Health check: ${healthOutput.trim()}`]} />}
+      {logLines.length > 0 && <Output lines={logLines.slice(-LOG_LINES[size])} />}
+      {deploy !== undefined && <Deploy deploy={deploy} />}
+      {consequences.length > 0 && <Consequences all={consequences} most={CONSEQUENCES[size]} />}
+    </div>
+  );
+}
+
+function tagsOf({ exitCode, outOfMemory }: Evidence): readonly string[] {
+  return [
+    ...(exitCode === undefined ? [] : [`exit code ${exitCode}`]),
+    ...(outOfMemory ? ["out of memory"] : []),
+  ];
+}
+
+function Output({ lines }: { readonly lines: readonly string[] }): JSX.Element {
+  return (
+    <pre class="output">
+      {lines.map((line, i) => (
+        <span key={i} title={line}>
+          {line}
+        </span>
+      ))}
+    </pre>
+  );
+}
+
+function Deploy({ deploy }: { readonly deploy: RecentDeploy }): JSX.Element {
+  const { version, atMs, by, changed } = deploy;
+  return (
+    <p class="muted">
+      <Icon name="deploy" /> Began after version {version} ({formatWhen(atMs, shownAt.peek())}
+      {by !== undefined && `, by ${by}`}){changed.length > 0 && ": "}
+      {shortDigests(changed.join(", "))}
+    </p>
+  );
+}
+
+function Consequences(props: { readonly all: readonly Consequence[]; readonly most: number }) {
+  const { all, most } = props;
+  const list = (some: readonly Consequence[]) => (
+    <ul>
+      {some.map(({ text }) => (
+        <li key={text}>{shortDigests(text)}</li>
+      ))}
+    </ul>
+  );
+  return (
+    <>
+      <h3>As a result</h3>
+      {list(all.slice(0, most))}
+      {all.length > most && (
+        <details>
+          <summary>{all.length - most} more</summary>
+          {list(all.slice(most))}
+        </details>
+      )}
+    </>
+  );
+}
