@@ -21,6 +21,7 @@ import { readOverGrpc } from "./dispatcher/log-broker/leader-logs-driver.ts";
 import { LogBroker } from "./dispatcher/log-broker/log-broker-server.ts";
 import type { ManagerFeature } from "./feature.ts";
 import { FEATURES } from "./features.ts";
+import { EDGE_REPORTS } from "./http/edge-reports.ts";
 import type { ManagerIdentity } from "./identity-driver.ts";
 import { PlanThreads } from "./plan/plans-driver.ts";
 import type { RunningConsensus } from "./raft/options.ts";
@@ -80,7 +81,12 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
   const { start, identity, store, consensus, clock, rng, logger, signal, onStop } = base;
   const { nodeId, clusterId, tls } = identity;
   const observed = { store, consensus, clock, logger, features: FEATURES, views: new DutyViews() };
-  const telemetry = await openTelemetry({ ...observed, clusterId, redis: start.redis });
+  const telemetry = await openTelemetry({
+    ...observed,
+    clusterId,
+    redis: start.redis,
+    countRequests: () => observed.views.read(EDGE_REPORTS)?.countRequests(),
+  });
   onStop(() => telemetry.close());
   const metrics = new ManagerMetrics({
     ...observed,

@@ -16,7 +16,7 @@ import { certificateReports } from "./plan-certificates.ts";
 import { type PoolView, usedTasks } from "./plan-servers.ts";
 import { Processes } from "./processes-driver.ts";
 import type { Reports } from "./reports.ts";
-import { type SiteFigures, Traffic } from "./traffic.ts";
+import { errorsOf, type SiteFigures, Traffic } from "./traffic.ts";
 import { Waker } from "./waker/waker-server.ts";
 import { type Pool, poolOf, type Wanted, wantedOf } from "./wanted.ts";
 
@@ -300,7 +300,9 @@ export class EdgeLoop {
     const held = this.#waker.heldOf(id);
     // HAProxy's count of open requests is up to a second old.
     const open = Math.max(held, this.#openOf(id));
-    this.#options.reports.load(id, { open, total: this.#traffic.of(id).started, held });
+    const traffic = this.#traffic.of(id);
+    const errors = errorsOf(traffic);
+    this.#options.reports.load(id, { open, total: traffic.started, errors, held });
   }
 
   #openOf(id: ServiceId): number {

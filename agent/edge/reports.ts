@@ -53,8 +53,9 @@ export class Reports {
   }
 
   load(id: ServiceId, load: Load): void {
-    const { open, total, held } = this.#services.get(id) ?? {};
-    if (open === load.open && total === load.total && held === load.held) return;
+    const { open, total, errors, held } = this.#services.get(id) ?? {};
+    const hasSameCounts = total === load.total && errors === load.errors;
+    if (hasSameCounts && open === load.open && held === load.held) return;
     this.#services.set(id, load);
     this.#sites.report(loadKey(id), { kind: "load", ...load });
   }

@@ -13,6 +13,10 @@ export interface ServiceTraffic {
   readonly responses: number[];
 }
 
+export function errorsOf({ finished }: ServiceTraffic): number {
+  return finished[STATUS_CLASSES.indexOf("5xx")] ?? 0;
+}
+
 export class Traffic {
   readonly #services = new Map<ServiceId, ServiceTraffic>();
 

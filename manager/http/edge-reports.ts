@@ -1,6 +1,7 @@
 /** What the edges have reported to this leader. Reports of nodes that are no edges don't count. */
 import type { EdgeReport, LoadReport } from "../../shared/http/sites-topic.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { RequestTotals } from "../../shared/live/activity.ts";
 import type { DutyView } from "../topics/duty-views.ts";
 
 export interface EdgeReports {
@@ -10,6 +11,8 @@ export interface EdgeReports {
   readyTasksOf(serviceId: ServiceId): ReadonlyMap<NodeId, readonly TaskId[]>;
   /** Returns the service's requests, by edge. */
   loadOf(serviceId: ServiceId): ReadonlyMap<NodeId, LoadReport>;
+  /** Returns the requests of all sites since the first call. Undefined without any site. */
+  countRequests(): RequestTotals | undefined;
   /** Calls `listener` after each change of an edge's reports, until the signal aborts. */
   watch(listener: (nodeId: NodeId) => void, signal: AbortSignal): void;
   /**

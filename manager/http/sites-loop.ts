@@ -11,12 +11,14 @@ import {
   tasksKey,
 } from "../../shared/http/sites-topic.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { RequestTotals } from "../../shared/live/activity.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Rows } from "../../shared/topic.ts";
 import type { ActingPorts } from "../feature.ts";
 import { runDuty } from "../store/duty.ts";
 import type { LeaderTopic } from "../topics/leader-topic.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
+import { RequestCounter } from "./request-counter.ts";
 import { SiteTable } from "./site-table.ts";
 
 /** A client's request waits this long at most for an edge's first report. */
@@ -44,6 +46,9 @@ class Edges implements EdgeReports {
   readonly #listeners = new Set<(nodeId: NodeId) => void>();
   /** Holds the nodes that have orders, with the time of their first ones. */
   #since = new Map<NodeId, Instant>();
+  /** Every edge has the same rows, so this holds any edge's. */
+  #rows: Rows<SitesOrder> | undefined;
+  readonly #requests = new RequestCounter();
 
   constructor({ clock, topics }: ActingPorts) {
     this.#clock = clock;
@@ -55,6 +60,7 @@ class Edges implements EdgeReports {
   order(orders: ReadonlyMap<NodeId, Rows<SitesOrder>>): void {
     const [before, now] = [this.#since, this.#clock.now()];
     this.#since = new Map([...orders.keys()].map((id) => [id, before.get(id) ?? now]));
+    [this.#rows] = orders.values();
     this.#topic.order(orders);
     for (const id of before.keys()) if (!orders.has(id)) this.#tell(id);
   }
@@ -74,6 +80,13 @@ class Edges implements EdgeReports {
 
   loadOf(serviceId: ServiceId): ReadonlyMap<NodeId, LoadReport> {
     return this.#byEdge(loadKey(serviceId), (row) => (row.kind === "load" ? row : undefined));
+  }
+
+  countRequests(): RequestTotals | undefined {
+    if (this.#rows === undefined) return undefined;
+    const sites = [...this.#rows.values()].flatMap((row) => (row.kind === "site" ? row.id : []));
+    const edges = new Map([...this.#since.keys()].map((id) => [id, this.#topic.reportsOf(id)]));
+    return this.#requests.count(sites, edges, this.#clock.now());
   }
 
   watch(listener: (nodeId: NodeId) => void, signal: AbortSignal): void {

@@ -73,6 +73,7 @@ export class LiveLoop {
     this.usage = new LiveUsageLoop({
       clock: options.clock,
       stream: this.stream,
+      maps: () => this.#cluster.maps,
       history: () => this.#history,
       record: (atMs, bytes) => this.#recordUsage(atMs, bytes),
       ask: options.askUsage,

@@ -33,7 +33,8 @@ beforeEach(async () => {
   clock = new HandClock(START);
   const askUsage = async (): Promise<Uint8Array> => {
     asked += 1;
-    return Buffer.from(JSON.stringify(TOTALS));
+    const requests = { sinceMs: 0, services: { s1: [(clock.now() - START) / 100, 0] } };
+    return Buffer.from(JSON.stringify({ ...TOTALS, requests }));
   };
   ({ loop } = loopForTest({ folder: join(folder, "history"), clock, askUsage }));
   sendState(loop, { index: 0, atMs: 0 });
@@ -178,6 +179,8 @@ it("draws recorded usage", async () => {
     String(await bodyOf(await ask(`/skep/v1/live/at?time=${START + 50_000}`))),
   );
   expect(past).toMatchObject({ kind: "state", index: 1, usage: TOTALS });
+  const activity = await bodyOf(await ask(`/skep/v1/live/activity?${range}&service=s1`));
+  expect(JSON.parse(String(activity)).traffic.requests).toEqual([null, 10, 10, 10]);
 });
 
 it.each([
@@ -186,6 +189,7 @@ it.each([
   ["/skep/v1/live/timeline?from=5&to=5", 400, "from: 5: expected a time before 5"],
   ["/skep/v1/live/timeline?buckets=1000000", 400, "buckets: 1000000: expected 1 to 2000"],
   ["/skep/v1/live/usage?by=task", 400, "by: task: expected node or service"],
+  ["/skep/v1/live/activity", 400, "service: missing: expected the id of a service"],
   ["/skep/v1/live/other", 404, "page not found"],
   ["/skep/v1/page/../history/keyring.json", 404, "page not found"],
   ["/skep/v1/page/%2e%2e/s", 404, "page not found"],

@@ -6,6 +6,7 @@ import type { Instant } from "../../shared/clock.ts";
 import { splitTarget } from "../../shared/docker-api.ts";
 import { refuse } from "../../shared/document.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import type { ChartRange } from "../../shared/live/usage-lines.ts";
 import type { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import type { Slots } from "../../shared/node/slots.ts";
 import type { RouteFacts } from "../../shared/routes/route-facts.ts";
@@ -73,6 +74,14 @@ const STATE_ROUTES: readonly LiveRoute[] = [
     handler: sendUsage,
     page: "read-only",
     about: "Returns a chart of the usage of the cluster, of nodes, of services or of tasks.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/activity",
+    handler: sendActivity,
+    page: "read-only",
+    about:
+      "Returns a chart of the requests, errors and replicas of the service with the id `service`.",
   },
 ];
 
@@ -173,10 +182,20 @@ function sendTimeline(asked: LiveRequest): void {
 
 async function sendUsage(asked: LiveRequest): Promise<void> {
   const { query, ports } = asked;
+  sendJson(asked, await ports.loop.usage.chart(chartOf(query), chartRangeIn(query)));
+}
+
+async function sendActivity(asked: LiveRequest): Promise<void> {
+  const { query, ports } = asked;
+  const id = query.get("service") ?? refuse("service", "missing: expected the id of a service");
+  sendJson(asked, await ports.loop.usage.activity(id, chartRangeIn(query)));
+}
+
+function chartRangeIn(query: URLSearchParams): ChartRange {
   const { from: fromMs, to: toMs } = rangeIn(query, HOUR_MS);
   const points = numberIn(query, "points", 100);
   if (points < 1 || points > MAX_POINTS) refuse("points", `${points}: expected 1 to ${MAX_POINTS}`);
-  sendJson(asked, await ports.loop.usage.chart(chartOf(query), { fromMs, toMs, points }));
+  return { fromMs, toMs, points };
 }
 
 function chartOf(query: URLSearchParams): ChartOf {

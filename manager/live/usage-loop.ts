@@ -1,11 +1,15 @@
 /**
  * Asks the leader what nodes and services use: every few seconds while somebody watches, and at
- * times for the history. One question serves all readers.
+ * times for the history. One question serves all readers. The history also gets the services'
+ * requests and replicas.
  */
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+import type { Activity, ActivityChart } from "../../shared/live/activity.ts";
+import type { LiveMaps } from "../../shared/live/live-tables.ts";
 import type { LiveLine, Usage, UsageChart, UsageTotals } from "../../shared/live/protocol.ts";
 import { type ChartRange, type UsagePoint, usageChart } from "../../shared/live/usage-lines.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
+import { activityChart, replicasOf, sampleOf } from "./activity.ts";
 import type { History } from "./history-driver.ts";
 import { encodeLine, type LiveStream } from "./live-stream-server.ts";
 
@@ -22,6 +26,7 @@ export type AskUsage = (request: LiveUsageRequest) => Promise<Uint8Array>;
 export interface LiveUsageLoopOptions {
   readonly clock: Clock;
   readonly stream: LiveStream;
+  readonly maps: () => LiveMaps;
   readonly history: () => History | undefined;
   readonly record: (atMs: Instant, line: Buffer) => void;
   readonly ask: AskUsage;
@@ -35,6 +40,8 @@ export class LiveUsageLoop {
   readonly #options: LiveUsageLoopOptions;
   #recordedMs: Instant = 0;
   #recordPeriodMs = 0;
+  /** The last measurement, which may be newer than the history. */
+  #latest: Omit<Activity, "replicas"> | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -56,25 +63,27 @@ export class LiveUsageLoop {
   }
 
   async #measure(): Promise<void> {
-    const { clock, stream, history, ask, record } = this.#options;
+    const { clock, stream, maps, history, ask, record } = this.#options;
     // The clock may have been ahead, and set right since.
     const isDue = Math.abs(clock.now() - this.#recordedMs) >= this.#recordPeriodMs;
     const isRecorded = isDue && history() !== undefined;
     if (!isRecorded && stream.readerCount === 0) return;
-    let totals: UsageTotals;
+    let totals: Measured;
     try {
       const json = await ask({ serviceId: "", fromMs: 0, toMs: 0, points: 0 });
-      totals = JSON.parse(Buffer.from(json).toString()) as UsageTotals;
+      totals = JSON.parse(Buffer.from(json).toString()) as Measured;
     } catch {
       // There is no leader to ask. The `alive` line tells readers.
       return;
     }
     const atMs = clock.now();
-    const { nodes, services } = totals;
+    const { nodes, services, requests } = totals;
     const line = { kind: "usage", atMs, nodes, services } satisfies LiveLine;
-    const bytes = encodeLine(line);
-    stream.send(line, bytes);
+    stream.send(line);
+    this.#latest = { atMs, ...(requests && { requests }) };
     if (!isRecorded) return;
+    const recorded = { ...line, ...this.#latest, replicas: replicasOf(maps()) };
+    const bytes = encodeLine(recorded);
     const periodMs = bytes.length * RECORD_MS_PER_BYTE;
     this.#recordPeriodMs = Math.min(MAX_RECORD_MS, Math.max(MIN_RECORD_MS, periodMs));
     this.#recordedMs = atMs;
@@ -99,12 +108,23 @@ export class LiveUsageLoop {
     return usageChart(points, range);
   }
 
+  async activity(id: string, { fromMs, toMs, points }: ChartRange): Promise<ActivityChart> {
+    const lines = await this.#recorded(fromMs, toMs, points);
+    const samples = lines.map((line) => sampleOf(id, parseUsage(line)));
+    const latest = this.#latest;
+    if (latest && latest.atMs <= toMs && latest.atMs > (samples.at(-1)?.atMs ?? fromMs)) {
+      samples.push(sampleOf(id, { ...latest, replicas: replicasOf(this.#options.maps()) }));
+    }
+    return activityChart(samples, NEAR_MS + (toMs - fromMs) / points);
+  }
+
   async #recorded(fromMs: Instant, toMs: Instant, most: number): Promise<readonly string[]> {
     return (await this.#options.history()?.usageBetween(fromMs, toMs, most)) ?? [];
   }
 }
 
-type UsageLine = Extract<LiveLine, { kind: "usage" }>;
+type UsageLine = Extract<LiveLine, { kind: "usage" }> & Activity;
+type Measured = UsageTotals & Pick<Activity, "requests">;
 
 function parseUsage(line: string): UsageLine {
   return JSON.parse(line) as UsageLine;

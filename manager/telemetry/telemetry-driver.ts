@@ -1,6 +1,7 @@
 /** Opens the configured telemetry store. */
 
 import type { Clock, Instant } from "../../shared/clock.ts";
+import type { RequestTotals } from "../../shared/live/activity.ts";
 import { type UsagePoint, usageChart } from "../../shared/live/usage-lines.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
@@ -23,6 +24,8 @@ export interface TelemetryOptions {
   readonly clusterId: string;
   /** redis://…; without it, each manager keeps its own history. */
   readonly redis: string | undefined;
+  /** Returns the sites' requests, which go to the live thread together with the usage. */
+  readonly countRequests?: () => RequestTotals | undefined;
 }
 
 export interface Telemetry {
@@ -30,7 +33,7 @@ export interface Telemetry {
   readonly recent: UsageReader;
   /** For what agents report. */
   readonly recorder: Pick<TelemetryStore, "recordUsage" | "recordHealth">;
-  /** UsageTotals, or a UsageChart of a service's tasks, as JSON. */
+  /** UsageTotals with `requests`, or a UsageChart of a service's tasks, as JSON. */
   liveUsage(query: LiveUsageRequest, signal: AbortSignal): Promise<Uint8Array>;
   /** A UsageHistory as JSON. */
   usage(
@@ -71,7 +74,9 @@ export async function openTelemetry(options: TelemetryOptions): Promise<Telemetr
       recordHealth: (records) => telemetry.recordHealth(records),
     },
     async liveUsage({ serviceId, fromMs, toMs, points }, signal) {
-      if (serviceId === "") return encode(recent.totals(now()));
+      if (serviceId === "") {
+        return encode({ ...recent.totals(now()), requests: options.countRequests?.() });
+      }
       const taskIds = store.view((tx) => newestTasks(tx, serviceId));
       const range = { fromMs, toMs, points };
       if (taskIds.length === 0) return encode(usageChart([], range));

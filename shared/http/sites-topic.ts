@@ -80,6 +80,8 @@ export interface LoadReport {
   readonly open: number;
   /** Counts from the start of HAProxy, so it may go back to 0. */
   readonly total: number;
+  /** Of the total, those that were answered with a status from 500 on. */
+  readonly errors: number;
   /** The requests that wait for a task. */
   readonly held: number;
 }
@@ -98,7 +100,7 @@ const MAX_TEXT_LENGTH = 500;
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);
 const EDGE = object({ state: choice(...EDGE_STATES), version: string, problem: string });
 const TASKS = object({ ready: list(string) });
-const LOAD = object({ open: COUNT, total: COUNT, held: COUNT });
+const LOAD = object({ open: COUNT, total: COUNT, errors: COUNT, held: COUNT });
 
 const shortLine = (text: string): string => plainLine(text, MAX_TEXT_LENGTH);
 
@@ -116,8 +118,8 @@ function parseReport(document: unknown, key: string): SitesReport {
     return { kind: "tasks", ready: ready as readonly TaskId[] };
   }
   if (!key.startsWith("load/")) refuse("key", "expected edge, tasks/ID or load/ID");
-  const { open = 0, total = 0, held = 0 } = conform(document, LOAD, "load");
-  return { kind: "load", open, total, held };
+  const { open = 0, total = 0, errors = 0, held = 0 } = conform(document, LOAD, "load");
+  return { kind: "load", open, total, errors, held };
 }
 
 export const SITES_TOPIC: Topic<SitesOrder, SitesReport> = {

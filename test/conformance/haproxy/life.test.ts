@@ -115,6 +115,7 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
       kind: "load",
       open: 0,
       total: 4,
+      errors: 0,
       held: 0,
     });
   });
