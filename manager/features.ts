@@ -17,6 +17,7 @@ import { slowStartWarnings } from "./orchestrator/slow-start.ts";
 import { READ_API } from "./read-api/feature.ts";
 import { REBALANCE } from "./rebalance/feature.ts";
 import { SECRET_ROLLOUTS } from "./secret-rollouts/feature.ts";
+import { SETTINGS } from "./settings/feature.ts";
 import { STACKS } from "./stacks/feature.ts";
 import { START_ORDER } from "./start-order/feature.ts";
 import { VOLUME_BACKUPS } from "./volume-backups/feature.ts";
@@ -44,6 +45,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   VOLUME_MOVES,
   VOLUME_BACKUPS,
   SECRET_ROLLOUTS,
+  SETTINGS,
   STACKS,
   AUTOSCALE,
 ];

@@ -1,5 +1,5 @@
 /** Brings back the services, secrets and configs of an earlier version, as a new version. */
-import { conform, object, uint64 } from "../../shared/document.ts";
+import { boolean, conform, object, uint64 } from "../../shared/document.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import type { Service, StackService, StackVersion } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -18,8 +18,9 @@ import { modeOf } from "../orchestrator/policy.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
+import { differenceOf } from "./difference.ts";
 import { reviveFile } from "./file-writes.ts";
-import { nameOf, ownObject, stackOf } from "./members.ts";
+import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
@@ -32,14 +33,24 @@ import {
 import { finishWrite, storesVersions } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, specIn } from "./versions.ts";
 
-const ARGUMENTS = object({ To: uint64 });
+const ARGUMENTS = object({ To: uint64, Check: boolean });
 
 export function rollBackStack(document: unknown): ClusterAct {
-  const { To } = conform(document, ARGUMENTS, "");
+  const { To, Check = false } = conform(document, ARGUMENTS, "");
   return (tx, _now, context) => {
     checkStoresVersions(tx);
-    return { answer: allOrNothing(tx, context, false, (write) => apply(write, To)) };
+    const answer = allOrNothing(tx, context, Check, (write) => (Check ? check : apply)(write, To));
+    return { answer: Check ? { ...answer, IsCheck: true } : answer };
   };
+}
+
+/** Compares what runs before and after, because a scaled service may keep its replicas. */
+function check(write: StackWrite, to: number | undefined): StackRollback {
+  const { tx, stack } = write;
+  const running = () => ({ services: membersOf(tx, "service", stack), networks: [] });
+  const before = running();
+  const result = apply(write, to);
+  return { ...result, Difference: differenceOf(tx, before, running()) };
 }
 
 /** Throws FAILED_PRECONDITION, naming each manager that is too old. */

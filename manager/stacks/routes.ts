@@ -1,6 +1,8 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
 import { CLIENT_HEADER } from "../../shared/docker-api.ts";
-import { parseJson, refuse } from "../../shared/document.ts";
+import { parseJson, refuse, show } from "../../shared/document.ts";
+import type { StackVersion } from "../../shared/domain/objects.ts";
+import type { ServiceDifference } from "../../shared/domain/settings-report.ts";
 import {
   refusalText,
   type StackResult,
@@ -9,6 +11,7 @@ import {
 } from "../../shared/domain/stack.ts";
 import { timestamp } from "../api/json.ts";
 import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
+import { differenceOf, withoutPrivateValues } from "./difference.ts";
 import { stackOf } from "./members.ts";
 import { checkStoresVersions } from "./rollback.ts";
 import { storesVersions } from "./version-writes.ts";
@@ -55,11 +58,28 @@ const listVersions: Handler = (request, ports) =>
     return json(rows.reverse());
   });
 
+/** An earlier version may have a password that is a secret today, so read-only logins get less. */
+function comparing(shown: (difference: ServiceDifference) => ServiceDifference): Handler {
+  return (request, ports) =>
+    read(ports, request.signal, (tx) => {
+      const stack = idOf(request);
+      const { versions } = historyOfStack(tx, stack);
+      if (versions.length === 0) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+      const versionIn = (name: string): StackVersion => {
+        const text = request.query.get(name) ?? refuse(name, "missing: expected a version");
+        const found = versions.find(({ version }) => String(version) === text);
+        return found ?? refuse(name, `${stack} has no version ${show(text)}`, "NOT_FOUND");
+      };
+      return json(differenceOf(tx, versionIn("from"), versionIn("to")).map(shown));
+    });
+}
+
 export const STACK_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/stacks",
     handler: listStacks,
+    page: "read-only",
     plan: true,
     about: "Lists the stacks and the versions that they run (`skep stack ls`).",
   },
@@ -67,8 +87,24 @@ export const STACK_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/skep/v1/stacks/:id/history",
     handler: listVersions,
+    page: "read-only",
     plan: true,
     about: "Lists the versions of a stack (`skep stack history`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/difference",
+    handler: comparing(withoutPrivateValues),
+    page: "read-only",
+    about:
+      "Compares the stack's versions `from` and `to`, without the values of variables and commands.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/difference/whole",
+    handler: comparing((difference) => difference),
+    page: "operator",
+    about: "Compares the stack's versions `from` and `to`, with all values.",
   },
   {
     method: "POST",
@@ -81,7 +117,9 @@ export const STACK_ROUTES: readonly Route[] = [
     method: "POST",
     path: "/skep/v1/stacks/:id/rollback",
     handler: acting("roll-back-stack"),
+    page: "operator",
     plan: true,
-    about: "Brings back an earlier version of a stack (`skep stack rollback`).",
+    about:
+      "Brings back an earlier version of a stack (`skep stack rollback`); with `Check`, says what that would do.",
   },
 ];

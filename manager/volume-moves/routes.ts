@@ -13,6 +13,7 @@ export const MOVE_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/skep/v1/volume-moves",
     handler: asking("show-volume-moves"),
+    page: "read-only",
     about: "Lists the moves and restores of volumes (`skep volume moves`).",
   },
   {
@@ -37,6 +38,7 @@ export const MOVE_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/skep/v1/volumes/:id/size",
     handler: asking("measure-volume"),
+    page: "operator",
     about: "Has a volume's home measure it. The answer is empty until the size is known.",
   },
 ];

@@ -1,4 +1,5 @@
 /** A whole stack as one request, and the manager's answer: `POST /skep/v1/stacks/NAME/deploy`. */
+import type { ServiceDifference } from "./settings-report.ts";
 import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "./spec.ts";
 
 /**
@@ -57,10 +58,12 @@ export interface StackResult {
   readonly Refusals: readonly StackRemark[];
 }
 
-/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `{ To?: number }`. */
+/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `To` and `Check`. */
 export interface StackRollback extends StackResult {
   /** The version that runs again. */
   readonly To: number;
+  /** Only of a `Check`, which changes nothing: what the rollback would change. */
+  readonly Difference?: readonly ServiceDifference[];
 }
 
 /** A row of `GET /skep/v1/stacks/NAME/history`. */
