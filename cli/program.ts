@@ -6,6 +6,7 @@ import { Command } from "commander";
 import { SKEP_VERSION } from "../shared/version.ts";
 import { registerBackup } from "./commands/backup.ts";
 import { registerCluster } from "./commands/cluster.ts";
+import { registerClusterName } from "./commands/cluster-name.ts";
 import { registerCron } from "./commands/cron.ts";
 import { registerExec } from "./commands/exec.ts";
 import { registerFiles } from "./commands/file.ts";
@@ -57,6 +58,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
   ],
   "Cluster:": [
     registerCluster,
+    registerClusterName,
     registerNode,
     registerNetwork,
     registerVolume,
