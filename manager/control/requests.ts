@@ -12,8 +12,10 @@ export type DecodedRequest<Message> = {
   readonly [Field in Exclude<keyof Message, "$unknowns">]-?: NonNullable<Message[Field]>;
 };
 
-export interface CreateRequest extends DecodedRequest<skep.v1.CreateRequest.$Properties> {
+export interface CreateRequest
+  extends Omit<DecodedRequest<skep.v1.CreateRequest.$Properties>, "client"> {
   readonly kind: (typeof CREATED)[number];
+  readonly client?: string;
 }
 
 export interface UpdateRequest extends DecodedRequest<skep.v1.UpdateRequest.$Properties> {
@@ -70,8 +72,8 @@ export function updateRequest(
 export function checkCreate(
   request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
 ): CreateRequest {
-  const { kind, specJson, registryAuth } = request;
-  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth };
+  const { kind, specJson, registryAuth, client } = request;
+  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client };
 }
 
 export function checkUpdate(

@@ -22,7 +22,7 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
-import type { UpdateRequest } from "./requests.ts";
+import type { CreateRequest, UpdateRequest } from "./requests.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 
@@ -39,7 +39,7 @@ export function createService(
   tx: WriteTx,
   id: ServiceId,
   given: ServiceSpec,
-  auth: Uint8Array,
+  { registryAuth: auth, client = "" }: CreateRequest,
   { now, features, views }: WriteContext,
 ): readonly string[] {
   checkNameIsFree(tx, given.Name ?? "");
@@ -48,7 +48,7 @@ export function createService(
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
-  keepRevision(tx, write.revision);
+  keepRevision(tx, askedBy(write.revision, client));
   return warnings;
 }
 

@@ -116,7 +116,7 @@ export class LeaderWrites {
         const spec = parseServiceSpec(named(document, this.#ports.rng), this.#labels);
         const context = this.#context();
         return this.#limited(id, (tx) =>
-          createService(tx, id as ServiceId, spec, request.registryAuth, context),
+          createService(tx, id as ServiceId, spec, request, context),
         );
       }
       case "secret":

@@ -86,6 +86,7 @@ const createService: Handler = async (request, ports) => {
         kind: "service",
         specJson: adjustServiceDocument(request.body, request.version),
         registryAuth: registryAuthOf(request),
+        client: request.header(CLIENT_HEADER) ?? "",
       },
       request.signal,
     ),

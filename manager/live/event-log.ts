@@ -66,7 +66,7 @@ export class EventLog {
     const count = (known.event.count ?? 1) + 1;
     const { atMs: firstMs } = known.event;
     const counted = `${text}, and ${count - 1} more`;
-    known.event = { id, atMs: firstMs, ...rest, text: counted, count };
+    known.event = { id, atMs: firstMs, ...rest, text: counted, count, lastMs: atMs };
     if (atMs - known.sentMs < REPEAT_MS) {
       this.#unsent.add(known);
       return undefined;

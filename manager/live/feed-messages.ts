@@ -1,7 +1,7 @@
 /** Messages between a manager's main thread and its live thread. */
 import type { Instant } from "../../shared/clock.ts";
 import type { ErrorCode } from "../../shared/errors.ts";
-import type { LiveChanges } from "../../shared/live/protocol.ts";
+import type { DeployNote, LiveChanges } from "../../shared/live/protocol.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
 import type { KeyChange, SealingKey } from "../raft/options.ts";
 import type { Election } from "./timeline-events.ts";
@@ -21,6 +21,8 @@ export interface LiveBatch {
   /** The leader's clock. */
   readonly atMs: Instant;
   readonly changes: LiveChanges;
+  /** By service id, if the entry gives services new specs. */
+  readonly deploys?: ReadonlyMap<string, DeployNote>;
   /** If the entry is the first of a term. */
   readonly election?: Election;
 }

@@ -13,6 +13,7 @@ import type { Consensus, RaftStatus } from "../raft/consensus.ts";
 import type { KeyChange } from "../raft/options.ts";
 import type { Change, ChangeBatch, Origin, Store } from "../store/types.ts";
 import { ChangeGroup } from "./change-group.ts";
+import { deployNotes } from "./deploy-notes.ts";
 import type {
   FromLive,
   LiveBatch,
@@ -122,6 +123,7 @@ export class LiveFeed {
       index,
       atMs: this.#atMs,
       changes: this.#project(changes),
+      ...this.#noteDeploys(changes),
       ...(election !== undefined && { election }),
     });
     if (this.#batches.length >= MAX_COLLECTED) this.#send();
@@ -142,6 +144,17 @@ export class LiveFeed {
       const { table, before, after } = first;
       const fields = { error: messageOf(error), table, id: (after ?? before).id };
       this.#options.logger.error(fields, "the live state missed a change");
+      return {};
+    }
+  }
+
+  /** An error here would end every manager, too. */
+  #noteDeploys(changes: readonly Change[]): Pick<LiveBatch, "deploys"> {
+    if (!changes.some(({ table }) => table === "service")) return {};
+    try {
+      return { deploys: deployNotes(changes) };
+    } catch (error) {
+      this.#options.logger.error({ error: messageOf(error) }, "the timeline missed a deploy");
       return {};
     }
   }

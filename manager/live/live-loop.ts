@@ -129,7 +129,7 @@ export class LiveLoop {
     const isReplayed = batch.index <= (this.#history?.last?.index ?? 0);
     this.#openGroup(atMs, isReplayed);
     if (!isReplayed) {
-      for (const happening of happeningsOf(this.#cluster.maps, changes, atMs)) {
+      for (const happening of happeningsOf(this.#cluster.maps, changes, atMs, batch.deploys)) {
         const event = this.#events.add(happening);
         if (event !== undefined) this.#groupEvents.push(event);
       }

@@ -85,6 +85,15 @@ describe("the timeline", () => {
     expect(happeningsOf(STATE, changes, 5).map((one) => one.text)).toEqual(text ? [text] : []);
   });
 
+  it("says what a new spec changed and who asked for it", () => {
+    const deploy = { version: 2, changed: ["Env"], by: "jane" };
+    const told = (changes: LiveChanges, note = deploy) =>
+      happeningsOf(STATE, changes, 5, new Map([["s", note]])).map((one) => [one.text, one.deploy]);
+    expect(told(update({}))).toEqual([["shop is updated", deploy]]);
+    expect(told(service({ version: 2 }))).toEqual([["shop was changed", deploy]]);
+    expect(told(service({ version: 2 }), { ...deploy, changed: [] })).toEqual([]);
+  });
+
   it("does not blame a task whose service was removed", () => {
     const gone = liveMaps({ nodes: [NODE], services: [], tasks: [TASK] });
     expect(happeningsOf(gone, task({ state: "failed" }), 5)).toEqual([]);
@@ -119,7 +128,12 @@ describe("a crash loop", () => {
     expect(sent).toHaveLength(10);
     expect(new Set(sent.map(({ id }) => id)).size).toBe(1);
     expect(log.between(0, 1e9)).toMatchObject([
-      { atMs: 0, count: 100, text: "shop.3 failed on node-2: exit code 1, and 99 more" },
+      {
+        atMs: 0,
+        lastMs: 99_000,
+        count: 100,
+        text: "shop.3 failed on node-2: exit code 1, and 99 more",
+      },
     ]);
     expect(log.takeUnsent().map(({ count }) => count)).toEqual([100]);
     expect(log.takeUnsent()).toEqual([]);

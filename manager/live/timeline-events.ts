@@ -2,6 +2,7 @@
 import type { Instant } from "../../shared/clock.ts";
 import { type LiveMaps, patched } from "../../shared/live/live-tables.ts";
 import type {
+  DeployNote,
   LiveChanges,
   LiveNode,
   LiveService,
@@ -16,7 +17,7 @@ import { plainLine } from "../../shared/plain-text.ts";
 const MAX_REASON = 300;
 
 /** What happened once. Many of one group in a short time become one event. */
-export interface Happening extends Pick<TimelineEvent, "service" | "task" | "node"> {
+export interface Happening extends Pick<TimelineEvent, "service" | "task" | "node" | "deploy"> {
   readonly kind: TimelineKind;
   readonly atMs: Instant;
   readonly text: string;
@@ -30,11 +31,13 @@ export function happeningsOf(
   before: LiveMaps,
   { set = {}, removed = {} }: LiveChanges,
   atMs: Instant,
+  deploys?: ReadonlyMap<string, DeployNote>,
 ): readonly Happening[] {
   const found: What[] = [];
   for (const patch of set.services ?? []) {
     const old = before.services.get(patch.id);
-    found.push(...ofService(old, patched(old, patch)));
+    const after = patched(old, patch);
+    found.push(...withNote(ofService(old, after), after, deploys?.get(patch.id)));
   }
   for (const id of removed.services ?? []) {
     const old = before.services.get(id);
@@ -79,6 +82,17 @@ function ofService(before: LiveService | undefined, after: LiveService): readonl
     found.push(deploy(after, `was scaled${from} to ${tasks(after.replicas)}`, "scaled"));
   }
   return found;
+}
+
+/** Puts the note on the first event. A spec that starts no update gets an event of its own. */
+function withNote(
+  found: readonly What[],
+  service: LiveService,
+  note?: DeployNote,
+): readonly What[] {
+  if (note === undefined || (found.length === 0 && note.changed.length === 0)) return found;
+  const [first = deploy(service, "was changed", "changed"), ...others] = found;
+  return [{ ...first, deploy: note }, ...others];
 }
 
 function tasks(count: number): string {

@@ -4835,6 +4835,8 @@ export namespace skep {
 
             registryAuth: Uint8Array;
 
+            client: string;
+
             static create(properties: skep.v1.CreateRequest.$Shape): skep.v1.CreateRequest & skep.v1.CreateRequest.$Shape;
             static create(properties?: skep.v1.CreateRequest.$Properties): skep.v1.CreateRequest;
 
@@ -4856,6 +4858,8 @@ export namespace skep {
                 specJson?: (Uint8Array|null);
 
                 registryAuth?: (Uint8Array|null);
+
+                client?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

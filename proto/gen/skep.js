@@ -16356,6 +16356,8 @@ export const skep = $root.skep = (() => {
 
             CreateRequest.prototype.registryAuth = $util.newBuffer([]);
 
+            CreateRequest.prototype.client = "";
+
             CreateRequest.create = function(properties) {
                 return new CreateRequest(properties);
             };
@@ -16373,6 +16375,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.specJson);
                 if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth") && message.registryAuth.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.registryAuth);
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
+                    writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16433,6 +16437,15 @@ export const skep = $root.skep = (() => {
                                 delete message.registryAuth;
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.client = value;
+                            else
+                                delete message.client;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -16466,6 +16479,9 @@ export const skep = $root.skep = (() => {
                 if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
                     if (!(message.registryAuth && typeof message.registryAuth.length === "number" || $util.isString(message.registryAuth)))
                         return "registryAuth: buffer expected";
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
+                    if (!$util.isString(message.client))
+                        return "client: string expected";
                 return null;
             };
 

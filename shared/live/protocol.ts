@@ -109,6 +109,15 @@ export interface LiveChanges {
 export const TIMELINE_KINDS = ["deploy", "failure", "health", "node", "election"] as const;
 export type TimelineKind = (typeof TIMELINE_KINDS)[number];
 
+/** What a new spec of a service changed, and who asked for it. */
+export interface DeployNote {
+  readonly version: number;
+  /** As in `skep service history`: "Image shop:4 → shop:5", "Env". Never a variable's value. */
+  readonly changed: readonly string[];
+  /** A token's or a certificate's name, an address or a node. Absent if Skep itself did it. */
+  readonly by?: string;
+}
+
 export interface TimelineEvent {
   /** The same on all managers. A later event with the same id replaces the earlier one. */
   readonly id: string;
@@ -119,6 +128,10 @@ export interface TimelineEvent {
   readonly text: string;
   /** How often it happened, if more than once. */
   readonly count?: number;
+  /** When it happened last, if more than once. */
+  readonly lastMs?: Instant;
+  /** Only on the event with which a service gets a new spec. */
+  readonly deploy?: DeployNote;
   readonly service?: string;
   readonly task?: string;
   readonly node?: string;

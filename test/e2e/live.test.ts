@@ -62,6 +62,16 @@ describe.skipIf(unavailable("docker"))("the live state", () => {
     await expect(worker.api("/skep/v1/live")).rejects.toThrow("This node is not a swarm manager");
   });
 
+  test("keeps the name that skep cluster-name gives it", async () => {
+    const named = async (...name: string[]) =>
+      (await cluster.first.skep("cluster-name", ...name)).stdout;
+    expect(await named()).toBe("default\n");
+    await named("Zürich 2");
+    await cluster.first.dockerOk("swarm", "update", "--task-history-limit", "4");
+    expect((await cluster.first.skep("cluster-name", "a\nb")).stderr).toContain("1 to 64 letters");
+    expect(await named()).toBe("Zürich 2\n");
+  });
+
   test("shows what was before the leader died and all managers were restarted", async () => {
     const before = await runs(3, cluster.first);
     const then = Date.now();
@@ -85,6 +95,11 @@ describe.skipIf(unavailable("docker"))("the live state", () => {
         expect(await stateOf(node, then)).toEqual(before);
         const texts = await textsOf(node);
         expect(texts).toContain("shop was scaled from 3 to 1 task");
+        const { events } = await node.api<Timeline>("/skep/v1/live/timeline");
+        expect(events.flatMap(({ deploy }) => deploy ?? [])).toEqual([
+          { version: 1, changed: [], by: expect.stringContaining(cluster.first.name) },
+          { version: 2, changed: ["Replicas 3 → 1"], by: expect.stringContaining(survivor.name) },
+        ]);
         expect(texts).toContainEqual(
           expect.stringMatching(`^${leader.name} leads the cluster, after ${dead.name}`),
         );
