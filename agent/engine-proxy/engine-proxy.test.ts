@@ -437,6 +437,22 @@ describe("network names", () => {
     if (status === 409) expect(answer.body).toContain(`network with name ${Name} already exists`);
   });
 
+  it("a name of the engine's Docker Swarm is free, and then lists only the cluster's", async () => {
+    const theirs = ["shop", "blog"].map((Name) => ({ Id: `old-${Name}`, Name, Scope: "swarm" }));
+    const listing = (networks, other) => (request, response) =>
+      request.method === "GET" && request.url?.includes("/networks")
+        ? response.end(JSON.stringify(networks))
+        : other(request, response);
+    const ours = [{ Id: "new-shop", Name: "shop", Scope: "swarm" }];
+    await start({ engine: listing(theirs, engine), manager: listing(ours, manager) }, MANAGER);
+    const create = (Driver) =>
+      ask(proxy.socket, "POST", "/v1.50/networks/create", { Name: "shop", Driver });
+    expect((await create("overlay")).status).toBe(200);
+    expect((await create("bridge")).status).toBe(409);
+    const listed = JSON.parse((await ask(proxy.socket, "GET", "/v1.50/networks")).body);
+    expect(listed.map(({ Id }) => Id)).toEqual(["new-shop", "old-blog"]);
+  });
+
   it("a multi-host plugin driver is refused, even on a manager", async () => {
     const refusing: RequestListener = (request, response) =>
       request.method === "POST"

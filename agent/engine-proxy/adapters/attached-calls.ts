@@ -36,7 +36,13 @@ import {
   engineTarget,
   type ProxyParts,
 } from "./exchange.ts";
-import { createContainer, forwardContainerCreate, isOurs, listOf } from "./joint-calls.ts";
+import {
+  createContainer,
+  forwardContainerCreate,
+  isOfDockerSwarm,
+  isOurs,
+  listOf,
+} from "./joint-calls.ts";
 
 type Attached = Awaited<ReturnType<ContainerAttachments["attach"]>>;
 
@@ -148,7 +154,8 @@ async function localFound(
   const to = loweredTarget(target.version, path, "", ping.version);
   const { status, value } = await engine.json({ method: "GET", target: to, signal });
   if (status !== 200 || isOurs(value)) return "none";
-  return isNamed(value, network) ? "named" : "begun";
+  // A Docker Swarm's network counts as little as the start of an id: the cluster's own wins.
+  return isNamed(value, network) && !isOfDockerSwarm(value) ? "named" : "begun";
 }
 
 /**

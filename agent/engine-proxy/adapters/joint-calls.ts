@@ -13,6 +13,7 @@ import {
   loweredTarget,
   loweredVersion,
 } from "../lowering.ts";
+import { isNamed } from "../network-name.ts";
 import { needsRaising, raisedEvent } from "../raising.ts";
 import {
   announce,
@@ -37,10 +38,21 @@ export async function mergeNetworks(parts: ProxyParts, exchange: Exchange): Prom
     local = await listOf(engine, engineTarget(exchange, ping), signal);
   }
   const known = new Set(swarm.map(idOf));
+  // `docker stack rm` removes every network in the list, also the Docker Swarm's of that name.
+  const isShadowed = (network: unknown): boolean =>
+    isOfDockerSwarm(network) && swarm.some((one) => isNamed(one, Object(network).Name));
   sendJson(response, [
     ...swarm,
-    ...local.filter((network) => !isOurs(network) && !known.has(idOf(network))),
+    ...local.filter((one) => !isOurs(one) && !known.has(idOf(one)) && !isShadowed(one)),
   ]);
+}
+
+/**
+ * True for a network of the Docker Swarm that the engine is in. The cluster may have one of the
+ * same name, and at skepd's socket the name means the cluster's.
+ */
+export function isOfDockerSwarm(engineNetwork: unknown): boolean {
+  return Object(engineNetwork).Scope === "swarm";
 }
 
 export async function listOf(

@@ -7,7 +7,7 @@ import { PREDEFINED } from "../attachable.ts";
 import { loweredTarget } from "../lowering.ts";
 import { decodedName, isNamed } from "../network-name.ts";
 import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
-import { idOf, isOurs } from "./joint-calls.ts";
+import { idOf, isOfDockerSwarm, isOurs } from "./joint-calls.ts";
 
 export type Owner = "engine" | "swarm";
 
@@ -31,8 +31,7 @@ export async function ownerOfNetwork(parts: ProxyParts, exchange: Exchange): Pro
   const isNamedHere = isNamed(local.value, name);
   // A name wins over the start of an id.
   if (isNamedHere !== isNamed(swarm, name)) return isNamedHere ? "engine" : "swarm";
-  // An engine in a Docker Swarm has that Swarm's `ingress`, which its own socket still shows.
-  if (isNamedHere && Object(local.value).Scope === "swarm") return "swarm";
+  if (isNamedHere && isOfDockerSwarm(local.value)) return "swarm";
   const basis = isNamedHere ? "name" : "ID prefix";
   throw new ClusterError(
     "INVALID_ARGUMENT",
@@ -65,7 +64,8 @@ export async function refuseTakenName(
       ? async (): Promise<Upstream> => (await engineOf(parts)).engine
       : async (): Promise<Upstream> => parts.manager();
   const networks = await askOther(parts, other, path, signal);
-  const same = (one: unknown): boolean => isNamed(one, name) && !isOurs(one);
+  const same = (one: unknown): boolean =>
+    isNamed(one, name) && !isOurs(one) && !(creator === "swarm" && isOfDockerSwarm(one));
   if (Array.isArray(networks) && networks.some(same)) throw nameTaken(name);
 }
 
