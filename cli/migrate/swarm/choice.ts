@@ -1,8 +1,10 @@
 /** Decides whether a service may run in both clusters at once, and what gap its users will see. */
-import { DEFAULTS, type Mount } from "../../../shared/domain/spec.ts";
+import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import {
+  isEngineSocket,
   isJob,
   liveTasksOf,
+  mountsOf,
   networksOf,
   type SwarmService,
   type SwarmSnapshot,
@@ -70,8 +72,8 @@ export function anonymousPathsOf(
 }
 
 function dataOf(swarm: SwarmSnapshot, service: SwarmService): readonly string[] {
-  const mounted = mountsOf(service).flatMap(({ Type = "bind", Source, ReadOnly }) => {
-    if (Type === "bind") return ReadOnly === true ? [] : `may write to ${Source}`;
+  const mounted = mountsOf(service).flatMap(({ Type = "bind", Source = "", ReadOnly }) => {
+    if (Type === "bind") return ReadOnly || isEngineSocket(Source) ? [] : `may write to ${Source}`;
     return (Type === "volume" || Type === "cluster") && Source ? `has the volume ${Source}` : [];
   });
   const anonymous = anonymousPathsOf(swarm, service)?.map(
@@ -106,10 +108,6 @@ function gapOf(swarm: SwarmSnapshot, service: SwarmService): Choice["gap"] {
   const expectedMs = HANDOVER_MS + (test === undefined || test === "NONE" ? 0 : intervalMs);
   const graceMs = (container?.StopGracePeriod ?? DEFAULTS.container.StopGracePeriod) / NANOS_PER_MS;
   return { expectedMs, atMostMs: expectedMs + graceMs };
-}
-
-function mountsOf({ Spec }: SwarmService): readonly Mount[] {
-  return Spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
 }
 
 function cleanPath(path: string): string {

@@ -38,6 +38,30 @@ describe("groups", () => {
     ]);
   });
 
+  test("hold the services that share data, unless all of them only read a folder", () => {
+    const mounting = (name, mount) => service(name, { container: { Mounts: [mount] } });
+    const groups = namesOf(
+      mounting("a", { Type: "volume", Source: "data" }),
+      mounting("b", { Type: "volume", Source: "data", ReadOnly: true }),
+      mounting("c", { Source: "/srv/app" }),
+      mounting("d", { Source: "/srv/app/files", ReadOnly: true }),
+      mounting("e", { Source: "/opt", ReadOnly: true }),
+      mounting("f", { Source: "/opt", ReadOnly: true }),
+      mounting("g", { Source: "/" }),
+    );
+    expect(groups.map(([name]) => name)).toEqual(["a+b", "c+d", "e", "f", "g"]);
+  });
+
+  test("hold a proxy and the services that it finds by their labels", () => {
+    const Mounts = [{ Source: "/var/run/docker.sock" }];
+    const groups = namesOf(
+      service("other"),
+      service("proxy", { container: { Image: "example.org/traefik:v3", Mounts } }),
+      service("site", { Labels: { "traefik.enable": "true" } }),
+    );
+    expect(groups.map(([name]) => name)).toEqual(["other", "proxy+site"]);
+  });
+
   test("read the networks of a spec from before API 1.25", () => {
     const old = service("old", { Networks: [{ Target: "back-id" }] });
     expect(namesOf(service("new", { networks: ["back"] }), old)).toHaveLength(1);
@@ -56,6 +80,7 @@ describe("a service", () => {
     ["start-first", "overlap", { UpdateConfig: { Order: "start-first" } }, {}],
     ["3 replicas", "overlap", mounting({ Type: "bind", Source: "/etc", ReadOnly: true }), {}],
     ["3 replicas", "overlap", mounting({ Type: "tmpfs" }), image("/data/")],
+    ["3 replicas", "overlap", mounting({ Source: "/var/run/docker.sock" }), {}],
     ["one replica", "restart", {}, {}],
     ["one task on each node", "restart", { Mode: { Global: {} } }, {}],
     ["volume v", "restart", mounting({ Type: "volume", Source: "v", ReadOnly: true }), {}],

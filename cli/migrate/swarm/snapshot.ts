@@ -3,6 +3,7 @@ import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type {
   ConfigSpec,
   HealthConfig,
+  Mount,
   NetworkSpec,
   SecretSpec,
   ServiceSpec,
@@ -108,6 +109,14 @@ export function networksOf(swarm: SwarmSnapshot, { Spec }: SwarmService): readon
   return (attached ?? []).flatMap(
     ({ Target }) => swarm.networks.find(({ Id, Name }) => Id === Target || Name === Target) ?? [],
   );
+}
+
+export function mountsOf({ Spec }: SwarmService): readonly Mount[] {
+  return Spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
+}
+
+export function isEngineSocket(path: string): boolean {
+  return path === "/var/run/docker.sock" || path === "/run/docker.sock";
 }
 
 const ENDED = ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"];
