@@ -14,6 +14,7 @@ import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { HTTP } from "./http/feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
 import { slowStartWarnings } from "./orchestrator/slow-start.ts";
+import { PROBLEMS } from "./problems/feature.ts";
 import { READ_API } from "./read-api/feature.ts";
 import { REBALANCE } from "./rebalance/feature.ts";
 import { SECRET_ROLLOUTS } from "./secret-rollouts/feature.ts";
@@ -48,6 +49,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   SETTINGS,
   STACKS,
   AUTOSCALE,
+  PROBLEMS,
 ];
 
 export const SERVICE_LABELS: readonly Label[] = labelsOf(FEATURES);

@@ -176,6 +176,7 @@ class Manager implements RunningManager {
     const services = await openServices(base);
     this.#metrics = services.metrics;
     this.#live?.answerUsage((request) => services.control.liveUsage(request, signal));
+    this.#live?.followProblems(services.problems);
     await serveApis(base, services, port);
     const changeKeys = async (change: KeyChange): Promise<void> => {
       this.#live?.changeKeys(change);

@@ -1,6 +1,8 @@
 /** Builds the parts of a manager that stand on its store: control, dispatcher, telemetry and so on. */
 
 import type { Clock } from "../shared/clock.ts";
+import { parseJson } from "../shared/document.ts";
+import { jsonBytes } from "../shared/domain/json-bytes.ts";
 import type { Logger } from "../shared/logger.ts";
 import type { ManagerStart } from "../shared/manager-ipc.ts";
 import { hostNetworks } from "../shared/node/host-networks.ts";
@@ -24,6 +26,9 @@ import { FEATURES } from "./features.ts";
 import { EDGE_REPORTS } from "./http/edge-reports.ts";
 import type { ManagerIdentity } from "./identity-driver.ts";
 import { PlanThreads } from "./plan/plans-driver.ts";
+import { COPY_PROBLEMS } from "./problems/feature.ts";
+import { ProblemsLoop } from "./problems/problems-loop.ts";
+import { type LedgerCopy, PROBLEMS_VIEW } from "./problems/source.ts";
 import type { RunningConsensus } from "./raft/options.ts";
 import type { SchedulerLoop } from "./scheduler/scheduler-loop.ts";
 import type { RaftStore } from "./store/store.ts";
@@ -73,6 +78,7 @@ export interface ManagerServices {
   readonly taskStreams: TaskStreams;
   readonly consistency: Consistency;
   readonly plans: PlanThreads;
+  readonly problems: ProblemsLoop;
   /** A manager has a scheduler only while it leads. */
   scheduler: SchedulerLoop | undefined;
 }
@@ -141,9 +147,24 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     taskStreams,
     consistency,
     plans,
+    problems: openProblems(common, { control, logs, telemetry }, signal),
     scheduler: undefined,
   };
   return services;
+}
+
+function openProblems(
+  common: CommonPorts,
+  { control, logs, telemetry }: Pick<ManagerServices, "control" | "logs" | "telemetry">,
+  life: AbortSignal,
+): ProblemsLoop {
+  const askLeader = async (Known: string, signal: AbortSignal): Promise<LedgerCopy> => {
+    const request = { action: COPY_PROBLEMS, argumentsJson: jsonBytes({ Known }) };
+    return parseJson((await control.actOnCluster(request, signal)).answerJson) as LedgerCopy;
+  };
+  const loop = new ProblemsLoop({ ...common, logs, telemetry: telemetry.store, askLeader }, life);
+  common.views.publish(PROBLEMS_VIEW, loop, life);
+  return loop;
 }
 
 function openControl(

@@ -4,6 +4,7 @@ import type { Server } from "node:http";
 import { taskSockets } from "../api-sockets/capability.ts";
 import { containerAttachments } from "../attachments/capability.ts";
 import type { Capability } from "../capability/capability.ts";
+import { disks } from "../disks/capability.ts";
 import { edge } from "../edge/capability.ts";
 import { imageExchange } from "../images/capability.ts";
 import type { Images } from "../images/images-driver.ts";
@@ -23,6 +24,7 @@ export function listCapabilities(createApi: () => Server, images: Images): reado
     imageExchange(images),
     taskNeeds,
     usage,
+    disks,
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),

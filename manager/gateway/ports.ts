@@ -12,6 +12,7 @@ import type { RaftDetails } from "../raft/options.ts";
 import type { Store } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import type { SwarmEvent } from "../telemetry/swarm-event.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
 import type { IssuerInfo } from "./render-swarm.ts";
 
 export interface LogSelector {
@@ -77,6 +78,8 @@ export interface GatewayPorts extends MemoryOption {
   readonly control: Control;
   readonly logs: LogReader;
   readonly events: EventSource;
+  /** A plan has no views. */
+  readonly views?: ViewReader;
   readonly metrics?: () => Promise<string>;
   /** A plan has no plans. */
   readonly plans?: Plans;

@@ -2,7 +2,9 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { ErrorCode } from "../../shared/errors.ts";
 import type { DeployNote, LiveChanges } from "../../shared/live/protocol.ts";
+import type { ProblemList } from "../../shared/problems/problem.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
+import type { Ledger } from "../problems/ledger.ts";
 import type { KeyChange, SealingKey } from "../raft/options.ts";
 import type { Election } from "./timeline-events.ts";
 
@@ -37,12 +39,19 @@ export interface ManagersSeen {
   readonly isBehind: boolean;
 }
 
+/** The list of problems as this manager shows it, and the leader's ledger behind it. */
+export interface KeptProblems {
+  readonly list: ProblemList;
+  readonly ledger: Ledger;
+}
+
 export type ToLive =
   /** Some objects of a whole state, which `whole` completes. */
   | { readonly kind: "part"; readonly changes: LiveChanges }
   | { readonly kind: "whole"; readonly index: number; readonly atMs: Instant }
   | { readonly kind: "batches"; readonly batches: readonly LiveBatch[] }
   | { readonly kind: "managers"; readonly seen: ManagersSeen }
+  | ({ readonly kind: "problems" } & KeptProblems)
   | { readonly kind: "keys"; readonly change: KeyChange }
   /** An answer of the leader, as JSON. */
   | { readonly kind: "usage"; readonly seq: number; readonly json: Uint8Array }
@@ -56,4 +65,6 @@ export type ToLive =
 
 export type FromLive =
   | { readonly kind: "ask-usage"; readonly seq: number; readonly request: LiveUsageRequest }
+  /** Once after the thread's start. */
+  | { readonly kind: "stored-ledger"; readonly ledger: Ledger | undefined }
   | { readonly kind: "log"; readonly level: "info" | "warn"; readonly message: string };

@@ -19,7 +19,9 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
 import type { TimelineEvent } from "../../shared/live/protocol.ts";
+import type { Problem } from "../../shared/problems/problem.ts";
 import type { Ciphers } from "../raft/log/cipher.ts";
+import type { KeptProblems } from "./feed-messages.ts";
 import {
   type DecodedFile,
   decodeFile,
@@ -37,6 +39,7 @@ import {
   segmentName,
   stateAt,
 } from "./history-segments.ts";
+import { readProblems, writeProblems } from "./problem-file-driver.ts";
 import type { Election } from "./timeline-events.ts";
 
 export interface HistoryOptions {
@@ -92,6 +95,7 @@ export class History {
   #waitingBytes = 0;
   #events: Buffer[] = [];
   #kept: SegmentRead | undefined;
+  #endedProblems: Problem[] = [];
 
   private constructor(options: HistoryOptions) {
     this.#options = options;
@@ -133,8 +137,9 @@ export class History {
       const sizes = KINDS.map((kind) => this.#sizeOf(name + kind));
       let notes: SegmentNotes = {};
       for (const line of this.#decode(name + EVENTS).lines) {
-        const value = JSON.parse(line) as TimelineEvent | SegmentNotes;
+        const value = JSON.parse(line) as TimelineEvent | SegmentNotes | { problem: Problem };
         if ("id" in value) onEvent(value);
+        else if ("problem" in value) this.#endedProblems.push(value.problem);
         else notes = { ...notes, ...value };
       }
       const bytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -198,6 +203,20 @@ export class History {
 
   addEvents(events: readonly TimelineEvent[]): void {
     this.#events.push(...events.map(encodeJson));
+  }
+
+  /** Returns the problems of earlier processes. Call it once. */
+  takeProblems(): { readonly ended: readonly Problem[]; readonly kept: KeptProblems | undefined } {
+    const { folder, ciphers } = this.#options;
+    return { ended: this.#endedProblems.splice(0), kept: readProblems(folder, ciphers) };
+  }
+
+  addEndedProblems(problems: readonly Problem[]): void {
+    this.#events.push(...problems.map((problem) => encodeJson({ problem })));
+  }
+
+  keepProblems(kept: KeptProblems): void {
+    writeProblems(this.#options.folder, this.#options.ciphers, kept);
   }
 
   noteElection(election: Election): void {

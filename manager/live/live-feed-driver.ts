@@ -9,6 +9,7 @@ import { asClusterError, ClusterError, messageOf } from "../../shared/errors.ts"
 import type { LiveChanges } from "../../shared/live/protocol.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
+import type { ProblemsLoop } from "../problems/problems-loop.ts";
 import type { Consensus, RaftStatus } from "../raft/consensus.ts";
 import type { KeyChange } from "../raft/options.ts";
 import type { Change, ChangeBatch, Origin, Store } from "../store/types.ts";
@@ -33,6 +34,8 @@ export interface LiveFeedOptions extends LiveThreadOptions {
   readonly logger: Logger;
 }
 
+type FollowedProblems = Pick<ProblemsLoop, "list" | "copy" | "restore" | "onChange">;
+
 const COLLECT_MS = 100;
 const MAX_COLLECTED = 256;
 /** Takes some milliseconds. */
@@ -49,6 +52,7 @@ export class LiveFeed {
   /** Of the last entry. */
   #atMs: Instant = 0;
   #status: RaftStatus | undefined;
+  #problems: FollowedProblems | undefined;
   #ask: ((request: LiveUsageRequest) => Promise<Uint8Array>) | undefined;
 
   /** Before Raft starts, so that the thread gets what is replayed from the log. */
@@ -60,8 +64,10 @@ export class LiveFeed {
     this.#thread = new LiveThread(threadOptions, {
       ...{ clock, logger },
       onUsageAsked: (message) => void this.#answer(message),
+      onStoredLedger: (ledger) => this.#problems?.restore(ledger),
       onRestart: () => {
         this.#sendState();
+        this.#sendProblems();
         if (this.#status !== undefined) this.#onStatus(this.#status);
       },
     });
@@ -87,6 +93,18 @@ export class LiveFeed {
     // Before, so that the thread has what this manager has applied.
     this.#send();
     this.#post({ kind: "managers", seen: managersSeen(status) });
+  }
+
+  /** Call it before `start`. */
+  followProblems(problems: FollowedProblems): void {
+    this.#problems = problems;
+    problems.onChange(() => this.#sendProblems());
+  }
+
+  #sendProblems(): void {
+    if (this.#problems === undefined) return;
+    const { ledger } = this.#problems.copy("");
+    if (ledger !== undefined) this.#post({ kind: "problems", list: this.#problems.list(), ledger });
   }
 
   answerUsage(ask: (request: LiveUsageRequest) => Promise<Uint8Array>): void {

@@ -6,13 +6,15 @@ import { type Clock, every, type Instant, type Timer } from "../../shared/clock.
 import { messageOf } from "../../shared/errors.ts";
 import { applyChanges, emptyMaps } from "../../shared/live/live-tables.ts";
 import type { LiveChanges, Timeline, TimelineEvent } from "../../shared/live/protocol.ts";
+import type { Ledger } from "../problems/ledger.ts";
 import { ChangeGroup } from "./change-group.ts";
 import { countEvents, EventLog, REPEAT_MS } from "./event-log.ts";
-import type { LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
+import type { KeptProblems, LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
 import type { History } from "./history-driver.ts";
 import type { ChangesLine, StateLine } from "./history-segments.ts";
 import { LiveCluster } from "./live-cluster.ts";
 import { encodeLine, LiveStream } from "./live-stream-server.ts";
+import { ProblemLog } from "./problem-log.ts";
 import { type Election, electionEvent, happeningsOf } from "./timeline-events.ts";
 import { type AskUsage, LiveUsageLoop } from "./usage-loop.ts";
 
@@ -24,7 +26,10 @@ const MAX_EVENTS = 1_000;
 const NO_CHANGES: LiveChanges = {};
 export const HISTORY_MS: number = 7 * 24 * 3_600_000;
 
-export type FeedMessage = Extract<ToLive, { kind: "part" | "whole" | "batches" | "managers" }>;
+export type FeedMessage = Extract<
+  ToLive,
+  { kind: "part" | "whole" | "batches" | "managers" | "problems" }
+>;
 
 export interface LiveLoopOptions {
   readonly clock: Clock;
@@ -37,7 +42,11 @@ export interface LiveLoopOptions {
 export class LiveLoop {
   readonly stream: LiveStream;
   readonly usage: LiveUsageLoop;
+  /** What this manager knew of the problems before its restart. */
+  readonly storedLedger: Ledger | undefined;
   readonly #options: LiveLoopOptions;
+  readonly #problems = new ProblemLog();
+  #unsavedProblems: KeptProblems | undefined;
   readonly #cluster = new LiveCluster();
   #arriving = emptyMaps();
   readonly #events = new EventLog(() => this.#options.clock.now() - HISTORY_MS);
@@ -67,6 +76,10 @@ export class LiveLoop {
     try {
       this.#history = options.openHistory?.((event) => this.#events.put(event));
       this.#election = this.#history?.lastElection;
+      const { ended = [], kept } = this.#history?.takeProblems() ?? {};
+      for (const problem of ended) this.#problems.put(problem);
+      this.#problems.follow(kept?.list.problems ?? [], [], 0);
+      this.storedLedger = kept?.ledger;
     } catch (error) {
       options.log("warn", `the cluster's history cannot be read: ${messageOf(error)}`);
     }
@@ -98,6 +111,9 @@ export class LiveLoop {
         break;
       case "batches":
         for (const batch of message.batches) this.#apply(batch);
+        break;
+      case "problems":
+        this.#showProblems(message);
         break;
       case "managers":
         this.#see(message.seen);
@@ -138,6 +154,13 @@ export class LiveLoop {
     this.#group.add(this.#cluster.apply(batch));
     if (election !== undefined) this.#elected(election, atMs);
     this.#sendSoon();
+  }
+
+  #showProblems({ list, ledger }: KeptProblems): void {
+    this.stream.send({ kind: "problems", ...list });
+    const ended = this.#problems.follow(list.problems, ledger.ended, list.atMs);
+    if (ended.length > 0) this.#keep((history) => history.addEndedProblems(ended));
+    this.#unsavedProblems = { list, ledger };
   }
 
   #see(seen: ManagersSeen): void {
@@ -247,7 +270,11 @@ export class LiveLoop {
       const line = this.#line(NO_CHANGES, []);
       this.#record(line, encodeLine(line));
     }
-    this.#keep((history) => history.flush());
+    this.#keep((history) => {
+      history.flush();
+      if (this.#unsavedProblems !== undefined) history.keepProblems(this.#unsavedProblems);
+      this.#unsavedProblems = undefined;
+    });
   }
 
   /** A full or broken disk costs history only. */
@@ -299,6 +326,7 @@ export class LiveLoop {
       gaps: gaps.filter(([gapFromMs, gapToMs]) => gapFromMs < toMs && gapToMs > fromMs),
       counts: countEvents(events, fromMs, toMs, buckets),
       events: events.slice(-MAX_EVENTS),
+      problems: this.#problems.between(fromMs, toMs),
     };
   }
 }

@@ -37,7 +37,7 @@ export class LiveStream {
   #offset = 0;
   /** A whole state, shared by readers that come at about the same time. */
   #first: KeptLine | undefined;
-  /** Of usage and of the leader, for new readers. */
+  /** Of usage, of the problems and of the leader, for new readers. */
   readonly #latest = new Map<LiveLine["kind"], Buffer>();
 
   constructor(now: () => LiveNow) {
@@ -98,7 +98,10 @@ export class LiveStream {
     this.#keptBytes = 0;
     this.#keptAfter = now.index;
     this.#first = undefined;
-    if (this.#readers.size > 0) this.#write(this.#firstLine(now).bytes);
+    if (this.#readers.size === 0) return;
+    this.#write(this.#firstLine(now).bytes);
+    const problems = this.#latest.get("problems");
+    if (problems !== undefined) this.#write(problems);
   }
 
   send(line: LiveLine, bytes: Buffer = encodeLine(line)): void {

@@ -87,6 +87,7 @@ const loop = new LiveLoop({
         onEvent,
       )),
 });
+post({ kind: "stored-ledger", ledger: loop.storedLedger });
 const pageFiles = new PageFiles(packageFile("dist/web/"));
 const server = createLiveServer({
   slots: new Slots(ANSWERS_AT_ONCE),

@@ -1,6 +1,10 @@
 /** How the rest of a manager reads the list of problems. */
+import type { NodeId } from "../../shared/ids.ts";
+import type { NodeDisk } from "../../shared/problems/disks-topic.ts";
 import type { ProblemList } from "../../shared/problems/problem.ts";
 import type { Subscription } from "../store/types.ts";
+import type { DutyView } from "../topics/duty-views.ts";
+import type { Ledger } from "./ledger.ts";
 
 /** Every manager has one, also a follower and a manager without a quorum. */
 export interface ProblemSource {
@@ -13,3 +17,22 @@ export interface ProblemSource {
   /** Calls the listener after each change of the list or of `isSettled`. It must not throw. */
   onChange(listener: () => void): Subscription;
 }
+
+/** The leader's answer to a follower. */
+export interface LedgerCopy {
+  readonly version: string;
+  readonly isSettled: boolean;
+  /** Absent if the follower has this version. */
+  readonly ledger?: Ledger;
+}
+
+/** The rest of the loop, for this folder's feature. */
+export interface ProblemKeeper extends ProblemSource {
+  /** The nodes' last reports to this manager as a leader. */
+  readonly disks: Map<NodeId, readonly NodeDisk[]>;
+  noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
+  copy(known: string): LedgerCopy;
+}
+
+/** Unlike a duty's view, a follower has this one too. */
+export const PROBLEMS_VIEW: DutyView<ProblemKeeper> = { name: "problems" };

@@ -7,6 +7,6 @@ export const PORT_WAIT_MS = 5_000;
 /** In the words of Docker, Podman and the process runtime. */
 const IS_TAKEN = /address already in use|port is already allocated/i;
 
-export function foundPortTaken({ err = "" }: TaskStatus): boolean {
+export function foundPortTaken({ err = "" }: Pick<TaskStatus, "err">): boolean {
   return IS_TAKEN.test(err);
 }

@@ -5,7 +5,7 @@
 import type { Instant } from "../clock.ts";
 import type { NodeRole, NodeState, UpdateState } from "../domain/objects.ts";
 import type { DesiredState, TaskState } from "../domain/task-state.ts";
-import type { ProblemList } from "../problems/problem.ts";
+import type { Problem, ProblemList } from "../problems/problem.ts";
 
 export interface LiveNode {
   readonly id: string;
@@ -187,6 +187,11 @@ export interface Timeline {
   readonly counts: Readonly<Record<TimelineKind, readonly number[]>>;
   /** The newest of the range, at most 1,000, oldest first. */
   readonly events: readonly TimelineEvent[];
+  /**
+   * Those that overlap the range, at most 200, oldest first. One that has ended is as it was last.
+   * A manager of 0.2.0 sends none.
+   */
+  readonly problems?: readonly Problem[];
 }
 
 /**

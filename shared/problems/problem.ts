@@ -26,8 +26,11 @@ export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 export const SEVERITIES = ["critical", "warning"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
+/** The id of a problem begins with this if a manager without a leader has found it by itself. */
+export const QUORUM_LOST = "quorum-lost-";
+
 export interface Problem {
-  /** Stays the same while the problem lasts, and is the same on all managers. */
+  /** Stays the same while the problem lasts, on all managers. All but the start may change. */
   readonly id: string;
   readonly kind: ProblemKind;
   readonly severity: Severity;
@@ -93,4 +96,6 @@ export interface ProblemList {
   readonly atMs: Instant;
   /** The problems that last: the critical ones first, and among equals the most telling. */
   readonly problems: readonly Problem[];
+  /** For some seconds after a start and around an election, the list may be out of date. */
+  readonly settling?: true;
 }

@@ -24,6 +24,8 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/live/timeline?from=1&to=2&buckets=3", READ],
   ["GET", "/skep/v1/live/usage?service=web&from=1&to=2", READ],
   ["GET", "/skep/v1/live/activity?service=s1", READ],
+  ["GET", "/skep/v1/problems", READ],
+  ["GET", "/skep/v1/disks", READ],
   ["GET", "/services?status=true", READ],
   ["GET", "/services/web", READ],
   ["GET", "/services/web/logs?stdout=1&follow=1", READ],

@@ -1,0 +1,70 @@
+/** Checks one service. Of all that is wrong with it, the most telling becomes its one trouble. */
+import { wantedReplicas } from "../../shared/autoscale/range.ts";
+import type { Service, VolumeHome } from "../../shared/domain/objects.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import { isJob, modeOf } from "../orchestrator/policy.ts";
+import {
+  givenUpTrouble,
+  isLoop,
+  loopTrouble,
+  scheduleTrouble,
+  slowRecoveryTrouble,
+} from "./failing-tasks.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
+import { stuckHoldTrouble, updateTrouble } from "./updates.ts";
+import {
+  awaitedHomes,
+  lacksTasks,
+  lostNodeOf,
+  noTasksTrouble,
+  waitingTrouble,
+} from "./waiting-tasks.ts";
+
+export interface ServiceVerdict {
+  readonly service: Service;
+  readonly trouble: Trouble | undefined;
+  /** The lost nodes that keep its tasks from running, each with the volumes that are awaited there. */
+  readonly lostTo: ReadonlyMap<NodeId, readonly VolumeHome[]>;
+  /** Like "shop_db runs 0 of 1 replicas". Undefined if no replica is missing. */
+  readonly shortage: string | undefined;
+  /** True if the service should run, and no task does so for long. */
+  readonly isOut: boolean;
+}
+
+/** Returns undefined if nothing can go wrong with the service before its next change. */
+export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
+  const { service, tasks, tally } = scene;
+  const lostTo = new Map<NodeId, readonly VolumeHome[]>();
+  let waiting: Trouble | undefined;
+  for (const backlog of tally.backlogsOf(service.id)) {
+    const nodeId = lostNodeOf(scene, backlog);
+    if (nodeId === undefined) waiting ??= waitingTrouble(scene, backlog);
+    else
+      lostTo.set(nodeId, [...(lostTo.get(nodeId) ?? []), ...awaitedHomes(scene, backlog.oldest)]);
+  }
+  const ofTasks =
+    service.schedule === undefined
+      ? (loopTrouble(scene) ?? givenUpTrouble(scene) ?? waiting ?? slowRecoveryTrouble(scene))
+      : (scheduleTrouble(scene) ?? waiting);
+  const trouble =
+    updateTrouble(scene, ofTasks) ?? ofTasks ?? stuckHoldTrouble(scene) ?? noTasksTrouble(scene);
+  const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
+  if (isWell && service.hold?.isStuck !== true && !lacksTasks(scene)) return undefined;
+  return { service, trouble, lostTo, ...shortageOf(scene) };
+}
+
+/** A task in a crash loop does not count while it runs, or the severity would change with each. */
+function shortageOf(scene: ServiceScene): Pick<ServiceVerdict, "shortage" | "isOut"> {
+  const { service, name, tasks, tally } = scene;
+  const mode = modeOf(service.spec);
+  if (isJob(mode)) return { shortage: undefined, isOut: false };
+  const loops = [...tasks.streaks.values()].filter((streak) => isLoop(scene, streak));
+  const doomed = loops.flatMap(({ slot }) => tasks.successors.get(slot) ?? []);
+  const sound = tasks.running - doomed.filter((task) => tally.runs(task)).length;
+  const wanted = mode === "global" ? tasks.running + tasks.absent.size : wantedReplicas(service);
+  if (sound >= wanted) return { shortage: undefined, isOut: false };
+  const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
+    ? `${name} keeps ${sound} of ${wanted} replicas running`
+    : `${name} runs ${sound} of ${wanted} replicas`;
+  return { shortage, isOut: sound === 0 };
+}

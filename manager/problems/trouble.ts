@@ -1,0 +1,35 @@
+/** What is wrong with one service, before services with one cause become one finding. */
+import type { Instant } from "../../shared/clock.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { Evidence, NextStep, ProblemKind } from "../../shared/problems/problem.ts";
+import type { Scene } from "./finding.ts";
+import type { ServiceTasks, TaskTally } from "./service-tasks.ts";
+
+export interface Trouble {
+  readonly kind: ProblemKind;
+  /** Services with the same key have one problem. Absent if no other service can share the cause. */
+  readonly sharedKey?: string;
+  /** Services share the cause only if their tasks have also printed the same. */
+  readonly needsSameOutput?: boolean;
+  /** These follow the name of one service, and the names of several. */
+  readonly says: readonly [one: string, several?: string];
+  readonly cause: string;
+  readonly sinceMs: Instant;
+  readonly next: NextStep;
+  readonly evidence?: Evidence;
+  /** The task whose log and health check are evidence. */
+  readonly witness?: TaskId;
+  readonly nodeId?: NodeId;
+  /** The version of the spec that has the trouble, if that is not the newest. */
+  readonly specVersion?: number;
+}
+
+export interface ServiceScene extends Scene {
+  readonly service: Service;
+  /** The service's name, and that as a word of a command. */
+  readonly name: string;
+  readonly word: string;
+  readonly tasks: ServiceTasks;
+  readonly tally: TaskTally;
+}

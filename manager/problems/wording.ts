@@ -1,0 +1,76 @@
+/** Builds the parts of sentences and commands that all kinds of problems share. */
+import { compareNames } from "../../shared/compare-names.ts";
+import { plainLine } from "../../shared/plain-text.ts";
+
+const MAX_NAMED = 3;
+const MAX_NAME = 100;
+const MAX_REASON = 400;
+
+/** Like "a", "a and b", or "a, b and 5 more". */
+export function namesOf(names: readonly string[]): string {
+  const sorted = names.toSorted(compareNames);
+  const shown = sorted
+    .slice(0, sorted.length > MAX_NAMED ? MAX_NAMED - 1 : MAX_NAMED)
+    .map((name) => plainLine(name, MAX_NAME));
+  const last = sorted.length > MAX_NAMED ? `${sorted.length - shown.length} more` : shown.pop();
+  return shown.length === 0 ? (last ?? "") : `${shown.join(", ")} and ${last}`;
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function spanOf(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  if (seconds < 120) return `${seconds} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+}
+
+/** Makes the end of a sentence from a text that a node or another program wrote. */
+export function reasonText(text: string): string {
+  const line = plainLine(text.trim(), MAX_REASON);
+  return /[.!?…]$/.test(line) ? line : `${line}.`;
+}
+
+export function sentence(text: string): string {
+  const line = reasonText(text);
+  return line.charAt(0).toUpperCase() + line.slice(1);
+}
+
+/** Quotes a word for a POSIX shell, if it needs that. */
+export function shellWord(word: string): string {
+  const line = plainLine(word);
+  return /^[\w@%+=:,./-]+$/.test(line) ? line : `'${line.replaceAll("'", "'\\''")}'`;
+}
+
+const VARYING = new RegExp(
+  [
+    // Ids of containers, and of the cluster's objects with the name of their task.
+    "\\b[0-9a-f]{12,64}\\b",
+    "(?:[\\w-]+\\.\\w+\\.)?\\b[0-9a-z]{25}\\b",
+    // Addresses and ports.
+    "(?:\\b\\d{1,3}(?:\\.\\d{1,3}){3}|\\[[0-9a-f:]*\\])(?::\\d+)?",
+    "(?<=\\bport )\\d+",
+    "\\b\\d+(?=/(?:tcp|udp|sctp)\\b)",
+    "(?<![\\w.-]):\\d+",
+    "\\b\\d+ nodes?\\b",
+  ].join("|"),
+  "g",
+);
+
+/** Errors that differ only in a port, an id, an address or a count of nodes have one gist. */
+export function gistOf(error: string): string {
+  return error.slice(0, 2 * MAX_REASON).replace(VARYING, "#");
+}
+
+/** FNV-1a. It makes short keys and ids of long texts, and protects nothing. */
+export function hashOf(text: string): string {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return (hash >>> 0).toString(36);
+}
+
+/** Like "2026-03-01 04:00 UTC". */
+export function minuteOf(atMs: number): string {
+  return `${new Date(atMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
