@@ -9,8 +9,10 @@ import {
   type Query,
   SilenceError,
 } from "../shared/node/docker-client/docker-client.ts";
+import { escapedLine } from "../shared/plain-text.ts";
 import { LEAVE_WARNING, SWARM_TEXTS } from "../shared/swarm-errors.ts";
-import { CliError, EXIT, type ExitCode } from "./exit.ts";
+import { connectionFailure } from "./errors/system-errors.ts";
+import { CliError, EXIT, type ExitCode, RefusalError } from "./exit.ts";
 import { connectOverSsh } from "./ssh-tunnel.ts";
 
 export interface ApiTarget {
@@ -29,10 +31,10 @@ export function targetFrom(name: string, tls?: ConnectionOptions): ApiTarget {
     return { name, address: { kind: "dial", dial: connectOverSsh({ host, port, socketPath }) } };
   }
   const [, host, port] = /^tcp:\/\/(\[[^\]]+\]|[^:/]+):(\d+)$/.exec(name) ?? [];
-  if (host === undefined) {
+  if (host === undefined || Number(port) > 65_535) {
     throw new CliError(
       EXIT.usage,
-      `host: invalid value "${name}": expected unix:///PATH, tcp://HOST:PORT or ssh://[USER@]HOST`,
+      `host: invalid value "${escapedLine(name)}": expected unix:///PATH, tcp://HOST:PORT or ssh://[USER@]HOST`,
     );
   }
   const at = { host: host.replace(/[[\]]/g, ""), port: Number(port) };
@@ -129,9 +131,8 @@ function failureOf({ name }: ApiTarget, error: Error, signal: AbortSignal | unde
   if (signal?.aborted === true) return interrupted();
   const message =
     error instanceof SilenceError
-      ? `${name}: ${error.message}`
-      : `cannot reach skepd at ${name}: ${error.message}. Is it running? ` +
-        "Name another with -H or SKEP_HOST.";
+      ? `${name}: ${error.message}. Is its machine overloaded? Try again, or name another with -H.`
+      : connectionFailure(name, error);
   return new CliError(EXIT.unavailable, message);
 }
 
@@ -144,7 +145,9 @@ const RPC_PREFIX = /rpc error: code = \w+ desc = /g;
 
 async function refusal(answer: IncomingMessage): Promise<CliError> {
   const { status, message } = await readRefusal(answer);
-  return new CliError(exitCodeOf(status, message), message.replace(RPC_PREFIX, ""));
+  // The message may quote a name with a line break in it.
+  const text = escapedLine(message.replace(RPC_PREFIX, "").trimEnd());
+  return new RefusalError(exitCodeOf(status, message), text);
 }
 
 /** A retry can't fix these. */

@@ -1,5 +1,6 @@
 /** What every command receives. */
 import { type Command, Option } from "commander";
+import { escapedLine } from "../shared/plain-text.ts";
 import type { ApiClient } from "./api-client.ts";
 import type { OutputOptions } from "./output.ts";
 import { FORMATS, type Parse } from "./units.ts";
@@ -14,8 +15,10 @@ export interface CliContext {
   readonly write: (text: string) => void;
   /** Writes text unchanged. */
   readonly raw: (text: string) => void;
-  /** Writes to standard error. */
+  /** Writes to standard error, without control characters. */
   readonly note: (text: string) => void;
+  /** Writes to standard error unchanged, as progress that moves the cursor needs. */
+  readonly rawNote: (text: string) => void;
   /** Standard error is a terminal. */
   readonly interactive: boolean;
   /** What standard output is: a file or a pipe, or a terminal without or with colours. */
@@ -25,6 +28,11 @@ export interface CliContext {
   /** Ignores further Ctrl-Cs during clean-up. npm forwards Ctrl-C, so it may arrive twice. */
   readonly finishFirst: () => void;
   readonly now: () => number;
+}
+
+/** A warning may quote a user's text, and stays one line. */
+export function warn({ note }: Pick<CliContext, "note">, warning: string): void {
+  note(`warning: ${escapedLine(warning)}\n`);
 }
 
 export function withOutput(command: Command, quiet = true): Command {

@@ -73,7 +73,9 @@ export async function waitUntilConverged(
   const show = (line: string): void => {
     if (quiet || line === last) return;
     last = line;
-    context.note(context.interactive ? `\r\u001b[K${plainLine(line)}` : `${line}\n`);
+    if (context.interactive)
+      context.rawNote(`\r\u001b[K${plainLine(line, process.stderr.columns || 80)}`);
+    else context.note(`${plainLine(line)}\n`);
   };
   try {
     while (true) {
@@ -82,7 +84,11 @@ export async function waitUntilConverged(
       const tasks = await api.call<ApiTask[]>("/tasks", { query: { filters } });
       const nodes = await api.call<ApiNode[]>("/nodes");
       const progress = progressOf(service, tasks, nodes);
-      if (progress.failed !== "") throw new CliError(EXIT.notConverged, progress.failed);
+      const { Name } = service.Spec;
+      if (progress.failed !== "") {
+        const next = `\`skep why ${Name}\` says why, and \`skep update resume ${Name}\` goes on`;
+        throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
+      }
       if (progress.schedule !== "") {
         show(progress.schedule);
         return;
@@ -92,7 +98,12 @@ export async function waitUntilConverged(
       stableSince = progress.done ? (stableSince ?? context.now()) : undefined;
       if (stableSince !== undefined && context.now() - stableSince >= STABLE_MS) break;
       if (context.now() >= deadline) {
-        throw new CliError(EXIT.notConverged, `not converged within the time given:${why}`);
+        const failure = `not converged within the time given:${plainLine(why)}`.replace(
+          /[:. ]+$/,
+          "",
+        );
+        const next = `The cluster keeps trying: see \`skep why ${Name}\``;
+        throw new CliError(EXIT.notConverged, `${failure}. ${next}`);
       }
       await sleep(POLL_MS, undefined, { signal: context.signal });
     }

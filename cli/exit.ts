@@ -1,5 +1,5 @@
-import { getSystemErrorMap } from "node:util";
 import { ClusterError } from "../shared/errors.ts";
+import { reasonOf } from "./errors/system-errors.ts";
 
 /** Exit codes, which must not change: scripts depend on them. */
 export const EXIT = {
@@ -30,6 +30,9 @@ export class CliError extends Error {
   }
 }
 
+/** A refusal in the API's words, which errors/ rewords before a person reads it. */
+export class RefusalError extends CliError {}
+
 /**
  * Returns the error as a person should read it, if the cause lies outside the program: a refusal of
  * shared code, or a failed system call. Any other error is a bug, and keeps its stack.
@@ -38,14 +41,15 @@ export function asCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
   if (error instanceof ClusterError) return new CliError(EXIT.failed, error.message);
   if (!(error instanceof Error)) return undefined;
-  const { syscall, path, errno }: NodeJS.ErrnoException = error;
+  const { syscall, path }: NodeJS.ErrnoException = error;
   if (isBrokenOff(error)) {
     return new CliError(EXIT.failed, "the connection to skepd broke off. Run the command again");
   }
   if (syscall === undefined) return undefined;
-  const [, reason] = getSystemErrorMap().get(errno ?? 0) ?? [];
-  const isAboutFile = path !== undefined && reason !== undefined;
-  return new CliError(EXIT.failed, isAboutFile ? `${path}: ${reason}` : error.message);
+  return new CliError(
+    EXIT.failed,
+    path === undefined ? error.message : `${path}: ${reasonOf(error)}`,
+  );
 }
 
 export function isBrokenOff(error: unknown): boolean {

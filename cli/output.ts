@@ -1,5 +1,5 @@
 /** Formats tables, templates and JSON. */
-import { plainLine } from "../shared/plain-text.ts";
+import { escapedLine, plainLine } from "../shared/plain-text.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 /** Values by column name. */
@@ -96,6 +96,15 @@ export function factLines(width: number, facts: readonly Fact[]): string {
   return joinLines(
     known.map(([name, value]) => `${`${name}:`.padEnd(width)}${plainLine(value ?? "")}`),
   );
+}
+
+/** Returns a copy of an API's answer in which no text can forge or erase a line. */
+export function escapedTexts<Value>(value: Value): Value {
+  if (typeof value === "string") return escapedLine(value) as Value;
+  if (Array.isArray(value)) return value.map(escapedTexts) as Value;
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).map(([key, inner]) => [key, escapedTexts(inner)]);
+  return Object.fromEntries(entries) as Value;
 }
 
 export function capital(text: string): string {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { join } from "node:path";
-import { ClusterError, messageOf } from "../shared/errors.ts";
+import { ClusterError } from "../shared/errors.ts";
 import { silentLogger } from "../shared/logger.ts";
 import { systemClock } from "../shared/node/clock.ts";
 import { OneTimeLogins } from "../shared/node/page-server/one-time-logins.ts";
@@ -11,6 +11,7 @@ import { PageFiles } from "../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../shared/node/page-server/page-server.ts";
 import { PageUpstream } from "../shared/node/page-server/upstream.ts";
 import type { ApiTarget } from "./api-client.ts";
+import { reasonOf } from "./errors/system-errors.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { peerUser } from "./peer-user.ts";
 
@@ -65,7 +66,9 @@ export async function openPage(options: LocalPageOptions): Promise<LocalPage> {
     server.listen(port, LOOPBACK);
     await once(server, "listening");
   } catch (error) {
-    throw new CliError(EXIT.failed, `port ${port}: ${messageOf(error)}`);
+    const next = "Choose another with --port, or leave it out for any free one.";
+    const reason = error instanceof RangeError ? "the highest is 65535" : reasonOf(error);
+    throw new CliError(EXIT.failed, `cannot listen on port ${port}: ${reason}. ${next}`);
   }
   const { port: taken } = server.address() as AddressInfo;
   const address = (): string => `http://${LOOPBACK}:${taken}/#login=${logins.token}`;

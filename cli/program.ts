@@ -31,6 +31,7 @@ import { registerVolume } from "./commands/volume.ts";
 import { registerCompletion } from "./completion/command.ts";
 import type { CliContext } from "./context.ts";
 import type { DockerEndpoint } from "./docker-context.ts";
+import { CliError, EXIT } from "./exit.ts";
 import { registerLocal } from "./local/command.ts";
 import { registerLogs } from "./logs/command.ts";
 import { registerStatus } from "./status/command.ts";
@@ -69,8 +70,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
   "Other:": [registerLocal, registerCompletion],
 };
 
-/** `context` gets a function that returns the global options, once the command line is parsed. */
-export function programFor(context: (options: () => GlobalOptions) => CliContext): Command {
+export function programFor(context: CliContext): Command {
   const program = new Command("skep")
     .description("Run services on many machines. The docker CLI works too, for Swarm's features.")
     .version(SKEP_VERSION, "-v, --version")
@@ -83,16 +83,26 @@ export function programFor(context: (options: () => GlobalOptions) => CliContext
     .option("--tlskey <file>", "TLS key file")
     .enablePositionalOptions()
     .exitOverride()
+    .hook("preAction", (_program, command) => refuseEmptyNames(command))
     .showHelpAfterError("(see --help)")
     .addHelpText(
       "after",
       "\nExit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 not found, 4 unreachable," +
         "\n5 accepted but not converged (of status: problems), 130 interrupted.\nWith --exit-code, 2 is: would change.",
     );
-  const shared = context(() => program.opts<GlobalOptions>());
   for (const [heading, registers] of Object.entries(COMMANDS)) {
     program.commandsGroup(heading);
-    for (const register of registers) register(program, shared);
+    for (const register of registers) register(program, context);
   }
   return program.helpCommand(true);
+}
+
+/** A shell's unset variable gives an empty name, with which a path would name the whole list. */
+function refuseEmptyNames({ registeredArguments, processedArgs }: Command): void {
+  for (const [at, argument] of registeredArguments.entries()) {
+    const isName = /^(?:name|service|stack|task|node|volume)(?:\||$)/.test(argument.name());
+    const isEmpty = [processedArgs[at]].flat().includes("");
+    if (!isName || !argument.required || !isEmpty) continue;
+    throw new CliError(EXIT.failed, "a name is empty. Is one of the shell's variables not set?");
+  }
 }

@@ -2,11 +2,12 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ConnectionOptions } from "node:tls";
-import { CommanderError } from "commander";
+import { type ConnectionOptions, createSecureContext } from "node:tls";
+import { type Command, CommanderError } from "commander";
 import { plainText } from "../shared/plain-text.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { paint, paintTable, paintWarning } from "./colour.ts";
+import type { CliContext } from "./context.ts";
 import {
   currentContext,
   DOCKERS_DEFAULT,
@@ -14,7 +15,8 @@ import {
   readContext,
   SKEPD_SOCKET,
 } from "./docker-context.ts";
-import { asCliError, EXIT, isBrokenOff } from "./exit.ts";
+import { explainRefusal } from "./errors/explain-driver.ts";
+import { asCliError, CliError, EXIT, isBrokenOff, RefusalError } from "./exit.ts";
 import { type GlobalOptions, programFor } from "./program.ts";
 
 /**
@@ -56,17 +58,53 @@ function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
     const path = file ?? (folder === undefined ? undefined : join(folder, name));
     return path === undefined ? undefined : readFileSync(path);
   };
-  return {
+  const files = {
     ca: read(options.tlscacert, "ca.pem"),
     cert: read(options.tlscert, "cert.pem"),
     key: read(options.tlskey, "key.pem"),
-    rejectUnauthorized: verify,
   };
+  try {
+    createSecureContext(files);
+  } catch {
+    const expected = "a certificate and its unencrypted key, both in PEM";
+    throw new CliError(EXIT.failed, `cannot use --tlscert and --tlskey: expected ${expected}`);
+  }
+  return { ...files, rejectUnauthorized: verify };
 }
 
 /** Node.js reads NO_COLOR and TERM. */
 function hasColours(stream: NodeJS.WriteStream): boolean {
   return stream.isTTY === true && stream.hasColors();
+}
+
+function contextFor(
+  options: () => GlobalOptions,
+  signal: AbortSignal,
+  finishFirst: () => void,
+): CliContext {
+  let client: ApiClient | undefined;
+  return {
+    api: () => {
+      client ??= clientFor(options());
+      return client;
+    },
+    dockerFlags: () => dockerFlagsFrom(options()),
+    write: (text) => {
+      const plain = process.stdout.isTTY ? plainText(text) : text;
+      process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);
+    },
+    raw: (text) => void process.stdout.write(text),
+    note: (text) => {
+      const plain = plainText(text);
+      process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
+    },
+    rawNote: (text) => void process.stderr.write(text),
+    screen: !process.stdout.isTTY ? "none" : hasColours(process.stdout) ? "colour" : "plain",
+    interactive: process.stderr.isTTY === true,
+    signal,
+    finishFirst,
+    now: () => Date.now(),
+  };
 }
 
 /** @param argv without node and script */
@@ -87,30 +125,17 @@ async function run(argv: readonly string[]): Promise<number> {
   });
   // A closed standard error must not stop a clean-up.
   process.stderr.on("error", () => {});
-  const program = programFor((options) => {
-    let client: ApiClient | undefined;
-    return {
-      api: () => {
-        client ??= clientFor(options());
-        return client;
-      },
-      dockerFlags: () => dockerFlagsFrom(options()),
-      write: (text) => {
-        const plain = process.stdout.isTTY ? plainText(text) : text;
-        process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);
-      },
-      raw: (text) => void process.stdout.write(text),
-      note: (text) => {
-        process.stderr.write(hasColours(process.stderr) ? paintWarning(text) : text);
-      },
-      screen: !process.stdout.isTTY ? "none" : hasColours(process.stdout) ? "colour" : "plain",
-      interactive: process.stderr.isTTY === true,
-      signal: interrupt.signal,
-      finishFirst: () => {
-        stubborn = true;
-      },
-      now: () => Date.now(),
-    };
+  const context = contextFor(
+    () => program.opts<GlobalOptions>(),
+    interrupt.signal,
+    () => {
+      stubborn = true;
+    },
+  );
+  const program: Command = programFor(context);
+  let running = program;
+  program.hook("preAction", (_program, command) => {
+    running = command;
   });
   try {
     await program.parseAsync([...argv], { from: "user" });
@@ -122,7 +147,11 @@ async function run(argv: readonly string[]): Promise<number> {
     const known = asCliError(error);
     if (known === undefined) throw error;
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
-    if (known.message !== "") process.stderr.write(`${name} ${plainText(known.message)}\n`);
+    const message =
+      known instanceof RefusalError
+        ? await explainRefusal(context, known.message, running)
+        : known.message;
+    if (message !== "") process.stderr.write(`${name} ${plainText(message)}\n`);
     return interrupt.signal.aborted ? EXIT.interrupted : known.exitCode;
   }
 }

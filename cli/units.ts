@@ -1,12 +1,14 @@
 /** Parses and formats Docker's units. */
 import { formatAge } from "../shared/age.ts";
 import { parseDuration } from "../shared/duration.ts";
+import { escapedLine } from "../shared/plain-text.ts";
 import { parseSize } from "../shared/size.ts";
 import { respellDuration } from "../shared/typed-duration.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 export function usageError(flag: string, value: string, expected: string): CliError {
-  return new CliError(EXIT.usage, `${flag}: invalid value "${value}": expected ${expected}`);
+  const message = `${flag}: invalid value "${value}": expected ${expected}`;
+  return new CliError(EXIT.usage, escapedLine(message));
 }
 
 /** Parses "1.5", ".5" or "1/2" cores into billionths. */

@@ -30,6 +30,7 @@ async function cliForTest(features = FEATURES) {
   const context = {
     api: () => api,
     note: (text: string) => notes.push(text),
+    rawNote: (text: string) => notes.push(text),
     write: (text: string) => {
       output += text;
     },

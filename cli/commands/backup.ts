@@ -3,7 +3,6 @@ import { createReadStream, existsSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Command } from "commander";
-import { messageOf } from "../../shared/errors.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
 import {
   BACKUP_CONTENT_TYPE,
@@ -11,6 +10,7 @@ import {
   verifyBackup,
 } from "../../shared/node/backup-file.ts";
 import type { CliContext } from "../context.ts";
+import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 
 const SECRET_WARNING =
@@ -69,7 +69,7 @@ export async function saveBackup(
   } catch (error) {
     await rm(part, { force: true });
     if (error instanceof CliError) throw error;
-    throw new CliError(EXIT.failed, `${file}: ${messageOf(error)}`);
+    throw new CliError(EXIT.failed, `cannot write ${file}: ${reasonOf(error)}`);
   }
 }
 
@@ -118,7 +118,7 @@ async function checked(file: string): Promise<BackupFacts> {
   try {
     return await verifyBackup(createReadStream(file));
   } catch (error) {
-    throw new CliError(EXIT.failed, `${file}: ${messageOf(error)}`);
+    throw new CliError(EXIT.failed, `${file}: ${reasonOf(error)}`);
   }
 }
 

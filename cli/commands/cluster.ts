@@ -262,7 +262,11 @@ async function printJoinCommand(context: CliContext, role: "worker" | "manager")
 
 async function printUnlockKey(context: CliContext, quiet: boolean): Promise<void> {
   const answer = await context.api().call<{ UnlockKey: string }>("/swarm/unlockkey");
-  if (answer.UnlockKey === "") throw new CliError(EXIT.failed, "autolock is off: there is no key");
+  if (answer.UnlockKey === "")
+    throw new CliError(
+      EXIT.failed,
+      "autolock is off: there is no key. `docker swarm update --autolock` turns it on.",
+    );
   if (quiet) return context.write(`${answer.UnlockKey}\n`);
   context.write(
     `To unlock a manager after it restarts, run \`skep unlock\` with this key:\n\n` +

@@ -1,8 +1,8 @@
 /** `skep secret` and `skep config` share their subcommands. */
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
-import { messageOf } from "../../shared/errors.ts";
 import { type CliContext, gather, withOutput } from "../context.ts";
+import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { formatAgo, parsePairs } from "../units.ts";
@@ -120,6 +120,6 @@ function readSource(source: string): Buffer {
   try {
     return readFileSync(source === "-" ? 0 : source);
   } catch (error) {
-    throw new CliError(EXIT.usage, `file: cannot read "${source}": ${messageOf(error)}`);
+    throw new CliError(EXIT.usage, `cannot read ${source}: ${reasonOf(error)}`);
   }
 }

@@ -1,9 +1,11 @@
 /** Follows a move or a restore to its end. Ctrl-C cancels it while that is possible. */
 
+import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { MoveReport } from "../../shared/volumes/move-report.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
+import { escapedTexts } from "../output.ts";
 import { askPatiently, progressPrinter } from "./follow-progress.ts";
 import { MoveProgress, volumesText } from "./move-progress.ts";
 
@@ -24,14 +26,15 @@ export async function followMove(context: CliContext, first: MoveReport): Promis
     throw context.signal.aborted ? await interrupt(context, move) : error;
   }
   show("", "");
-  if (move.Error !== undefined) throw new CliError(EXIT.failed, failureText(move));
+  if (move.Error !== undefined) throw new CliError(EXIT.failed, escapedLine(failureText(move)));
   if (move.TaskError === undefined) return move;
   const what = `${move.To} is the home of ${volumesText(move)}, but a task has failed there`;
-  throw new CliError(EXIT.notConverged, `${what}: ${move.TaskError}`);
+  throw new CliError(EXIT.notConverged, escapedLine(`${what}: ${move.TaskError}`));
 }
 
 /** The last line of a command whose move has succeeded. */
-export function successText(move: MoveReport): string {
+export function successText(given: MoveReport): string {
+  const move = escapedTexts(given);
   const { From, To, Bytes, DowntimeMs, Step } = move;
   const what = `${volumesText(move)} (${formatBytes(Bytes)})`;
   const places = move.Cause === "restore" ? `on ${To}` : `from ${From} to ${To}`;

@@ -1,5 +1,6 @@
 /** Polls and prints the progress of work that the cluster does in the background. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 
@@ -34,12 +35,13 @@ export async function askPatiently<Answer>(
 /** Returns a function that prints a phase's line. On a terminal, an empty phase ends the open line. */
 export function progressPrinter(context: CliContext): (phase: string, line: string) => void {
   let last = { phase: "", line: "", at: 0 };
-  return (phase, line) => {
+  return (phase, text) => {
+    const line = escapedLine(text);
     const now = context.now();
     const isNew = phase !== last.phase;
     if (context.interactive) {
       if (isNew && last.line !== "") context.note("\n");
-      if (line !== "") context.note(`\r${line.padEnd(isNew ? 0 : last.line.length)}`);
+      if (line !== "") context.rawNote(`\r${line.padEnd(isNew ? 0 : last.line.length)}`);
     } else if (line === "" || (!isNew && (line === last.line || now - last.at < LINE_MS))) return;
     else context.note(`${line}\n`);
     last = { phase, line, at: now };

@@ -5,8 +5,8 @@ import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Command } from "commander";
 import { messageOf } from "../../shared/errors.ts";
-import { plainLine } from "../../shared/plain-text.ts";
-import type { CliContext } from "../context.ts";
+import { type CliContext, warn } from "../context.ts";
+import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { usageError } from "../units.ts";
 import { findTask } from "./find-task.ts";
@@ -55,9 +55,12 @@ async function forward(
         void connect({ ...context, signal }, name, remote, client);
       });
       await once(server.listen({ host: address, port: local, signal }), "listening").catch(
-        (error: unknown) => {
-          const next = `Choose another port here, as in :${remote}`;
-          throw new CliError(EXIT.failed, `${messageOf(error)}. ${next}`);
+        (error: NodeJS.ErrnoException) => {
+          const next = ["EADDRINUSE", "EACCES"].includes(error.code ?? "")
+            ? `Choose another port here, as in :${remote}`
+            : "Give --address an address of this machine";
+          const failure = `cannot listen on port ${local} of ${address}: ${reasonOf(error)}`;
+          throw new CliError(EXIT.failed, `${failure}. ${next}`);
         },
       );
       const { port } = server.address() as AddressInfo;
@@ -83,7 +86,7 @@ async function connect(
     const id = encodeURIComponent(await findTask(context, name));
     task = await context.api().upgrade(`/containers/${id}/forward?port=${port}`, {});
   } catch (error) {
-    context.note(`warning: a connection failed: ${plainLine(messageOf(error))}\n`);
+    warn(context, `a connection failed: ${messageOf(error)}`);
     client.resetAndDestroy();
     return;
   }

@@ -2,13 +2,13 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Command, Option } from "commander";
-import { messageOf } from "../../shared/errors.ts";
 import type {
   AcmeSettings,
   AcmeStatus,
   LocalCaReport,
 } from "../../shared/http/certificate-report.ts";
-import { type CliContext, withOutput } from "../context.ts";
+import { type CliContext, warn, withOutput } from "../context.ts";
+import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../output.ts";
 
@@ -70,7 +70,7 @@ async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
       ? ({ method: "POST", body: settings } as const)
       : ({ method: "DELETE" } as const);
     const { Warnings } = await context.api().call<{ Warnings: string[] }>(ACME_PATH, call);
-    for (const warning of Warnings) context.note(`warning: ${warning}\n`);
+    for (const warning of Warnings) warn(context, warning);
     const deadline = context.now() + REGISTER_MS;
     for (status = await read(); status.State === "registering" && context.now() < deadline; ) {
       await pause(POLL_MS, undefined, { signal: context.signal });
@@ -111,7 +111,7 @@ function readText(flag: string, file: string): string {
   try {
     return readFileSync(file === "-" ? 0 : file, "utf8");
   } catch (error) {
-    throw new CliError(EXIT.usage, `${flag}: cannot read the file: ${messageOf(error)}`);
+    throw new CliError(EXIT.usage, `${flag}: cannot read ${file}: ${reasonOf(error)}`);
   }
 }
 

@@ -3,7 +3,7 @@ import { Argument, type Command } from "commander";
 import type { CertificateStatus } from "../../shared/http/certificate-report.ts";
 import type { HttpReport, RouteReport } from "../../shared/http/http-report.ts";
 import { plainLine } from "../../shared/plain-text.ts";
-import { type CliContext, withOutput } from "../context.ts";
+import { type CliContext, warn, withOutput } from "../context.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { registerCertificates } from "./http-certificates.ts";
 
@@ -32,7 +32,7 @@ export function registerHttp(program: Command, context: CliContext): void {
   ).action(async (options: OutputOptions) => {
     const { Routes, Warnings } = await read();
     context.write(renderRows(Routes.map(routeRow), ROUTE_COLUMNS, Routes, options));
-    for (const warning of Warnings) context.note(`warning: ${warning}\n`);
+    for (const warning of Warnings) warn(context, warning);
   });
   withOutput(http.command("edges").description("List the nodes that serve the sites")).action(
     async (options: OutputOptions) => {

@@ -1,6 +1,7 @@
 /** `skep image`: images that the nodes get from each other. */
 import { createInterface } from "node:readline";
 import type { Command } from "commander";
+import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
@@ -66,7 +67,7 @@ async function prune(context: CliContext, asJson: boolean): Promise<void> {
     freed += FreedBytes;
     if (error !== undefined) failed.push(Node);
     const text = error === undefined ? `${formatBytes(FreedBytes)} freed` : `not pruned: ${error}`;
-    context.write(asJson ? `${line}\n` : `${Node}: ${text}\n`);
+    context.write(asJson ? `${line}\n` : `${Node}: ${escapedLine(text)}\n`);
   }
   if (!asJson) context.write(`Total: ${formatBytes(freed)}\n`);
   if (failed.length > 0) throw new CliError(EXIT.failed, `not pruned: ${failed.join(", ")}`);

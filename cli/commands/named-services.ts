@@ -1,4 +1,6 @@
 /** Finds the services that a command's arguments name. */
+
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { listMembers } from "../stack/stack-api.ts";
@@ -22,6 +24,6 @@ async function servicesOf(context: CliContext, name: string): Promise<readonly A
   const members = await listMembers<ApiService>(context, "service", name);
   if (members.length > 0) return members;
   if (service !== undefined) return [service];
-  const message = `there is no service or stack ${name}. \`skep service ls\` lists the services`;
+  const message = `there is no service or stack ${escapedLine(name)}. \`skep service ls\` lists the services`;
   throw new CliError(EXIT.notFound, message);
 }

@@ -1,5 +1,6 @@
 /** `skep node` manages the cluster's machines. */
 import type { Command } from "commander";
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
@@ -62,7 +63,10 @@ function registerUpdates(node: Command, context: CliContext): void {
           const labels = { ...spec.Labels, ...parsePairs(options.labelAdd ?? [], "--label-add") };
           for (const key of options.labelRm ?? []) {
             if (!Object.hasOwn(labels, key)) {
-              throw new CliError(EXIT.failed, `--label-rm: node ${name} has no label "${key}"`);
+              throw new CliError(
+                EXIT.failed,
+                `--label-rm: node ${name} has no label "${escapedLine(key)}". \`skep node inspect ${name}\` shows its labels.`,
+              );
             }
             delete labels[key];
           }

@@ -9,7 +9,7 @@ import { filtersQuery, parsed, withFilter, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import type { OutputOptions, OutputRow } from "../output.ts";
 import { expand, renderRows } from "../output.ts";
-import { parseCount } from "../units.ts";
+import { parseCount, usageError } from "../units.ts";
 
 export interface TopEntry {
   readonly Name: string;
@@ -62,7 +62,7 @@ async function top(
   options: OutputOptions & { stream: boolean; interval: string },
 ): Promise<void> {
   if (!["service", "task", "node"].includes(by)) {
-    throw new CliError(EXIT.usage, `top: invalid value "${by}": expected service, task or node`);
+    throw usageError("top", by, "service, task or node");
   }
   const pauseMs = parseCount(options.interval, "--interval", 1) * 1000;
   const stream = options.stream && options.json !== true && context.interactive;

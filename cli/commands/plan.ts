@@ -20,6 +20,7 @@ export function registerPlan(program: Command, context: CliContext): void {
     .argument("<command...>", "like: docker stack deploy -c shop.yml shop")
     .passThroughOptions()
     .action(async (command: readonly string[], options: PlanOptions) => {
+      refuseBareCommand(program, command);
       const report = await withSizes(context, await planOfCommand(context, command));
       context.write(options.json === true ? json(report) : planText(report));
       const waits = report.Objects.filter(isService).filter(({ Waiting }) => Waiting.length > 0);
@@ -47,6 +48,15 @@ export function registerPlan(program: Command, context: CliContext): void {
       const why = await context.api().call<WhyReport>(path, { signal: context.signal });
       context.write(options.json === true ? json(why) : whyText(why, context.now()));
     });
+}
+
+/** `skep plan service rm web` would run the machine's own program `service`, outside any plan. */
+function refuseBareCommand(program: Command, command: readonly string[]): void {
+  const [first, second] = command;
+  const group = program.commands.find((one) => one.name() === first);
+  if (!group?.commands.some((one) => one.name() === second)) return;
+  const whole = `skep plan skep ${first} ${second} …`;
+  throw new CliError(EXIT.failed, `a plan takes a whole command, with its program: ${whole}`);
 }
 
 function withExitCode(command: Command): Command {

@@ -2,7 +2,7 @@
 
 import { formatBytes } from "../../shared/size.ts";
 import type { ApiComparison, ApiVariant } from "../../shared/state-comparison.ts";
-import { factLines, table } from "../output.ts";
+import { escapedTexts, factLines, table } from "../output.ts";
 import { formatAgo } from "../units.ts";
 
 export interface RaftMember {
@@ -101,7 +101,7 @@ function verdict(comparison: ApiComparison, members: readonly RaftMember[]): str
 
 /** Each paragraph begins with an empty line. */
 function findingsText(comparison: ApiComparison, members: readonly RaftMember[]): string {
-  const { Skipped, Differences, DifferenceCount } = comparison;
+  const { Skipped, Differences, DifferenceCount } = escapedTexts(comparison);
   const skipped = Skipped.map(
     ({ NodeID, Reason }) => `${nameIn(members, NodeID)} was not compared: ${Reason}\n`,
   );

@@ -1,6 +1,7 @@
 /** `skep rebalance` moves running tasks to where the scheduler would place them today. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { table } from "../output.ts";
@@ -59,7 +60,7 @@ export function registerRebalance(program: Command, context: CliContext): void {
         return;
       }
       const staying = plan.Services.flatMap(({ Name, StaysBecause }) =>
-        StaysBecause === undefined ? [] : [`${Name} stays: ${StaysBecause}`],
+        StaysBecause === undefined ? [] : [escapedLine(`${Name} stays: ${StaysBecause}`)],
       );
       if (names.length > 0 && staying.length > 0) {
         throw new CliError(EXIT.failed, staying.join("; "));
@@ -137,7 +138,7 @@ async function untilDone(
       const unfinished = states.filter(({ State }) => State !== "done");
       if (unfinished.length === 0) return moved;
       const reasons = unfinished.map(({ Name, Message }) => `${Name}: ${Message || "stopped"}`);
-      throw new CliError(EXIT.notConverged, reasons.join("; "));
+      throw new CliError(EXIT.notConverged, escapedLine(reasons.join("; ")));
     }
     try {
       // In a large cluster the answer is work.

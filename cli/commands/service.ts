@@ -5,11 +5,12 @@ import { rangeOf } from "../../shared/autoscale/range.ts";
 import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { CallOptions } from "../api-client.ts";
 import type { FlagValues } from "../apply-flags.ts";
 import { changedServiceSpec, newServiceSpec, scaledServiceSpec, textsOf } from "../apply-flags.ts";
 import { loginFor } from "../compose/images/logins-driver.ts";
-import { type CliContext, gather, parsed } from "../context.ts";
+import { type CliContext, gather, parsed, warn } from "../context.ts";
 import { waitUntilConverged } from "../converge.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { readAsDocker } from "../flags/docker-arguments.ts";
@@ -18,7 +19,7 @@ import { registerServiceLogs } from "../logs/command.ts";
 import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../stack/stack-api.ts";
-import { parseCount } from "../units.ts";
+import { parseCount, usageError } from "../units.ts";
 import type { ApiService } from "./api-types.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerHistory } from "./service-history.ts";
@@ -267,7 +268,7 @@ async function scale(
   const wanted = pairs.map((pair) => {
     const at = pair.lastIndexOf("=");
     if (at < 1) {
-      throw new CliError(EXIT.usage, `scale: invalid value "${pair}": expected SERVICE=REPLICAS`);
+      throw usageError("scale", pair, "SERVICE=REPLICAS");
     }
     return { name: pair.slice(0, at), replicas: parseCount(pair.slice(at + 1), pair.slice(0, at)) };
   });
@@ -322,7 +323,8 @@ async function write(
     ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
   });
   for (const line of answer.Warnings ?? []) {
-    context.note(line.startsWith(NEXT_RUNS) ? `${line}\n` : `warning: ${line}\n`);
+    if (line.startsWith(NEXT_RUNS)) context.note(`${escapedLine(line)}\n`);
+    else warn(context, line);
   }
   return answer;
 }

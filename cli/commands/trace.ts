@@ -7,7 +7,7 @@ import {
   type TraceReport,
 } from "../../shared/domain/trace-report.ts";
 import type { CliContext } from "../context.ts";
-import { type OutputOptions, renderObject, table } from "../output.ts";
+import { escapedTexts, type OutputOptions, renderObject, table } from "../output.ts";
 
 const BAR_WIDTH = 24;
 const MEANINGS: Readonly<Record<string, string>> = HOPS;
@@ -26,7 +26,7 @@ export function registerTrace(program: Command, context: CliContext): void {
     .action(async (name: string, options: OutputOptions) => {
       const path = `/skep/v1/trace/${encodeURIComponent(name)}`;
       const trace = await context.api().call<TraceReport>(path, { signal: context.signal });
-      context.write(renderObject(trace, options, () => traceText(trace)));
+      context.write(renderObject(trace, options, () => traceText(escapedTexts(trace))));
     });
 }
 

@@ -1,11 +1,13 @@
 /** `skep ui` opens the web page of a cluster. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import type { Command } from "commander";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { openPage } from "../page.ts";
-import { parseCount } from "../units.ts";
+import { parseCount, usageError } from "../units.ts";
 import { registerUiToken } from "./ui-token.ts";
 
 interface UiOptions {
@@ -31,6 +33,9 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   if ((await api.find("/skep/v1/page/index.html")) === undefined) {
     const why = "its managers run an older version, or are not Skep's";
     throw new CliError(EXIT.failed, `${api.target.name} has no web page: ${why}`);
+  }
+  if (options.folder !== undefined && !existsSync(join(options.folder, "index.html"))) {
+    throw usageError("--folder", options.folder, "a folder with a built page, like dist/web");
   }
   const page = await openPage({
     target: api.target,

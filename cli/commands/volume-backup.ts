@@ -1,9 +1,10 @@
 /** `skep volume backup`. */
 import type { Command } from "commander";
+import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { BackupProgress, BackupStart } from "../../shared/volumes/backup-report.ts";
 import { type BackupStep, shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
-import type { CliContext } from "../context.ts";
+import { type CliContext, warn } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { askPatiently, progressPrinter } from "./follow-progress.ts";
 
@@ -59,8 +60,9 @@ async function backUp(
   if (detach) return print(begun, `Backing up ${Name}. \`skep volume ls\` shows the outcome.`);
   const outcome = await follow(context, Name, begun.Run);
   const { State, Message, Snapshot = "", TotalBytes = 0, PausedSeconds } = outcome;
-  if (State === "failed") throw new CliError(EXIT.failed, `cannot back up ${Name}: ${Message}`);
-  if (Message !== undefined) context.note(`warning: ${Message}\n`);
+  if (State === "failed")
+    throw new CliError(EXIT.failed, escapedLine(`cannot back up ${Name}: ${Message}`));
+  if (Message !== undefined) warn(context, Message);
   const pause = PausedSeconds ? ` Its tasks were paused for ${PausedSeconds.toFixed(1)} s.` : "";
   const what = `${Name} (${formatBytes(TotalBytes)})`;
   print(outcome, `Backed up ${what} as snapshot ${shortSnapshotId(Snapshot)}.${pause}`);

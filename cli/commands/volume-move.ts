@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { formatAge } from "../../shared/age.ts";
 import type { OldCopyReport } from "../../shared/domain/volume-report.ts";
+import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { MoveReport } from "../../shared/volumes/move-report.ts";
 import { type CliContext, withOutput } from "../context.ts";
@@ -70,7 +71,8 @@ export function registerMoves(volume: Command, context: CliContext): void {
       const { Copies } = await context
         .api()
         .call<{ readonly Copies: readonly OldCopyReport[] }>(path, { method: "POST" });
-      for (const { Node, Name } of Copies) context.write(`${Node} deletes ${Name}\n`);
+      for (const { Node, Name } of Copies)
+        context.write(`${Node} deletes ${escapedLine(Name ?? "")}\n`);
     });
 }
 
@@ -90,7 +92,11 @@ async function move(
     print(report, `Cancelled the move of ${volumesText(report)} to ${report.To}.\n`);
     return;
   }
-  if (Node === undefined) throw new CliError(EXIT.usage, "missing required argument 'node'");
+  if (Node === undefined)
+    throw new CliError(
+      EXIT.usage,
+      `missing required argument 'node': name the new home, as in \`skep volume move ${Name} NODE\``,
+    );
   if (dryRun && detach) throw new CliError(EXIT.usage, "--dry-run can't be used with --detach");
   const body = { Name, Node, DryRun: dryRun };
   const begun = await context.api().call<MoveReport>(MOVES_PATH, { method: "POST", body });

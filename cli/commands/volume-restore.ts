@@ -1,12 +1,13 @@
 /** `skep volume snapshots` and `skep volume restore`. */
 import type { Command } from "commander";
 import type { BackupSecrets } from "../../shared/domain/objects.ts";
+import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { SnapshotList, SnapshotReport } from "../../shared/volumes/backup-report.ts";
 import { SECRET_LABELS, SECRET_ROLES } from "../../shared/volumes/backup-secrets.ts";
 import { shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
 import type { MoveReport } from "../../shared/volumes/move-report.ts";
-import { type CliContext, gather, withOutput } from "../context.ts";
+import { type CliContext, gather, warn, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { formatAgo } from "../units.ts";
@@ -48,7 +49,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
       const isOneSeries = new Set(Snapshots.map(({ Series }) => Series)).size <= 1;
       const columns = isOneSeries ? COLUMNS : { ...COLUMNS, Series: "SERIES" };
       context.write(renderRows(rows, columns, Snapshots, options));
-      if (Warning !== undefined) context.note(`warning: ${Warning}\n`);
+      if (Warning !== undefined) warn(context, Warning);
     },
   );
   const restore = volume
@@ -96,7 +97,10 @@ async function listSnapshots(
     list = list === undefined ? await ask() : await askPatiently(context, "try again later", ask);
     if (list.Snapshots !== undefined) return list;
     if (list.Error !== undefined) {
-      throw new CliError(EXIT.failed, `cannot read the backups of ${Name}: ${list.Error}`);
+      throw new CliError(
+        EXIT.failed,
+        escapedLine(`cannot read the backups of ${Name}: ${list.Error}`),
+      );
     }
   }
 }

@@ -2,7 +2,7 @@
 
 import { Argument, type Command } from "commander";
 import type { VolumePolicy, VolumeReport } from "../../shared/domain/volume-report.ts";
-import { type CliContext, withOutput } from "../context.ts";
+import { type CliContext, warn, withOutput } from "../context.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { lastBackupText } from "../plan/backup-words.ts";
 import { volumeWarnings } from "../plan/words.ts";
@@ -39,7 +39,7 @@ export function registerVolume(program: Command, context: CliContext): void {
       ...(volumes.some(({ OldCopies }) => OldCopies !== undefined) && { OldCopies: "OLD COPIES" }),
     };
     context.write(renderRows(rows, columns, volumes, options));
-    warn(context, volumes.flatMap(volumeWarnings));
+    for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
   });
   registerMoves(volume, context);
   registerBackup(volume, context);
@@ -71,9 +71,5 @@ async function act(context: CliContext, action: string, body: object): Promise<v
   const { Warnings } = await context
     .api()
     .call<{ readonly Warnings: readonly string[] }>(`${PATH}/${action}`, { method: "POST", body });
-  warn(context, Warnings);
-}
-
-function warn(context: CliContext, warnings: readonly string[]): void {
-  for (const warning of warnings) context.note(`warning: ${warning}\n`);
+  for (const warning of Warnings) warn(context, warning);
 }

@@ -1,9 +1,8 @@
 /** `skep completion` prints a shell's script, which asks `skep __complete` at each Tab. */
 import { Argument, type Command } from "commander";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import { type CliContext, filtersQuery } from "../context.ts";
-import { asCliError } from "../exit.ts";
-import { type NamedKind, suggest } from "./suggest.ts";
+import type { CliContext } from "../context.ts";
+import { namedObjects } from "./names-driver.ts";
+import { suggest } from "./suggest.ts";
 
 /** Each script falls back to the names of files when skep suggests nothing. */
 const SCRIPTS = {
@@ -33,31 +32,8 @@ complete -c skep -f -a '(__skep_complete)'
 `,
 } as const;
 
-/** The shell stands still meanwhile. */
-const ANSWER_TIMEOUT_MS = 2_000;
 /** The shell inserts a name as it is, so it must hold nothing that the shell would run. */
 const PLAIN_WORD = /^[\w.-]+$/;
-
-interface Listed {
-  readonly Name?: string;
-  readonly Spec?: { readonly Name?: string; readonly Labels?: Readonly<Record<string, string>> };
-  readonly Description?: { readonly Hostname?: string };
-}
-
-type Source = readonly [path: string, nameOf: (object: Listed) => string | undefined];
-
-const SOURCES: Readonly<Record<NamedKind, Source>> = {
-  service: ["/services", ({ Spec }) => Spec?.Name],
-  stack: ["/services", ({ Spec }) => Spec?.Labels?.[STACK_LABEL]],
-  node: ["/nodes", ({ Description }) => Description?.Hostname],
-  secret: ["/secrets", ({ Spec }) => Spec?.Name],
-  config: ["/configs", ({ Spec }) => Spec?.Name],
-  network: [
-    `/networks?filters=${encodeURIComponent(filtersQuery(["scope=swarm"]) ?? "")}`,
-    ({ Name }) => Name,
-  ],
-  volume: ["/skep/v1/volumes", ({ Name }) => Name],
-};
 
 export function registerCompletion(program: Command, context: CliContext): void {
   program
@@ -72,22 +48,11 @@ export function registerCompletion(program: Command, context: CliContext): void 
       // The line's own -H and --context choose the cluster.
       program.parseOptions([...typed.slice(0, -1), "help"]);
       const { words, kinds } = suggest(program, typed);
-      const names = await Promise.all(kinds.map((kind) => namesOf(context, SOURCES[kind])));
-      const fitting = [...new Set([...words, ...names.flat()])].filter(
+      const objects = await Promise.all(kinds.map((kind) => namedObjects(context, kind)));
+      const names = objects.flat().map(({ name }) => name);
+      const fitting = [...new Set([...words, ...names])].filter(
         (word) => word.startsWith(typed.at(-1) ?? "") && PLAIN_WORD.test(word),
       );
       context.raw(fitting.map((word) => `${word}\n`).join(""));
     });
-}
-
-/** A cluster that does not answer has no names to offer. The command itself will say why. */
-async function namesOf(context: CliContext, [path, nameOf]: Source): Promise<readonly string[]> {
-  try {
-    const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS);
-    const objects = await context.api().call<readonly Listed[]>(path, { signal });
-    return objects.flatMap((object) => nameOf(object) ?? []);
-  } catch (error) {
-    if (asCliError(error) === undefined) throw error;
-    return [];
-  }
 }

@@ -3,7 +3,7 @@ import type { CliContext } from "../context.ts";
 import { programFor } from "../program.ts";
 import { suggest } from "./suggest.ts";
 
-const program = programFor(() => ({}) as CliContext);
+const program = programFor({} as CliContext);
 const after = (line: string) => suggest(program, line.split(" "));
 
 test.each([

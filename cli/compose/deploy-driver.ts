@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackChange, StackResult, StackSpec } from "../../shared/domain/stack.ts";
 import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
-import type { CliContext } from "../context.ts";
+import { type CliContext, warn } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { sendStack } from "../stack/send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
@@ -123,7 +123,7 @@ export function printStackFile(
   report(context, resolved, remarks, isStrict);
   const { file, lacks } = toStackFile(resolved.project.name, JSON.parse(resolved.printed));
   if (lacks.length > 0) context.note(`A stack file cannot express ${lacks.join(", ")}.\n`);
-  for (const warning of unknownLabelWarnings(file)) context.note(`warning: ${warning}\n`);
+  for (const warning of unknownLabelWarnings(file)) warn(context, warning);
   context.write(`${JSON.stringify(file, null, 2)}\n`);
 }
 

@@ -1,7 +1,7 @@
 /** Decides whether remarks stop a deploy, and words them. */
 import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
 import type { StackRemark } from "../../shared/domain/stack.ts";
-import { plainText } from "../../shared/plain-text.ts";
+import { escapedLine } from "../../shared/plain-text.ts";
 import { fullName } from "./convert/scope.ts";
 import type { PlaceOf } from "./project/lines.ts";
 import type { Project } from "./project/model.ts";
@@ -19,7 +19,7 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   const having = (...verdicts: readonly Verdict[]): readonly Remark[] =>
     remarks.filter(({ verdict }) => verdicts.includes(verdict));
   const linesOf = (some: readonly Remark[], before: string): readonly string[] => [
-    ...new Set(some.map((remark) => `${before}${lineOf(remark, placeOf)}`)),
+    ...new Set(some.map((remark) => `${before}${escapedLine(lineOf(remark, placeOf))}`)),
   ];
   const refused = linesOf(isStrict ? having("refused", "lost") : having("refused"), "  ");
   if (refused.length > 0) {
@@ -38,7 +38,7 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
     ),
     ...remarks.filter(isSchedule).map(({ path, message }) => `${fieldOf(path)}: ${message}`),
   ];
-  return { notes: plainText(notes.map((line) => `${line}\n`).join("")), refusal: undefined };
+  return { notes: notes.map((line) => `${escapedLine(line)}\n`).join(""), refusal: undefined };
 }
 
 function isSchedule({ message }: Remark): boolean {

@@ -140,7 +140,7 @@ describe("create", () => {
     [["--mount", 'src=v,dst="/d"'], "quotes only around a whole field"],
     [["--mount", "type=bind,src=/a,dst=/d,volume-subpath=b"], "expected type=volume"],
     [["--secret", "p"], "secret not found: p"],
-    [["--env-file", "/nonexistent"], "--env-file: ENOENT"],
+    [["--env-file", "/nonexistent"], "--env-file: cannot read /nonexistent: no such file"],
     [["--no-healthcheck", "--health-cmd", "true"], "conflicts with --health-cmd"],
   ])("refuses %j", async (flags, message) => {
     await expect(create(...flags)).rejects.toThrow(message);

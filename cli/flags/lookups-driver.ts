@@ -1,11 +1,12 @@
 /** Fetches what flags only name: variables, files, networks, secrets and configs. */
 import { readFileSync } from "node:fs";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { messageOf } from "../../shared/errors.ts";
+import { escapedLine } from "../../shared/plain-text.ts";
 import { type FlagValues, textsOf } from "../apply-flags.ts";
 import type { CliContext } from "../context.ts";
 import { type Document, getAt, setAt } from "../document-path.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { reasonOf } from "../errors/system-errors.ts";
+import { CliError, EXIT, RefusalError } from "../exit.ts";
 import { parseEnvFile, withValue } from "./environment.ts";
 import { parseNetwork } from "./names.ts";
 
@@ -23,7 +24,7 @@ function readEnvFile(path: string): Uint8Array {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new CliError(EXIT.usage, `--env-file: ${messageOf(error)}`);
+    throw new CliError(EXIT.usage, `--env-file: cannot read ${path}: ${reasonOf(error)}`);
   }
 }
 
@@ -80,6 +81,7 @@ async function idOf(context: CliContext, kind: string, name: string): Promise<st
   const files = await context.api().call<readonly ListedFile[]>(`/${kind}s`, { query });
   // The filter also matches longer names.
   const file = files.find(({ Spec }) => Spec.Name === name);
-  if (file === undefined) throw new CliError(EXIT.notFound, `${kind} not found: ${name}`);
+  if (file === undefined)
+    throw new RefusalError(EXIT.notFound, `${kind} not found: ${escapedLine(name)}`);
   return file.ID;
 }

@@ -110,7 +110,10 @@ async function chooseEngine(context: CliContext, wanted: string): Promise<string
     context.note(`A container engine answers at ${path}: replicas are containers\n`);
     return path;
   }
-  if (wanted !== "auto") throw new CliError(EXIT.failed, `no container engine answers at ${path}`);
+  if (wanted !== "auto") {
+    const next = "Start it, or use --engine none to run replicas as processes.";
+    throw new CliError(EXIT.failed, `no container engine answers at ${path}. ${next}`);
+  }
   context.note("No container engine answers: replicas are processes of this machine\n");
   return undefined;
 }

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { namedServices } from "../commands/named-services.ts";
 import { type CliContext, parsed } from "../context.ts";
 import { framesOf, isMultiplexed } from "../frames.ts";
-import { type LogLine, mergeByTime, parseLogLine, withPrefix } from "./log-line.ts";
+import { asLines, type LogLine, mergeByTime, parseLogLine, withPrefix } from "./log-line.ts";
 import { TaskNames } from "./task-names.ts";
 
 interface LogsOptions {
@@ -28,7 +28,7 @@ function withLogOptions(command: Command): Command {
     .addOption(parsed("--until <time>", "Stop at this time"))
     .option("-n, --tail <lines>", "Only the last lines of each task", "all")
     .option("-t, --timestamps", "Show timestamps")
-    .option("--raw", "Omit the task's name from each line");
+    .option("--raw", "Omit the task's name from each line; a pipe gets the text unchanged");
 }
 
 export function registerLogs(program: Command, context: CliContext): void {
@@ -47,14 +47,26 @@ export function registerServiceLogs(service: Command, context: CliContext): void
 
 async function serviceLogs(context: CliContext, name: string, options: LogsOptions): Promise<void> {
   const stream = await open(context, name, options);
+  const errorScreen = !context.interactive
+    ? "none"
+    : context.screen === "colour"
+      ? "colour"
+      : "plain";
   if (options.raw === true) {
-    for await (const { error, text } of textsOf(stream)) (error ? context.note : context.raw)(text);
+    for await (const { error, text } of textsOf(stream)) {
+      const screen = error ? errorScreen : context.screen;
+      (error ? context.rawNote : context.raw)(screen === "none" ? text : asLines(text, screen));
+    }
     return;
   }
   for await (const { time, taskId, nodeId, text, isError } of linesOf(stream)) {
     const task = taskId === "" ? "" : `${taskId.slice(0, 12)}@${nodeId.slice(0, 12)} | `;
-    const line = withPrefix(`${time && `${time} `}${task}`, text, context.screen);
-    (isError ? context.note : context.raw)(line);
+    const line = withPrefix(
+      `${time && `${time} `}${task}`,
+      text,
+      isError ? errorScreen : context.screen,
+    );
+    (isError ? context.rawNote : context.raw)(line);
   }
 }
 
@@ -70,7 +82,10 @@ async function logs(
     for await (const line of lines) {
       const prefix = options.raw === true ? "" : await tasks.prefixOf(line);
       const time = options.timestamps === true ? `${line.time} ` : "";
-      context.raw(withPrefix(prefix + time, line.text, context.screen));
+      const isExact = options.raw === true && context.screen === "none";
+      context.raw(
+        isExact ? `${time}${line.text}\n` : withPrefix(prefix + time, line.text, context.screen),
+      );
     }
   };
   // One service's failure must close the other streams, or the command would never end.

@@ -15,7 +15,8 @@ test.each([
 });
 
 test.each([
-  ["none", "10%\rdb | ok\r", "web | 10%\rdb | ok\r\n"],
+  ["none", "10%\rdb | ok\r", "web | 10%\nweb | db | ok\n"],
+  ["none", "\u001b[31mred\u001b[2K\u202e", "web | red\ufffd[2K\ufffd\n"],
   ["plain", "10%\rdb | ok\r", "web | 10%\nweb | db | ok\n"],
   ["plain", "\u001b[31mred\u001b[2K", "web | red\ufffd[2K\n"],
   ["colour", "\u001b[31mred\u001b[1A", "web | \u001b[31mred\ufffd[1A\u001b[0m\n"],

@@ -24,16 +24,21 @@ export function parseLogLine(line: string): LogLine {
 }
 
 /**
- * Returns the text after its prefix, with a line break. On a terminal a task can't move the cursor
- * or overwrite its prefix: a carriage return starts a new line, and only colours pass.
+ * Returns the text after its prefix, with a line break. A task can't move the cursor or overwrite
+ * its prefix, also where a pipe leads to a terminal: a carriage return starts a new line, and only
+ * colours pass, to a screen that has them.
  */
 export function withPrefix(prefix: string, text: string, screen: Screen): string {
-  if (screen === "none") return `${prefix}${text}\n`;
   const parts = text.replace(/\r+$/, "").split("\r");
-  return parts.map((part) => `${prefix}${forTerminal(part, screen)}\n`).join("");
+  return parts.map((part) => `${prefix}${asText(part, screen)}\n`).join("");
 }
 
-function forTerminal(text: string, screen: Screen): string {
+/** For a piece of a log without prefixes, which may end inside a line. */
+export function asLines(text: string, screen: Screen): string {
+  return asText(text.replace(/\r+\n?/g, "\n"), screen);
+}
+
+function asText(text: string, screen: Screen): string {
   const pieces = text.split(COLOUR_CODE);
   const keepsColours = screen === "colour" && pieces.length > 1;
   const shown = pieces.map((piece, index) => {

@@ -4,6 +4,7 @@ import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import type { PlanReport } from "../../shared/domain/plan-report.ts";
 import type { CliContext } from "../context.ts";
+import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
@@ -61,7 +62,8 @@ async function runClient(
   });
   const code = await new Promise<number | null>((resolve, reject) => {
     client.on("error", (error) => {
-      reject(new CliError(EXIT.failed, `cannot run ${program}: ${error.message}`));
+      const next = "A plan takes a whole command, like `skep plan docker service scale web=5`.";
+      reject(new CliError(EXIT.failed, `cannot run ${program}: ${reasonOf(error)}. ${next}`));
     });
     client.on("close", resolve);
   });

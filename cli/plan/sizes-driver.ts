@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PlannedMove, PlanReport } from "../../shared/domain/plan-report.ts";
 import type { SizeReport } from "../../shared/volumes/move-report.ts";
-import type { CliContext } from "../context.ts";
+import { type CliContext, warn } from "../context.ts";
 import { isService } from "./words.ts";
 
 const POLL_MS = 250;
@@ -30,7 +30,7 @@ async function sizeOf(context: CliContext, name: string): Promise<number | undef
   const path = `/skep/v1/volumes/${encodeURIComponent(name)}/size`;
   for (const until = context.now() + PATIENCE_MS; context.now() < until; ) {
     const size = await context.api().call<SizeReport>(path, { signal });
-    if (size.Error !== undefined) context.note(`warning: volume ${name}: ${size.Error}\n`);
+    if (size.Error !== undefined) warn(context, `volume ${name}: ${size.Error}`);
     if (size.Error !== undefined || size.Bytes !== undefined) return size.Bytes;
     await sleep(POLL_MS, undefined, { signal });
   }

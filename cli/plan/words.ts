@@ -12,9 +12,8 @@ import type {
   WhyReport,
 } from "../../shared/domain/plan-report.ts";
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
-import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
-import { capital, table } from "../output.ts";
+import { capital, escapedTexts, table } from "../output.ts";
 import { formatAgo } from "../units.ts";
 import { backupWarnings, lastBackupText } from "./backup-words.ts";
 
@@ -35,7 +34,8 @@ export function isService(object: PlannedObject | PlannedService): object is Pla
   return object.Kind === "service";
 }
 
-export function planText(report: PlanReport): string {
+export function planText(given: PlanReport): string {
+  const report = escapedTexts(given);
   if (report.Objects.length === 0) return "Nothing would change.\n";
   const objects = report.Objects.map((object) =>
     isService(object) ? serviceText(object) : objectText(object),
@@ -46,7 +46,7 @@ export function planText(report: PlanReport): string {
 
 /** Only the fields. */
 export function diffText({ Objects }: PlanReport): string {
-  return Objects.map(objectText).join("");
+  return escapedTexts(Objects).map(objectText).join("");
 }
 
 function objectText({ Kind, Name, Action, Changes }: PlannedObject): string {
@@ -58,7 +58,7 @@ function fieldsText(all: readonly FieldChange[]): string {
   const isCopy = ({ Field }: FieldChange): boolean => Field === STACK_IMAGE && all.length > 1;
   const changes = all.filter((change) => !isCopy(change));
   const names = changes.map(({ Field }) =>
-    SHORTER.reduce((name, [pattern, short]) => name.replace(pattern, short), escapedLine(Field)),
+    SHORTER.reduce((name, [pattern, short]) => name.replace(pattern, short), Field),
   );
   const width = Math.max(...names.map((name) => name.length));
   return changes
@@ -74,7 +74,7 @@ function fieldsText(all: readonly FieldChange[]): string {
 
 function valueText(field: string, value: FieldChange["From"]): string {
   if (value === undefined) return "(none)";
-  if (typeof value !== "number") return escapedLine(String(value));
+  if (typeof value !== "number") return String(value);
   if (field.endsWith("MemoryBytes")) return formatBytes(value);
   if (field.endsWith("NanoCPUs")) return `${value / 1e9} CPUs`;
   return NANOSECONDS.test(field) ? durationText(value / 1e6) : String(value);
@@ -93,9 +93,7 @@ function serviceText(service: PlannedService): string {
   const image = Changes.find(({ Field }) => Field === "TaskTemplate.ContainerSpec.Image")?.To;
   const text = [
     objectText(service),
-    ...(Action === "create" && image !== undefined
-      ? [`    Image  ${escapedLine(String(image))}\n`]
-      : []),
+    ...(Action === "create" && image !== undefined ? [`    Image  ${image}\n`] : []),
   ];
   const rules = Action === "update" ? rulesText(service) : "";
   if (service.Scale) text.push(plannedScaleText(service.Scale));
@@ -109,7 +107,7 @@ function serviceText(service: PlannedService): string {
     text.push(`    Volume ${Volume} moves from ${From} to ${To} (${size})\n`);
   }
   for (const waiting of Waiting) text.push(waitingText("would not run", waiting));
-  for (const warning of service.Warnings ?? []) text.push(`  ! ${escapedLine(warning)}\n`);
+  for (const warning of service.Warnings ?? []) text.push(`  ! ${warning}\n`);
   const old = `${tasks(Left, "keeps", "keep")} the old spec`;
   if (Left > 0) text.push(`    The update stops there: ${old}\n`);
   return text.join("");
@@ -168,9 +166,9 @@ function waitingText(what: string, { Tasks, Count, Reason, Nodes = [] }: Waiting
   const refused = Nodes.filter(({ Refusal }) => Refusal !== undefined);
   const width = Math.max(...refused.map(({ Node }) => Node.length));
   const nodes = refused.map(
-    ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${escapedLine(Refusal)}\n`,
+    ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${Refusal}\n`,
   );
-  return `  ! ${someOf(Tasks, Count)} ${what}: ${escapedLine(Reason)}\n${someLines(nodes)}`;
+  return `  ! ${someOf(Tasks, Count)} ${what}: ${Reason}\n${someLines(nodes)}`;
 }
 
 function summary({ Objects }: PlanReport): string {
@@ -197,7 +195,8 @@ function summary({ Objects }: PlanReport): string {
   return `Plan: ${told.join("; ")}. Nothing was changed.`;
 }
 
-export function whyText(why: WhyReport, now: number): string {
+export function whyText(given: WhyReport, now: number): string {
+  const why = escapedTexts(given);
   const { Name, Kind, Update, Running, Wanted, Waiting, Nodes, Tasks } = why;
   const text: string[] = [];
   if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);

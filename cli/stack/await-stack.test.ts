@@ -19,6 +19,7 @@ function wait(before: (now: number, interrupt: AbortController) => void, timeout
     api: () => ({ call, target: { name: "unix:///skep.sock" } }),
     write: (text: string) => printed.push(text),
     note: (text: string) => printed.push(text),
+    rawNote: (text: string) => printed.push(text),
     interactive: false,
     signal: interrupt.signal,
     now: () => {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackResult } from "../../shared/domain/stack.ts";
 import { messageOf } from "../../shared/errors.ts";
-import type { CliContext } from "../context.ts";
+import { type CliContext, warn } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { addressLines } from "./waiting/addresses.ts";
 import { ProgressDisplay } from "./waiting/display.ts";
@@ -26,7 +26,7 @@ export async function awaitStack(
   result: StackResult,
   timeoutMs: number,
 ): Promise<void> {
-  const display = new ProgressDisplay(context.note, context.interactive && process.stderr);
+  const display = new ProgressDisplay(context.rawNote, context.interactive && process.stderr);
   try {
     const { snapshot, progress } = await follow(context, display, name, result, timeoutMs);
     display.finish();
@@ -35,7 +35,7 @@ export async function awaitStack(
     const addresses = addressLines(snapshot, await readClusterHost(context, snapshot));
     context.write([`${name} is up.`, ...addresses, ""].join("\n"));
     for (const warning of await readSiteWarnings(context, snapshot)) {
-      context.note(`warning: ${warning}\n`);
+      warn(context, warning);
     }
   } catch (error) {
     display.finish();

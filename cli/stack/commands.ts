@@ -3,10 +3,11 @@ import type { Command } from "commander";
 import { compareNames } from "../../shared/compare-names.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { StackRollback, StackSummary, StackVersionReport } from "../../shared/domain/stack.ts";
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { ApiService } from "../commands/api-types.ts";
 import { addTasks } from "../commands/task-rows.ts";
-import { type CliContext, filtersQuery, parsed, withOutput } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../context.ts";
+import { CliError, EXIT, RefusalError } from "../exit.ts";
 import { capital, type OutputOptions, renderObject, renderRows } from "../output.ts";
 import { formatAgo, parseCount } from "../units.ts";
 import { awaitStack } from "./await-stack.ts";
@@ -51,7 +52,8 @@ export function registerStackCommands(stack: Command, context: CliContext): void
     .action((options: OutputOptions) => listStacks(context, options));
   addTasks(stack, context, async (name: string) => {
     const services = await listMembers(context, "service", name);
-    if (services.length === 0) throw new CliError(EXIT.notFound, `stack ${name} not found`);
+    if (services.length === 0)
+      throw new RefusalError(EXIT.notFound, `stack ${escapedLine(name)} not found`);
     return [stackFilter(name)];
   })
     .description("List the tasks of a stack")
@@ -139,7 +141,7 @@ async function rollBack(
   const body = options.to === undefined ? {} : { To: parseCount(options.to, "--to") };
   const result = await needingVersions(postToStack<StackRollback>(context, name, "rollback", body));
   for (const { Kind, Name, Message } of result.Warnings) {
-    context.note(`warning: ${Kind} ${Name}: ${Message}\n`);
+    warn(context, `${Kind} ${Name}: ${Message}`);
   }
   context.write(renderObject(result, options, () => describeRollback(name, result)));
   // `skep plan` sets this variable. A plan is at its end at once, or never.

@@ -1,8 +1,9 @@
 /** Removes a stack, and waits until its names are free for the next deploy. Volumes stay. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { escapedLine } from "../../shared/plain-text.ts";
 import type { ApiNode, ApiService, ApiTask } from "../commands/api-types.ts";
 import type { CliContext } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { CliError, EXIT, RefusalError } from "../exit.ts";
 import { listMembers } from "./stack-api.ts";
 
 const POLL_MS = 400;
@@ -26,7 +27,7 @@ export async function removeStack(
   const services = await membersOf(context, ["service"], stack);
   const others = await membersOf(context, ["secret", "config", "network"], stack);
   if (services.length + others.length === 0) {
-    throw new CliError(EXIT.notFound, `stack ${stack} not found`);
+    throw new RefusalError(EXIT.notFound, `stack ${escapedLine(stack)} not found`);
   }
   for (const service of services) await remove(context, service);
   // A task that is stopping may still read its secrets, and write to its volume.

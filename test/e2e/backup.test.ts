@@ -86,7 +86,7 @@ describe.skipIf(unavailable("docker"))("backup and restore", () => {
       join(cluster.folder, "no", "file"),
     );
     expect(nowhere).toMatchObject({ code: 1, stdout: "" });
-    expect(nowhere.stderr).toContain("ENOENT");
+    expect(nowhere.stderr).toContain("no such file or directory");
     const folder = await cluster.first.skep("backup", "create", "--force", cluster.folder);
     expect(folder.code).toBe(1);
     expect(existsSync(`${cluster.folder}.part`)).toBe(false);

@@ -106,7 +106,7 @@ describe("skep", () => {
     );
     const absent = await skep("node", "inspect", "nobody");
     expect(absent.code).toBe(3);
-    expect(absent.stderr).toBe("skep: node nobody not found\n");
+    expect(absent.stderr).toBe("skep: node nobody not found. `skep node ls` lists the nodes.\n");
   });
 
   test("service create waits, completes the image name like docker, and is listed", async () => {

@@ -26,6 +26,7 @@ const CONTEXT: CliContext = {
   write: noAction,
   raw: noAction,
   note: noAction,
+  rawNote: noAction,
   interactive: false,
   screen: "none",
   signal: new AbortController().signal,
@@ -35,7 +36,7 @@ const CONTEXT: CliContext = {
 
 /** Writes the manual's page of skep's commands. */
 export function renderSkepReference(): string {
-  const program = programFor(() => CONTEXT);
+  const program = programFor(CONTEXT);
   const commands = program.commands.filter((one) => !one.name().startsWith("__"));
   const overview = commands.map((command) => [
     `[${code(command.name())}](#skep-${command.name()})`,

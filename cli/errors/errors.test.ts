@@ -1,0 +1,105 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { programFor } from "../program.ts";
+import { explainRefusal } from "./explain-driver.ts";
+import { connectionFailure, reasonOf } from "./system-errors.ts";
+
+const [NODE, TWIN] = ["n".repeat(25), "t".repeat(25)];
+const ANSWERS = {
+  "/services": [{ Spec: { Name: "web" } }, { Spec: { Name: "shop_db" } }],
+  "/nodes": [
+    { ID: NODE, Description: { Hostname: "berlin" } },
+    { ID: TWIN, Description: { Hostname: "twin" } },
+    { ID: "other", Description: { Hostname: "twin" } },
+  ],
+  "/info": { Swarm: { RemoteManagers: [{ Addr: "10.0.0.2:2377" }, { Addr: "10.0.0.1:2377" }] } },
+};
+const context = { api: () => ({ call: async (path) => ANSWERS[path] }) };
+
+function explain(words: string, message: string): Promise<string> {
+  let command = programFor(context);
+  for (const word of words.split(" ")) {
+    const next = command.commands.find((one) => one.name() === word);
+    if (next === undefined) command.args = [word];
+    else command = next;
+  }
+  return explainRefusal(context, message, command);
+}
+
+test.each([
+  [
+    "service create",
+    'TaskTemplate.ContainerSpec.DNSConfig.Nameservers[0]: "x": expected an IP address',
+    '--dns: invalid value "x": expected an IP address',
+  ],
+  [
+    "service update",
+    'TaskTemplate.ContainerSpec.Mounts[0].Target: must be an absolute path: "rel"',
+    '--mount-add: must be an absolute path: "rel"',
+  ],
+  [
+    "service create",
+    "Resources.MemorySwappiness: 200: expected 0 to 100",
+    '--memory-swappiness: invalid value "200": expected 0 to 100',
+  ],
+  ["service create", "Limits: invalid cpu value 0", "--limit-cpu: invalid cpu value 0"],
+  [
+    "service scale",
+    "Mode.Replicated.Replicas: 9999999: expected at most 1000000",
+    'replicas: invalid value "9999999": expected at most 1000000',
+  ],
+  [
+    "service create",
+    'Labels["skep.scale"]: "a: b": expected a range',
+    'label skep.scale: invalid value "a: b": expected a range',
+  ],
+  ["node update", 'Role: "x": expected worker', '--role: invalid value "x": expected worker'],
+  ["secret create", 'Name: "a b": invalid name', 'name: invalid value "a b": invalid name'],
+  ["ps", "filters: invalid filter 'x'", "--filter: invalid filter 'x'"],
+])("%s names what was typed instead of the field in %s", async (words, message, shown) => {
+  expect(await explain(words, message)).toBe(shown);
+});
+
+test.each([
+  ["why", "service wbe not found", "Did you mean web? `skep service ls` lists the services."],
+  ["why", "service db not found", "Did you mean shop_db? `skep service ls` lists the services."],
+  ["node rm", "node paris not found", "not found. `skep node ls` lists the nodes."],
+  ["service create", "secret not found: x", "x. `skep secret ls` lists the secrets."],
+  ["secret create", "secret $1 already exists", "`skep secret set $1` gives it new data."],
+  ["node rm", `node ${NODE} is not down and can't be removed`, "on berlin first, or add --force."],
+  ["node rm", `node ${TWIN} is not down and can't be removed`, `${TWIN} first, or add --force.`],
+  ["exec wbe", "No such container: wbe", "task wbe. `skep ps` lists the tasks."],
+  ["ps", SWARM_TEXTS.locked, "Please use `skep unlock` to unlock it."],
+  ["ps", SWARM_TEXTS.noLeader, "online. `skep status` says which managers are missing."],
+  [
+    "status",
+    SWARM_TEXTS.notManager,
+    "on a manager (10.0.0.1, 10.0.0.2), or from here: `skep -H ssh://10.0.0.1 status`",
+  ],
+])("%s gives a next step after %s", async (words, message, end) => {
+  expect((await explain(words, message)).slice(-end.length)).toBe(end);
+});
+
+test("a file's error has none of Node's codes", () => {
+  const reasonFor = (path: string): string | undefined => {
+    try {
+      readFileSync(path);
+    } catch (error) {
+      return reasonOf(error);
+    }
+  };
+  expect(reasonFor("/no/such/file")).toBe("no such file or directory");
+  expect(reasonFor("/")).toBe("it is a folder, not a file");
+});
+
+test.each([
+  ["ENOENT", "there is no such socket. Is it running?"],
+  ["EACCES", "Use sudo"],
+  ["SELF_SIGNED_CERT_IN_CHAIN", "--tlscacert"],
+  ["ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED", "--tlscert and --tlskey"],
+  [undefined, "ssh: exit 255. Is it running?"],
+])("a connection that fails with %s gets its own next step", (code, text) => {
+  const error = Object.assign(new Error("ssh: exit 255"), { code });
+  expect(connectionFailure("tcp://a:1", error)).toContain(text);
+});

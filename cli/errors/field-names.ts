@@ -1,0 +1,82 @@
+/** Rewords a refusal of an API's field as one of the flag or argument that the user typed. */
+import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
+
+/** The command that failed. */
+export interface TypedCommand {
+  /** Like "service update". */
+  readonly name: string;
+  /** All that it has, like `--role`. */
+  readonly flags: readonly string[];
+  readonly operands: readonly string[];
+}
+
+/** Like `Mounts[0].Source: ` or `Labels["skep.cron"]: `. */
+const FIELD = /^((?:[A-Z]\w*|filters|tail)(?:\.\w+|\[[^\]]*\])*): (.*)$/s;
+/** Like `"x": expected …` or `200: must …`. */
+const VALUE = /^("(?:[^"\\]|\\.)*"|[^\s:"]+): (.*)$/s;
+
+/** Swarm names the object in these, and the field in the words after it. */
+const BY_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/^ContainerSpec: .*(?:repository\/tag|image reference)/, "--image"],
+  [/^TaskTemplate: expanding ContainerSpec.Hostname/, "--hostname"],
+  [/^TaskTemplate: expanding ContainerSpec.Env/, "--env"],
+  [/^Limits: invalid memory/, "--limit-memory"],
+  [/^Limits: invalid cpu/, "--limit-cpu"],
+  [/^Reservations: invalid memory/, "--reserve-memory"],
+  [/^Reservations: invalid cpu/, "--reserve-cpu"],
+  [/^ContainerSpec: Interval in/, "--health-interval"],
+  [/^ContainerSpec: Timeout in/, "--health-timeout"],
+  [/^ContainerSpec: StartPeriod in/, "--health-start-period"],
+  [/^ContainerSpec: StartInterval in/, "--health-start-interval"],
+];
+
+/** Fields whose flag or argument has another name. */
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  filters: "--filter",
+  Data: "file",
+  WorkingDir: "--workdir",
+  "Mode.Replicated.Replicas": "--replicas",
+  "Mode.ReplicatedJob.TotalCompletions": "--replicas",
+  "Mode.ReplicatedJob.MaxConcurrent": "--max-concurrent",
+  "CAConfig.NodeCertExpiry": "--cert-expiry",
+  "Dispatcher.HeartbeatPeriod": "--dispatcher-heartbeat",
+  MaxTasks: "limit",
+  JoinToken: "--token",
+  SubnetSize: "--default-addr-pool-mask-length",
+};
+
+export function inTypedWords(message: string, command: TypedCommand): string {
+  const [, field, rest = ""] = FIELD.exec(message) ?? [];
+  if (field === undefined) return message;
+  const byWords = BY_WORDS.find(([words]) => words.test(message))?.[1];
+  const name = asTyped(byWords ?? nameOf(field, command), command);
+  const [, value, why] = VALUE.exec(rest) ?? [];
+  if (value === undefined) return `${name}: ${rest}`;
+  return `${name}: invalid value ${value.startsWith('"') ? value : `"${value}"`}: ${why}`;
+}
+
+function nameOf(field: string, command: TypedCommand): string {
+  const [, label] = /^Labels\["(.*)"\]$/.exec(field) ?? [];
+  if (label !== undefined) return `label ${label}`;
+  const path = field.replace(/\[[^\]]*\]/g, "");
+  const words = (path.split(".").at(-1) ?? "").replace(/(?<=[a-z])(?=[A-Z])/g, "-").toLowerCase();
+  const other = Object.hasOwn(OTHER_NAMES, path) ? OTHER_NAMES[path] : undefined;
+  const ofService = command.name.startsWith("service ") ? serviceFlagOf(path) : undefined;
+  return other ?? ofService ?? `--${words}`;
+}
+
+/** What is no flag of this command is one of its arguments, and gets plain words. */
+function asTyped(name: string, command: TypedCommand): string {
+  if (!name.startsWith("--")) return name;
+  const flag = [name, `${name}-add`].find((one) => command.flags.includes(one));
+  return flag ?? name.slice("--".length).replaceAll("-", " ");
+}
+
+/** The manager may leave out the first parts of a path, and may name a part of a flag's value. */
+function serviceFlagOf(path: string): string | undefined {
+  const flags = [...SINGLE_FLAGS, ...LIST_FLAGS];
+  const flag =
+    flags.find((one) => `${path}.`.startsWith(`${one.path}.`)) ??
+    flags.find((one) => path.includes(".") && one.path.endsWith(`.${path}`));
+  return flag && `--${flag.name}`;
+}

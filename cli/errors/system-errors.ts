@@ -1,0 +1,37 @@
+/** Words the errors of files, ports and connections, without Node's codes. */
+import { getSystemErrorMap } from "node:util";
+import { messageOf } from "../../shared/errors.ts";
+
+const OTHER_HOST = "Name another with -H or SKEP_HOST.";
+const IS_IT_RUNNING = `Is it running? ${OTHER_HOST}`;
+
+/** By the error's code. */
+const CONNECTION_FAILURES: readonly (readonly [RegExp, text: string])[] = [
+  [/^(?:ENOENT|ENOTDIR)$/, `there is no such socket. ${IS_IT_RUNNING}`],
+  [/^ECONNREFUSED$/, `nothing listens there. ${IS_IT_RUNNING}`],
+  [/^(?:EACCES|EPERM)$/, "you may not use its socket. Use sudo, or join the socket's group."],
+  [/^(?:ENOTFOUND|EAI_AGAIN)$/, `the host's name is unknown. ${OTHER_HOST}`],
+  [
+    /^(?:ECONNRESET|EPIPE|HPE_)/,
+    "it closed the connection. Is skepd restarting, or does the port need --tlsverify?",
+  ],
+  [/ALERT/, "it refuses this client's certificate. Check --tlscert and --tlskey."],
+  [/^(?:EPROTO|ERR_SSL_)/, "TLS failed. Does the port speak TLS, and know this client's CA?"],
+  [/ALTNAME/, "its certificate is for another name. Give -H a name that the certificate has."],
+  [/CERT_HAS_EXPIRED/, "its certificate has expired. Renew the file of skepd's --tlscert."],
+  [/SELF_SIGNED|UNABLE_TO/, "an unknown CA signed its certificate. Name the CA with --tlscacert."],
+];
+
+/** Like "no such file or directory". Any other error keeps its message. */
+export function reasonOf(error: unknown): string {
+  const { code, errno = 0 }: Partial<NodeJS.ErrnoException> = error instanceof Error ? error : {};
+  if (code === "EISDIR") return "it is a folder, not a file";
+  return getSystemErrorMap().get(errno)?.[1] ?? messageOf(error);
+}
+
+/** @param address as the user wrote it */
+export function connectionFailure(address: string, error: NodeJS.ErrnoException): string {
+  const known = CONNECTION_FAILURES.find(([codes]) => codes.test(error.code ?? ""))?.[1];
+  const text = known ?? `${reasonOf(error).replace(/\.$/, "")}. ${IS_IT_RUNNING}`;
+  return `cannot reach skepd at ${address}: ${text}`;
+}
