@@ -76,6 +76,8 @@ function verdictOf(
       return ["rising", `${asks}. The count follows if that lasts for a moment.`];
     case "no-task":
       return ["no task", `${asks}, but the count does not rise until a task runs.`];
+    case "starting":
+      return ["starting", `${asks}, but the count does not fall until the task has started.`];
     case "no-room":
       return ["no room", `A task has no node, so the count does not rise: ${obstacle.text}.`];
     case "update":

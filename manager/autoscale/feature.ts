@@ -4,7 +4,7 @@ import { changeOf, type EventAttributes } from "../api/event.ts";
 import type { ManagerFeature } from "../feature.ts";
 import { SCALE_LABELS } from "./labels.ts";
 import { ScaleMetrics } from "./metrics.ts";
-import { checkServers } from "./reporter.ts";
+import { checkSecret, checkServers } from "./reporter.ts";
 import { DESCRIBE_ACTIONS, explainScale, SCALE_ROUTES } from "./routes.ts";
 import { ScaleLoop } from "./scale-loop.ts";
 import { checkRange, keepCount, SCALE_ACTIONS } from "./writes.ts";
@@ -16,6 +16,7 @@ export const AUTOSCALE: ManagerFeature = {
     ...checkRange(spec, stored),
     ...checkServers(tx, spec, stored?.spec),
   ],
+  checkSecret,
   actingDuty: (ports, signal) => new ScaleLoop(ports, signal).start(),
   routes: SCALE_ROUTES,
   explain: explainScale,

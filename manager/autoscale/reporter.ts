@@ -5,6 +5,8 @@ import type { Secret, Service, Task } from "../../shared/domain/objects.ts";
 import { fullNamesOf, isInStack } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import type { SecretWrite } from "../feature.ts";
+import { refuseInUse } from "../secret-rollouts/in-use.ts";
 import type { ReadTx } from "../store/types.ts";
 import { policyOf, type Query } from "./policy.ts";
 
@@ -82,4 +84,16 @@ export function checkServers(
         "A server outside the cluster needs its full name or its address",
     ];
   });
+}
+
+/** Without its password a signal fails, and the count would never fall again. */
+export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
+  if (kind !== "remove") return;
+  const { Name = "" } = stored.spec;
+  const namesIt = ({ spec }: Service): boolean =>
+    (policyOf(spec)?.queries ?? []).some(
+      ({ secret }) => secret !== undefined && secretOf(tx, spec, secret)?.spec.Name === Name,
+    );
+  const users = [...tx.all("service")].filter(namesIt).map(({ spec }) => spec.Name ?? "");
+  if (users.length > 0) refuseInUse("secret", Name, users.sort());
 }

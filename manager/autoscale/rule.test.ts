@@ -25,6 +25,7 @@ function replay(first: number, seconds: number, at: (second: number) => Partial<
       readings: [],
       isPinned: false,
       isUpdating: false,
+      isStarting: false,
       noRoom: undefined,
       ...at(second),
     };
@@ -153,4 +154,9 @@ test("whatever the load, the count stays in its range, and no fall comes within 
       expect(wrong).toEqual([]);
     }),
   );
+});
+
+test("the last task stays while it starts, and for a window after that", () => {
+  const slowStart = (second: number) => ({ readings: [queue(0)], isStarting: second <= 200 });
+  expect(steps(3, 300, slowStart)).toEqual([`${WINDOW_S}:1`, `${200 + WINDOW_S}:0`]);
 });

@@ -38,6 +38,8 @@ export interface Situation {
   readonly readings: readonly Reading[];
   readonly isPinned: boolean;
   readonly isUpdating: boolean;
+  /** True if the service has tasks, and none of them has run or failed yet. */
+  readonly isStarting: boolean;
   /** Says why no node takes one of the service's tasks. */
   readonly noRoom: string | undefined;
 }
@@ -63,6 +65,7 @@ export interface Memory {
 /** What keeps the count from following the load. */
 export type Obstacle =
   | { readonly kind: "pinned" | "update" | "no-task" | "maximum" | "minimum" | "confirming" }
+  | { readonly kind: "starting" }
   | { readonly kind: "signal" | "no-room"; readonly text: string }
   | { readonly kind: "window"; readonly untilMs: Instant };
 
@@ -132,7 +135,9 @@ export function decide(situation: Situation, memory: Memory): Decision {
   const wanted = withinRange(range, wish);
   const usual = withinRange(range, largestWish(means, replicas)?.wish ?? replicas);
   const doubt = reasonToKeep(situation);
-  const kept = doubt === undefined ? Math.min(usual, replicas) : replicas;
+  // Otherwise a slow pull would end with the window, and nobody would learn whether the task works.
+  const least = situation.isStarting ? 1 : 0;
+  const kept = doubt === undefined ? Math.min(Math.max(usual, least), replicas) : replicas;
   const peaks = withPeak(memory.peaks, { atMs: now, replicas: kept }, windowMs);
   const step =
     wanted > replicas
@@ -188,7 +193,7 @@ function stepUp(situation: Situation, before: Wish | undefined, wanted: number):
 }
 
 function stepDown(
-  { windowMs, replicas, noRoom }: Situation,
+  { windowMs, replicas, noRoom, isStarting }: Situation,
   peaks: readonly Wish[],
   wanted: number,
   doubt: Obstacle | undefined,
@@ -198,6 +203,7 @@ function stepDown(
     return { replicas, ...(noRoom && { obstacle: { kind: "no-room", text: noRoom } }) };
   }
   if (doubt !== undefined) return { replicas, obstacle: doubt };
+  if (isStarting && replicas === 1) return { replicas, obstacle: { kind: "starting" } };
   const next = Math.min(replicas, Math.max(wanted, peaks[0]?.replicas ?? 0));
   const holding = peaks.findLast((peak) => peak.replicas >= next);
   if (next === wanted || holding === undefined) return { replicas: next };

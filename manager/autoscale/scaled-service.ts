@@ -4,7 +4,7 @@ import type { ScalePoint } from "../../shared/autoscale/scale-report.ts";
 import type { Answer, TaskUsage } from "../../shared/autoscale/signals-topic.ts";
 import type { Instant } from "../../shared/clock.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { LoadReport } from "../../shared/http/sites-topic.ts";
 import type { NodeId, ServiceId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -49,6 +49,7 @@ export class ScaledService {
       readings.push(this.#requests.read(requests, loads, replicas, reports.edgeProblem()));
     }
     for (const query of queries) readings.push(readingOf(query, reports.answerTo(service, query)));
+    const tasks = tx.by("task", "service", service.id);
     const situation = {
       now,
       range,
@@ -58,7 +59,8 @@ export class ScaledService {
       readings,
       isPinned: service.scale?.isPinned === true,
       isUpdating: isUpdating(service),
-      noRoom: tx.by("task", "service", service.id).find(waitsForNode)?.status.err,
+      isStarting: isStarting(tasks),
+      noRoom: tasks.find(waitsForNode)?.status.err,
     };
     const gapMs = now - (this.last?.situation.now ?? now);
     const memory = gapMs >= 0 && gapMs <= MAX_GAP_MS ? this.last?.decision.memory : undefined;
@@ -93,6 +95,13 @@ function readingOf({ question: { signal }, target }: Query, answer: Answer): Rea
 function isUpdating({ updateStatus, canary }: Service): boolean {
   const state = updateStatus?.state ?? "completed";
   return canary !== undefined || (state !== "completed" && state !== "rollback_completed");
+}
+
+function isStarting(tasks: readonly Task[]): boolean {
+  const kept = tasks.filter(({ desiredState }) => desiredState !== "remove");
+  return (
+    kept.length > 0 && kept.every(({ status }) => compareTaskStates(status.state, "running") < 0)
+  );
 }
 
 function waitsForNode(task: Task): boolean {

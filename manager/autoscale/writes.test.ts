@@ -56,6 +56,7 @@ async function cluster() {
   };
   return {
     store,
+    writes,
     stored,
     shown,
     onCluster,
@@ -129,6 +130,19 @@ describe("refuses", () => {
     await expect(refusal).rejects.toThrow(message);
     await expect(refusal).rejects.toThrow('Labels["skep.');
     expect(stored()).toBeUndefined();
+  });
+
+  test("the removal of a secret that only a label names, also without its stack's prefix", async () => {
+    const { store, writes, create, update } = await cluster();
+    const specJson = jsonBytes({ Name: "s_pw", Data: "c2VzYW1l" });
+    await writes.create({ kind: "secret", specJson, registryAuth: new Uint8Array() }, signal);
+    const secrets = () => store.view((tx) => [...tx.all("secret")]);
+    const remove = () => writes.remove({ kind: "secret", id: secrets()[0].id }, signal);
+    await create(web({ ...REDIS, "skep.scale.redis.secret": "pw" }));
+    await expect(remove()).rejects.toThrow("'s_pw' is in use by the following service: s_web");
+    await update(web(REDIS));
+    await remove();
+    expect(secrets()).toEqual([]);
   });
 
   test("a maximum above the limit on tasks, and such a pin", async () => {

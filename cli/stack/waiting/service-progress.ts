@@ -1,5 +1,6 @@
 /** Decides whether one service of a deploy has arrived, is on its way, or has failed. */
 
+import { rangeOf } from "../../../shared/autoscale/range.ts";
 import type { Instant } from "../../../shared/clock.ts";
 import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { StackChange } from "../../../shared/domain/stack.ts";
@@ -87,6 +88,7 @@ export function judgeService(
     crashing(input) ??
     paused(input) ??
     underWay(input) ??
+    asleep(input) ??
     arrived(input);
   const wanted = wantedOf(service, slots);
   const count = `${Math.min(slots.filter(hasArrived).length, wanted)}/${wanted}`;
@@ -204,6 +206,16 @@ function underWay(input: Input): Verdict | undefined {
   // A global service has as many slots as the orchestrator has made so far.
   if (isFull && !(isPerNode(service.Spec) && isTooEarly(input))) return undefined;
   return { state: "waiting", text: "waits for its tasks" };
+}
+
+/** An idle service goes to zero whether its tasks work or not, so zero alone proves nothing. */
+function asleep({ change, service, slots, crashes, watch, snapshot }: Input): Verdict | undefined {
+  if (rangeOf(service.Spec) === undefined || wantedOf(service, slots) > 0) return undefined;
+  const last = watch.notRunning.get(change.ID);
+  if (last === undefined) return { state: "done", text: "has no replicas until there is load" };
+  const crashed = crashes.findLast(({ task }) => task.isUpToDate)?.task;
+  const why = crashed ? `its task ${describeEnd(crashed)}` : describeWait(last, snapshot);
+  return { state: "failed", text: `went to 0 replicas before it was up: ${why}` };
 }
 
 function hasSettled({ kind, task }: SlotState, input: Input): boolean {

@@ -16,6 +16,11 @@ const HOLD = "waits for shop_migrate: completed";
 const AFTER_MIGRATE = { Labels: { "skep.after": "migrate:completed" } };
 const running = (name: string) => service(name, [task(`${name}1`, "running")]);
 const held = (name: string, Err: string) => service(name, [task("h", "pending", { Err })]);
+const scaled = (Replicas: number, tasks: StackTask[]) =>
+  service("web", tasks, {
+    Labels: { "skep.scale": "0..2", "skep.scale.redis": "jobs" },
+    Mode: { Replicated: { Replicas } },
+  });
 
 /** Every 6 s a task runs for a second and ends. From second `until` on, one stays. Keeps two tasks. */
 function loop(second: number, until = Number.POSITIVE_INFINITY, end = crashed): StackTask[] {
@@ -41,6 +46,7 @@ test.each<Row>([
   ["a task that stays up", () => [running("web")], 5, "running"],
   ["a task that has run for long", () => [service("web", [task("t", "running", { Timestamp: "2026-01-01T11:00:00Z" })])], 0, "running", "none"],
   ["no replicas", () => [service("web", [], { Mode: { Replicated: { Replicas: 0 } } })], 0, "no replicas"],
+  ["a service that ran, and went to zero", (s) => [s < 3 ? scaled(1, [task("t", s < 2 ? "starting" : "running")]) : scaled(0, [])], 3, "until there is load"],
   ["a scheduled job", () => [service("job", [], { ...JOB, Labels: { "skep.cron": "@daily" } }, update("completed", "next run"))], 0, "next run"],
   ["a job, at its end", (s) => [service("job", [task("t", s < 30 ? "running" : "complete", { DesiredState: "complete" })], JOB)], 30, "completed"],
   ["a command that exits with 0", () => [service("seed", [task("t", "complete")], restart({ Condition: "on-failure" }))], 0, "completed"],
@@ -63,7 +69,9 @@ test.each<Row>([
 // biome-ignore format: a row a case
 test.each<Row>([
   ["a container that crashes a second after each start", (s) => [service("app", loop(s))], 13, "exited with code 3, again and again"],
-  ["the same beside a new database", (s) => [service("app", loop(s)), running("db")], 31, "again and again"],
+  ["a service that goes to zero between two crashes", (s) => [s < 9 ? scaled(1, loop(s)) : scaled(0, [])], 9, "before it was up: its task exited with code 3"],
+  ["a service that goes to zero before it has a node", (s) => [s < 9 ? scaled(1, [task("t", "pending", { Err: "no suitable node" })]) : scaled(0, [])], 9, "before it was up: no suitable node"],
+  ["crashes beside a new database", (s) => [service("app", loop(s)), running("db")], 31, "again and again"],
   ["two services that both crash", (s) => [service("a", loop(s)), service("b", loop(s).map((one) => ({ ...one, ID: `b${one.ID}` })))], 37, "again and again"],
   ["a migration that others wait for", (s) => [service("migrate", loop(s), JOB), running("db"), held("app", "waits for shop_migrate: completed")], 13, "again and again"],
   ["a migration beside a slow service that it does not need", (s) => [service("migrate", loop(s), { ...JOB, Labels: { "skep.after": "db:healthy" } }), running("db"), service("search", [task("s", "starting")])], 13, "again and again"],

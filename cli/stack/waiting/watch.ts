@@ -32,6 +32,8 @@ export interface Watch {
   readonly runningSince: ReadonlyMap<string, Instant>;
   /** By service, oldest first. The cluster itself keeps only a slot's last few tasks. */
   readonly crashes: ReadonlyMap<string, readonly Crash[]>;
+  /** By service, the last task that it wanted while none ran. Scaling to zero removes the task. */
+  readonly notRunning: ReadonlyMap<string, StackTask>;
 }
 
 /** A task that is this much older than the wait needs no watching, even if the clocks differ. */
@@ -40,17 +42,18 @@ const STARTING: readonly string[] = ["assigned", "accepted", "preparing", "ready
 
 export function newWatch({ Changes }: StackResult): Watch {
   const services = Changes.filter(({ Kind, Action }) => Kind === "service" && Action !== "remove");
-  return { services, runningSince: new Map(), crashes: new Map() };
+  return { services, runningSince: new Map(), crashes: new Map(), notRunning: new Map() };
 }
 
 export function afterOutage({ steadySince: _, ...watch }: Watch): Watch {
-  return { ...watch, runningSince: new Map() };
+  return { ...watch, runningSince: new Map(), notRunning: new Map() };
 }
 
 export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): Watch {
   const { first = snapshot, steadySince = now } = watch;
   const runningSince = new Map<string, Instant>();
   const crashes = new Map<string, readonly Crash[]>();
+  const notRunning = new Map(watch.notRunning);
   for (const { ID, Action } of watch.services) {
     const service = snapshot.services.get(ID);
     if (service === undefined) continue;
@@ -62,6 +65,10 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
         isEstablished ? reported : (watch.runningSince.get(task.ID) ?? now),
       );
     }
+    const wanted = service.tasks.filter((task) => isWanted(task) && task.isUpToDate);
+    const newest = wanted.at(-1);
+    if (wanted.some((task) => runs(task, snapshot))) notRunning.delete(ID);
+    else if (newest !== undefined) notRunning.set(ID, newest);
     const known = watch.crashes.get(ID) ?? [];
     const earlier = Action === "create" ? [] : (first.services.get(ID)?.tasks ?? []);
     const seen = [...earlier.filter(hasEnded), ...known.map(({ task }) => task)];
@@ -71,7 +78,7 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
       .map((task) => ({ task, seenAt: now, isExcused: isExcused(task, service, watch, snapshot) }));
     crashes.set(ID, [...known, ...added]);
   }
-  return { services: watch.services, first, steadySince, runningSince, crashes };
+  return { services: watch.services, first, steadySince, runningSince, crashes, notRunning };
 }
 
 /**
