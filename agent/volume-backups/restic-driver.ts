@@ -17,6 +17,7 @@ import { killGroup } from "../runtime/process/task-folder-driver.ts";
 import {
   complaintIn,
   explain,
+  explainKill,
   isRetry,
   type Listing,
   parseListing,
@@ -171,7 +172,9 @@ export class Restic {
     timer.cancel();
     signal.throwIfAborted();
     if (!isEnding && (code === 0 || (code !== null && accepts?.(code, complaints)))) return;
-    if (complaints.length === 0) complaints.push(`it ended with ${code ?? child.signalCode}`);
+    if (!isEnding && child.signalCode !== null)
+      throw new ResticError(explainKill(child.signalCode));
+    if (complaints.length === 0) complaints.push(`it exited with code ${code}, and gave no reason`);
     const hidden = complaints.map((text) => withoutSecrets(text, this.#access));
     const trouble = troubleIn(complaints);
     throw new ResticError(explain(trouble === "other" ? hidden : complaints), trouble);

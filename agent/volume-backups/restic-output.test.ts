@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import {
   complaintIn,
   explain,
+  explainKill,
   finishedTags,
   isVanishedFile,
   parseListing,
@@ -75,4 +76,9 @@ test("an error is explained without Go's stack, whether that comes in lines or i
   for (const complaints of [lines.map((line) => line.trim()), [lines.join("\n")]]) {
     expect(explain(complaints)).toBe("restic: server response: 403");
   }
+});
+
+test("a killed restic has a likely cause and a next step", () => {
+  expect(explainKill("SIGKILL")).toMatch(/killed with SIGKILL.*memory.*journalctl -k.*try again/);
+  expect(explainKill("SIGSEGV")).not.toContain("memory");
 });
