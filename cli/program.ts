@@ -34,6 +34,7 @@ import type { DockerEndpoint } from "./docker-context.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { registerLocal } from "./local/command.ts";
 import { registerLogs } from "./logs/command.ts";
+import { registerMigrate } from "./migrate/command.ts";
 import { registerStatus } from "./status/command.ts";
 
 export interface GlobalOptions extends Partial<DockerEndpoint> {
@@ -66,6 +67,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     registerHttp,
     registerBackup,
     registerTaskLimit,
+    registerMigrate,
   ],
   "Other:": [registerLocal, registerCompletion],
 };

@@ -12,6 +12,7 @@ import { CRON } from "./cron/feature.ts";
 import { DEVICES } from "./devices/feature.ts";
 import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { HTTP } from "./http/feature.ts";
+import { MIGRATION } from "./migration/feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
 import { slowStartWarnings } from "./orchestrator/slow-start.ts";
 import { PROBLEMS } from "./problems/feature.ts";
@@ -50,6 +51,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   STACKS,
   AUTOSCALE,
   PROBLEMS,
+  MIGRATION,
 ];
 
 export const SERVICE_LABELS: readonly Label[] = labelsOf(FEATURES);

@@ -9,6 +9,8 @@ import { edge } from "../edge/capability.ts";
 import { imageExchange } from "../images/capability.ts";
 import type { Images } from "../images/images-driver.ts";
 import { loadSignals } from "../load-signals/capability.ts";
+import type { MigrationCalls } from "../migration/calls-server.ts";
+import { takenOverPorts } from "../migration/capability.ts";
 import { nameServer } from "../name-server/capability.ts";
 import { usage } from "../stats/capability.ts";
 import { taskNeeds } from "../task-needs/capability.ts";
@@ -17,7 +19,11 @@ import { snapshotFiller } from "../volume-backups/restore-driver.ts";
 import { volumeTransfers } from "../volumes/capability.ts";
 
 /** The arguments are parts of skepd that also exist while the node is in no cluster. */
-export function listCapabilities(createApi: () => Server, images: Images): readonly Capability[] {
+export function listCapabilities(
+  createApi: () => Server,
+  images: Images,
+  migration: MigrationCalls,
+): readonly Capability[] {
   return [
     nameServer,
     taskSockets(createApi),
@@ -30,5 +36,6 @@ export function listCapabilities(createApi: () => Server, images: Images): reado
     volumeTransfers({ snapshot: snapshotFiller }),
     volumeBackups,
     edge,
+    takenOverPorts(migration),
   ];
 }

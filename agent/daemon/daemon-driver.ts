@@ -23,6 +23,7 @@ import type { HostInfo } from "../engine-proxy/swarm-info.ts";
 import { ClusterImages } from "../images/cluster-images-loop.ts";
 import { Images } from "../images/images-driver.ts";
 import type { LocalNodeStatus, StartAgent } from "../membership/lifecycle.ts";
+import { MigrationCalls } from "../migration/calls-server.ts";
 import { NetworkSupport } from "../network/support/support-driver.ts";
 import { NodeLifecycle } from "../node/node-loop.ts";
 import { findStopReason } from "../node/stop-reason-driver.ts";
@@ -144,12 +145,14 @@ class Daemon {
 
   #agentOptions(): AgentOptions {
     const { config, host, runtime, images, logger } = this.#machine;
+    const engine = runtime.name === "docker" ? parseEngineAddress(config.engine) : undefined;
+    const migration = new MigrationCalls(engine);
     return {
       config,
       hostname: host.hostname,
       runtime,
       networkSupport: this.#networkSupport,
-      capabilities: listCapabilities(() => this.#proxy.createServer(), images),
+      capabilities: listCapabilities(() => this.#proxy.createServer(), images, migration),
       clock,
       rng: systemRng(),
       logger,
@@ -160,6 +163,7 @@ class Daemon {
       serveTask: serveTaskCalls({
         runtime,
         images,
+        migration,
         serveContainer: (connection, id) => this.#proxy.serveContainer(connection, id),
         logger,
         signal: this.#end.signal,

@@ -4,6 +4,7 @@ import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
 import type { Images } from "../images/images-driver.ts";
 import { serveNodeImages } from "../images/node-images-server.ts";
+import type { MigrationCalls } from "../migration/calls-server.ts";
 import { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { ServedTask } from "../session/task-streams.ts";
@@ -12,6 +13,7 @@ import { ProcessApi } from "../task-api/process-api-server.ts";
 export interface TaskCallsOptions {
   readonly runtime: Runtime;
   readonly images: Images;
+  readonly migration: MigrationCalls;
   /** Passes the connection's calls on to the engine, for one container. */
   readonly serveContainer: (connection: Duplex, containerId: string) => void;
   readonly logger: Logger;
@@ -22,8 +24,8 @@ export interface TaskCallsOptions {
 export function serveTaskCalls(
   options: TaskCallsOptions,
 ): (connection: Duplex, task: ServedTask | undefined) => void {
-  const { runtime, images, serveContainer, logger, signal } = options;
-  const serveImages = serveNodeImages(images, logger.child({ part: "images" }));
+  const { runtime, images, migration, serveContainer, logger, signal } = options;
+  const serveImages = serveNodeImages(images, logger.child({ part: "images" }), migration.answer);
   const processes = runtime instanceof ProcessRuntime ? new ProcessApi(runtime, logger) : undefined;
   const serveTask = async (connection: Duplex, task: ServedTask): Promise<void> => {
     const observed = await runtime.inspect(task.id, signal);

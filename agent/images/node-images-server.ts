@@ -57,7 +57,12 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ],
 ]);
 
-export function serveNodeImages(images: Images, logger: Logger): (connection: Duplex) => void {
+/** @param answerOther gets each request first, and returns true if it answers the request */
+export function serveNodeImages(
+  images: Images,
+  logger: Logger,
+  answerOther?: (request: IncomingMessage, response: ServerResponse) => boolean,
+): (connection: Duplex) => void {
   const content = serveContent(images.store)("");
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://skepd");
@@ -71,6 +76,7 @@ export function serveNodeImages(images: Images, logger: Logger): (connection: Du
     sendJson(response, value ?? null);
   };
   const server = createServer((request, response) => {
+    if (answerOther?.(request, response)) return;
     answer(request, response).catch((error: unknown) => {
       logger.warn({ call: request.url, error: messageOf(error) }, "an image request failed");
       if (response.headersSent) response.destroy();

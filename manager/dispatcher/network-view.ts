@@ -397,7 +397,8 @@ export class NetworkView {
     if (
       service !== undefined &&
       after?.spec === service.spec &&
-      after.endpoint === service.endpoint
+      after.endpoint === service.endpoint &&
+      after.migration?.stage === service.migration?.stage
     )
       return;
     const networkIds = after === undefined ? NONE : networksOfService(after, this.#ingress);

@@ -20,6 +20,7 @@ import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { hasRoutes } from "../../shared/http/labels.ts";
 import type { NetworkId, TaskId } from "../../shared/ids.ts";
+import { leavesPortsToSwarm, TAKES_PORTS_LABEL } from "../../shared/migration/stage.ts";
 import { NETWORK_LABELS } from "../../shared/network/labels.ts";
 import { boundAddresses } from "../../shared/network/port-bindings.ts";
 import { isWithin } from "../../shared/network/segments.ts";
@@ -101,6 +102,7 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
   const labels = Object.entries(spec.Labels ?? {}).filter(([key]) =>
     NETWORK_LABELS.some(({ name }) => name === key),
   );
+  if (service.migration?.stage === "serving") labels.push([TAKES_PORTS_LABEL, "on"]);
   return {
     id: service.id,
     name: spec.Name ?? "",
@@ -116,6 +118,7 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
 
 /** Sends the ports that have addresses apart, because a 0.2.0 agent would open them to all. */
 function portsOfRow(service: Service): Pick<ServiceRow, "ports" | "boundPorts"> {
+  if (leavesPortsToSwarm(service)) return { ports: [], boundPorts: [] };
   const [spec, { endpoint }] = [publishedSpec(service), service];
   const unbound: Port[] = [];
   const byAddress = new Map<string, Port[]>();

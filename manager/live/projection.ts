@@ -18,6 +18,7 @@ import type {
   LiveUpdate,
   Patch,
 } from "../../shared/live/protocol.ts";
+import { HELD_REASON, isHeldForMigration } from "../../shared/migration/stage.ts";
 import { servicePortTexts } from "../../shared/network/port-bindings.ts";
 import { bareAddress } from "../api/json.ts";
 import { isSame } from "../is-same.ts";
@@ -50,7 +51,8 @@ function engineOf(description: Node["description"]): string {
 }
 
 function liveService(service: Service, known: readonly Label[]): LiveService {
-  const { id, meta, spec, specVersion, waitsFor, schedule } = service;
+  const { id, meta, spec, specVersion, schedule } = service;
+  const waitsFor = isHeldForMigration(service) ? HELD_REASON : service.waitsFor;
   const labels = withoutHooks(spec.Labels ?? NO_LABELS);
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);

@@ -6,6 +6,7 @@ import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { pinnedNodeOf } from "../../shared/migration/stage.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { Change } from "../store/types.ts";
 import {
@@ -99,7 +100,7 @@ export class Plan {
   newTask(service: Service, slotKey: string, goal: Goal, startAfterMs?: Instant): Task {
     const place = isPerNode(this.view.mode)
       ? { slot: 0, nodeId: slotKey as NodeId }
-      : { slot: Number(slotKey), nodeId: ANY_NODE };
+      : { slot: Number(slotKey), nodeId: pinnedNodeOf(service, Number(slotKey)) ?? ANY_NODE };
     const { now } = this.context;
     // Also after the wait: the task may land on the very node, once that is back. See startOf.
     const isBlocked = this.blockedUntil(slotKey) !== AT_ONCE;

@@ -2,10 +2,12 @@
 
 import type { Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { isHeldForMigration } from "../../shared/migration/stage.ts";
 import { Plan, type PlanContext } from "./context.ts";
 import { participation, planGlobalNode } from "./global.ts";
 import { unneededRevisions } from "./history.ts";
 import { planJob } from "./jobs.ts";
+import { planMigrating } from "./migrating.ts";
 import { isSkipped, skipped } from "./one-shot.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
 import { planScale } from "./replicated.ts";
@@ -31,6 +33,10 @@ export function reconcileService(view: ServiceView, context: PlanContext): Plan 
 
 function planMode(plan: Plan, service: Service, touched: Touched): void {
   const { nodes } = plan.context;
+  if (isHeldForMigration(service)) {
+    planMigrating(plan, service, touched);
+    return;
+  }
   if (isSkipped(service)) {
     planSkipped(plan, service, touched);
     return;

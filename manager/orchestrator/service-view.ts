@@ -69,7 +69,9 @@ export class ServiceView {
     // Other changes, as of an update's status, affect no slot.
     const isSame = (field: "specVersion" | "jobIteration"): boolean =>
       before?.[field] === service?.[field];
-    const isReleased = before?.hold !== undefined && service?.hold === undefined;
+    const isReleased =
+      (before?.hold !== undefined && service?.hold === undefined) ||
+      before?.migration?.stage !== service?.migration?.stage;
     if (before === undefined || isReleased || !isSame("specVersion") || !isSame("jobIteration")) {
       this.allTouched = true;
     }

@@ -7,6 +7,7 @@ import type { NodeAnswer, WaitingTasks } from "../../shared/domain/plan-report.t
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
+import { HELD_REASON, isHeldForMigration } from "../../shared/migration/stage.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
 import { takesPlaceOf } from "../orchestrator/slot-in-place.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
@@ -56,6 +57,9 @@ export function waitingTasks(
 
 /** A held update has no tasks yet, so the service stands for them. */
 export function waitingUpdate(service: Service): readonly WaitingTasks[] {
+  if (isHeldForMigration(service)) {
+    return [{ Tasks: [service.spec.Name ?? service.id], Count: 1, Reason: HELD_REASON }];
+  }
   const Reason = isHeld(service) ? service.hold?.reason : undefined;
   return Reason === undefined
     ? []

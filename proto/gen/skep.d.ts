@@ -1087,6 +1087,8 @@ export namespace skep {
 
             httpPlaces: string[];
 
+            migration?: (skep.v1.Migration.$Properties|null);
+
             static create(properties: skep.v1.Service.$Shape): skep.v1.Service & skep.v1.Service.$Shape;
             static create(properties?: skep.v1.Service.$Properties): skep.v1.Service;
 
@@ -1149,10 +1151,153 @@ export namespace skep {
 
                 httpPlaces?: (string[]|null);
 
+                migration?: (skep.v1.Migration.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        interface IMigration extends skep.v1.Migration.$Properties {
+        }
+
+        class Migration {
+
+            constructor(properties?: skep.v1.Migration.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            swarmId: string;
+
+            swarmDigest: string;
+
+            stage: string;
+
+            heading: string;
+
+            way: string;
+
+            places: skep.v1.MigrationPlace.$Properties[];
+
+            skepDigest: string;
+
+            static create(properties: skep.v1.Migration.$Shape): skep.v1.Migration & skep.v1.Migration.$Shape;
+            static create(properties?: skep.v1.Migration.$Properties): skep.v1.Migration;
+
+            static encode(message: skep.v1.Migration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Migration & skep.v1.Migration.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Migration {
+
+            interface $Properties {
+
+                swarmId?: (string|null);
+
+                swarmDigest?: (string|null);
+
+                stage?: (string|null);
+
+                heading?: (string|null);
+
+                way?: (string|null);
+
+                places?: (skep.v1.MigrationPlace.$Properties[]|null);
+
+                skepDigest?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Migration.$Properties;
+        }
+
+        interface IMigrationPlace extends skep.v1.MigrationPlace.$Properties {
+        }
+
+        class MigrationPlace {
+
+            constructor(properties?: skep.v1.MigrationPlace.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            slot: number;
+
+            nodeId: string;
+
+            volumes: skep.v1.KeptVolume.$Properties[];
+
+            static create(properties: skep.v1.MigrationPlace.$Shape): skep.v1.MigrationPlace & skep.v1.MigrationPlace.$Shape;
+            static create(properties?: skep.v1.MigrationPlace.$Properties): skep.v1.MigrationPlace;
+
+            static encode(message: skep.v1.MigrationPlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MigrationPlace & skep.v1.MigrationPlace.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace MigrationPlace {
+
+            interface $Properties {
+
+                slot?: (number|null);
+
+                nodeId?: (string|null);
+
+                volumes?: (skep.v1.KeptVolume.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.MigrationPlace.$Properties;
+        }
+
+        interface IKeptVolume extends skep.v1.KeptVolume.$Properties {
+        }
+
+        class KeptVolume {
+
+            constructor(properties?: skep.v1.KeptVolume.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            target: string;
+
+            name: string;
+
+            static create(properties: skep.v1.KeptVolume.$Shape): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
+            static create(properties?: skep.v1.KeptVolume.$Properties): skep.v1.KeptVolume;
+
+            static encode(message: skep.v1.KeptVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace KeptVolume {
+
+            interface $Properties {
+
+                target?: (string|null);
+
+                name?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.KeptVolume.$Properties;
         }
 
         interface IHold extends skep.v1.Hold.$Properties {

@@ -3565,6 +3565,8 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.httpPlaces = $util.emptyArray;
 
+            Service.prototype.migration = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -3638,6 +3640,8 @@ export const skep = $root.skep = (() => {
                 if (message.httpPlaces != null && message.httpPlaces.length)
                     for (let i = 0; i < message.httpPlaces.length; ++i)
                         writer.uint32(/* id 55, wireType 2 =*/442).string(message.httpPlaces[i]);
+                if (message.migration != null && $Object.hasOwnProperty.call(message, "migration"))
+                    $root.skep.v1.Migration.encode(message.migration, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3859,6 +3863,12 @@ export const skep = $root.skep = (() => {
                             message.httpPlaces.push(reader.stringVerify());
                             continue;
                         }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.migration = $root.skep.v1.Migration.decode(reader, reader.size(), $undefined, _depth + 1, message.migration);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -3985,6 +3995,11 @@ export const skep = $root.skep = (() => {
                         if (!$util.isString(message.httpPlaces[i]))
                             return "httpPlaces: string[] expected";
                 }
+                if (message.migration != null && $Object.hasOwnProperty.call(message, "migration")) {
+                    let error = $root.skep.v1.Migration.verify(message.migration, _depth + 1);
+                    if (error)
+                        return "migration." + error;
+                }
                 return null;
             };
 
@@ -3995,6 +4010,479 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.Migration = (function() {
+
+            const Migration = function (properties) {
+                this.places = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Migration.prototype.swarmId = "";
+
+            Migration.prototype.swarmDigest = "";
+
+            Migration.prototype.stage = "";
+
+            Migration.prototype.heading = "";
+
+            Migration.prototype.way = "";
+
+            Migration.prototype.places = $util.emptyArray;
+
+            Migration.prototype.skepDigest = "";
+
+            Migration.create = function(properties) {
+                return new Migration(properties);
+            };
+
+            Migration.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.swarmId != null && $Object.hasOwnProperty.call(message, "swarmId") && message.swarmId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.swarmId);
+                if (message.swarmDigest != null && $Object.hasOwnProperty.call(message, "swarmDigest") && message.swarmDigest !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.swarmDigest);
+                if (message.stage != null && $Object.hasOwnProperty.call(message, "stage") && message.stage !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.stage);
+                if (message.heading != null && $Object.hasOwnProperty.call(message, "heading") && message.heading !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.heading);
+                if (message.way != null && $Object.hasOwnProperty.call(message, "way") && message.way !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.way);
+                if (message.places != null && message.places.length)
+                    for (let i = 0; i < message.places.length; ++i)
+                        $root.skep.v1.MigrationPlace.encode(message.places[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.skepDigest != null && $Object.hasOwnProperty.call(message, "skepDigest") && message.skepDigest !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.skepDigest);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Migration.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Migration();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.swarmId = value;
+                            else
+                                delete message.swarmId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.swarmDigest = value;
+                            else
+                                delete message.swarmDigest;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stage = value;
+                            else
+                                delete message.stage;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.heading = value;
+                            else
+                                delete message.heading;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.way = value;
+                            else
+                                delete message.way;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.places && message.places.length))
+                                message.places = [];
+                            message.places.push($root.skep.v1.MigrationPlace.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.skepDigest = value;
+                            else
+                                delete message.skepDigest;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Migration.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.swarmId != null && $Object.hasOwnProperty.call(message, "swarmId"))
+                    if (!$util.isString(message.swarmId))
+                        return "swarmId: string expected";
+                if (message.swarmDigest != null && $Object.hasOwnProperty.call(message, "swarmDigest"))
+                    if (!$util.isString(message.swarmDigest))
+                        return "swarmDigest: string expected";
+                if (message.stage != null && $Object.hasOwnProperty.call(message, "stage"))
+                    if (!$util.isString(message.stage))
+                        return "stage: string expected";
+                if (message.heading != null && $Object.hasOwnProperty.call(message, "heading"))
+                    if (!$util.isString(message.heading))
+                        return "heading: string expected";
+                if (message.way != null && $Object.hasOwnProperty.call(message, "way"))
+                    if (!$util.isString(message.way))
+                        return "way: string expected";
+                if (message.places != null && $Object.hasOwnProperty.call(message, "places")) {
+                    if (!$Array.isArray(message.places))
+                        return "places: array expected";
+                    for (let i = 0; i < message.places.length; ++i) {
+                        let error = $root.skep.v1.MigrationPlace.verify(message.places[i], _depth + 1);
+                        if (error)
+                            return "places." + error;
+                    }
+                }
+                if (message.skepDigest != null && $Object.hasOwnProperty.call(message, "skepDigest"))
+                    if (!$util.isString(message.skepDigest))
+                        return "skepDigest: string expected";
+                return null;
+            };
+
+            Migration.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.Migration";
+            };
+
+            return Migration;
+        })();
+
+        v1.MigrationPlace = (function() {
+
+            const MigrationPlace = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MigrationPlace.prototype.slot = 0;
+
+            MigrationPlace.prototype.nodeId = "";
+
+            MigrationPlace.prototype.volumes = $util.emptyArray;
+
+            MigrationPlace.create = function(properties) {
+                return new MigrationPlace(properties);
+            };
+
+            MigrationPlace.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot") && message.slot !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.slot);
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.KeptVolume.encode(message.volumes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MigrationPlace.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MigrationPlace();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.KeptVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            MigrationPlace.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot"))
+                    if (!$util.isInteger(message.slot))
+                        return "slot: integer expected";
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                    if (!$util.isString(message.nodeId))
+                        return "nodeId: string expected";
+                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
+                    if (!$Array.isArray(message.volumes))
+                        return "volumes: array expected";
+                    for (let i = 0; i < message.volumes.length; ++i) {
+                        let error = $root.skep.v1.KeptVolume.verify(message.volumes[i], _depth + 1);
+                        if (error)
+                            return "volumes." + error;
+                    }
+                }
+                return null;
+            };
+
+            MigrationPlace.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.MigrationPlace";
+            };
+
+            return MigrationPlace;
+        })();
+
+        v1.KeptVolume = (function() {
+
+            const KeptVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeptVolume.prototype.target = "";
+
+            KeptVolume.prototype.name = "";
+
+            KeptVolume.create = function(properties) {
+                return new KeptVolume(properties);
+            };
+
+            KeptVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.target);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeptVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.KeptVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.target = value;
+                            else
+                                delete message.target;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            KeptVolume.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
+                    if (!$util.isString(message.target))
+                        return "target: string expected";
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                return null;
+            };
+
+            KeptVolume.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.KeptVolume";
+            };
+
+            return KeptVolume;
         })();
 
         v1.Hold = (function() {

@@ -28,8 +28,11 @@ export type {
   IssuedCertificate,
   JobRun,
   JobSchedule,
+  KeptVolume,
   LocalCa,
   Meta,
+  Migration,
+  MigrationPlace,
   MovedVolume,
   MoveSnapshot,
   Network,
@@ -88,6 +91,14 @@ export type MoveStep =
   | "failed"
   | "probed";
 export type MoveCause = "command" | "restore" | "drain" | "constraint" | "rebalance";
+
+export const MIGRATION_STAGES = ["held", "prepared", "standby", "serving"] as const;
+export type MigrationStage = (typeof MIGRATION_STAGES)[number];
+/** With `out`, the engines are leaving the Swarm. */
+export const HEADINGS = ["skep", "swarm", "out"] as const;
+export type Heading = (typeof HEADINGS)[number];
+export const MIGRATION_WAYS = ["overlap", "restart", "idle"] as const;
+export type MigrationWay = (typeof MIGRATION_WAYS)[number];
 
 export type FileKind = "secret" | "config";
 

@@ -18,6 +18,7 @@ import {
 import { type Exchange, type NodeRoute, type ProxyParts, toManager } from "./exchange.ts";
 import { IMAGE_ROUTES } from "./image-calls.ts";
 import { managerToStart } from "./manager-wait.ts";
+import { MIGRATION_ROUTE } from "./migration-calls.ts";
 import { info, ping, version } from "./node-calls.ts";
 
 export const NODE_ROUTES: readonly NodeRoute[] = [
@@ -62,6 +63,7 @@ export const NODE_ROUTES: readonly NodeRoute[] = [
     about: "Says what this machine has at `?path=`: a file, a folder or nothing (`skep up`).",
   },
   ...IMAGE_ROUTES,
+  MIGRATION_ROUTE,
 ];
 
 const findNodeRoute = createRouteFinder(NODE_ROUTES);

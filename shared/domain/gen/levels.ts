@@ -13,6 +13,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.spentVersion","level":3,"path":["spentVersion"]},
     {"name":"the field Service.scale","level":3,"path":["scale"]},
     {"name":"the field Service.httpPlaces","level":3,"path":["httpPlaces"]},
+    {"name":"the field Service.migration","level":3,"path":["migration"]},
   ],
   task: [
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},

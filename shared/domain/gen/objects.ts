@@ -4,7 +4,7 @@ import type { Instant } from "../../clock.ts";
 import type { NodeId, ServiceId, TaskId, NetworkId, ClusterId, SecretId, ConfigId, SpecRevisionId, VolumeId } from "../../ids.ts";
 import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpec, ConfigSpec, EndpointSpec } from "../spec.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
-import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
+import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
 
@@ -106,6 +106,8 @@ export interface Service {
   readonly scale?: Scale;
   /** The hosts and paths that the leader accepted with a client's last spec. */
   readonly httpPlaces?: readonly string[];
+  /** from its import until the engines leave the Swarm */
+  readonly migration?: Migration;
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -134,6 +136,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.spentVersion !== undefined) wire.spentVersion = value.spentVersion;
   if (value.scale !== undefined) wire.scale = encodeScale(value.scale);
   if (value.httpPlaces !== undefined) wire.httpPlaces = value.httpPlaces.slice();
+  if (value.migration !== undefined) wire.migration = encodeMigration(value.migration);
   return wire;
 }
 
@@ -163,6 +166,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.spentVersion) value.spentVersion = wire.spentVersion;
   if (wire.scale) value.scale = decodeScale(wire.scale);
   if (wire.httpPlaces?.length) value.httpPlaces = decodeList(wire.httpPlaces);
+  if (wire.migration) value.migration = decodeMigration(wire.migration);
   return value;
 }
 
@@ -1246,6 +1250,47 @@ export function decodeScale(wire: skep.v1.Scale.$Properties): Scale {
   return value;
 }
 
+/** How far a service has come from a Docker Swarm. manager/migration/README.md has the stages. */
+export interface Migration {
+  readonly swarmId: string;
+  /** of the Swarm's spec at the import */
+  readonly swarmDigest: string;
+  readonly stage: MigrationStage;
+  /** absent unless a command is under way, or was killed */
+  readonly heading?: Heading;
+  /** as chosen when the last move began */
+  readonly way?: MigrationWay;
+  readonly places: readonly MigrationPlace[];
+  /** of the service's own spec when the last move began */
+  readonly skepDigest?: string;
+}
+
+export function encodeMigration(value: Migration): skep.v1.Migration.$Properties {
+  const wire: skep.v1.Migration.$Properties = {
+    swarmId: value.swarmId,
+    swarmDigest: value.swarmDigest,
+    stage: value.stage,
+  };
+  if (value.heading !== undefined) wire.heading = value.heading;
+  if (value.way !== undefined) wire.way = value.way;
+  if (value.places.length > 0) wire.places = value.places.map(encodeMigrationPlace);
+  if (value.skepDigest !== undefined) wire.skepDigest = value.skepDigest;
+  return wire;
+}
+
+export function decodeMigration(wire: skep.v1.Migration.$Properties): Migration {
+  const value: Draft<Migration> = {
+    swarmId: wire.swarmId ?? "",
+    swarmDigest: wire.swarmDigest ?? "",
+    stage: (wire.stage || "held") as MigrationStage,
+    places: decodeList(wire.places, decodeMigrationPlace),
+  };
+  if (wire.heading) value.heading = (wire.heading) as Heading;
+  if (wire.way) value.way = (wire.way) as MigrationWay;
+  if (wire.skepDigest) value.skepDigest = wire.skepDigest;
+  return value;
+}
+
 export interface TaskStatus {
   /** Swarm's numbers */
   readonly state: TaskState;
@@ -2126,6 +2171,32 @@ export function decodeChosenMoves(wire: skep.v1.ChosenMoves.$Properties): Chosen
   return value;
 }
 
+/** Where a task ran before it stopped for a migration. */
+export interface MigrationPlace {
+  /** 0 for a global service */
+  readonly slot: number;
+  readonly nodeId: NodeId;
+  readonly volumes: readonly KeptVolume[];
+}
+
+export function encodeMigrationPlace(value: MigrationPlace): skep.v1.MigrationPlace.$Properties {
+  const wire: skep.v1.MigrationPlace.$Properties = {
+    slot: value.slot,
+    nodeId: value.nodeId,
+  };
+  if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodeKeptVolume);
+  return wire;
+}
+
+export function decodeMigrationPlace(wire: skep.v1.MigrationPlace.$Properties): MigrationPlace {
+  const value: Draft<MigrationPlace> = {
+    slot: wire.slot ?? 0,
+    nodeId: (wire.nodeId ?? "") as NodeId,
+    volumes: decodeList(wire.volumes, decodeKeptVolume),
+  };
+  return value;
+}
+
 export interface ContainerStatus {
   readonly containerId: string;
   readonly pid: number;
@@ -2245,6 +2316,28 @@ export function decodeChosenMove(wire: skep.v1.ChosenMove.$Properties): ChosenMo
   const value: Draft<ChosenMove> = {
     taskId: (wire.taskId ?? "") as TaskId,
     nodeId: (wire.nodeId ?? "") as NodeId,
+  };
+  return value;
+}
+
+/** An anonymous volume that the next task mounts by its name. */
+export interface KeptVolume {
+  readonly target: string;
+  readonly name: string;
+}
+
+export function encodeKeptVolume(value: KeptVolume): skep.v1.KeptVolume.$Properties {
+  const wire: skep.v1.KeptVolume.$Properties = {
+    target: value.target,
+    name: value.name,
+  };
+  return wire;
+}
+
+export function decodeKeptVolume(wire: skep.v1.KeptVolume.$Properties): KeptVolume {
+  const value: Draft<KeptVolume> = {
+    target: wire.target ?? "",
+    name: wire.name ?? "",
   };
   return value;
 }

@@ -1,5 +1,6 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
 import type { Logger } from "../../../../shared/logger.ts";
+import { TAKES_PORTS_LABEL } from "../../../../shared/migration/stage.ts";
 import {
   isListening,
   type ListeningPorts,
@@ -92,7 +93,9 @@ export class Mesh {
 
   /** Finds the published ports that other programs listen on. The mesh leaves those ports alone. */
   async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
-    const wanted = meshPorts(topology);
+    // The engine listens on the ports of its Swarm's mesh, and those are ours to take.
+    const services = topology.services.filter(({ labels }) => !(TAKES_PORTS_LABEL in labels));
+    const wanted = meshPorts({ ...topology, services });
     const listening = wanted.size === 0 ? new Map() : await this.#listening(signal);
     const taken = new Map([...wanted].filter(([, port]) => isListening(listening, port)));
     for (const port of taken.keys()) {

@@ -1,0 +1,34 @@
+/** Passes a call of `skep migrate` on to the node that it names (`agent/migration`). */
+import { ClusterError } from "../../../shared/errors.ts";
+import { NODES_PATH } from "../../../shared/migration/api.ts";
+import { forward } from "../../http/forward-driver.ts";
+import { openNodeStream } from "../../http/node-stream-driver.ts";
+import { Upstream } from "../../http/upstream-driver.ts";
+import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
+import { clientOf, type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
+
+export const MIGRATION_ROUTE: NodeRoute = {
+  method: "*",
+  path: `${NODES_PATH}/:id/*`,
+  handler: callNode,
+  waitsForManager: true,
+  about: "Reaches a node's engine, and says which ports the node has taken (`skep migrate`).",
+};
+
+async function callNode(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const { incoming, response, target, query, signal } = exchange;
+  const refusal = refusalOfSwarmRoute(parts.life.status());
+  if (refusal !== undefined) throw refusal;
+  const [node = "", ...call] = target.path.slice(NODES_PATH.length + 1).split("/");
+  const found = await openNodeStream(parts.life.apiSocket, { "images-of": node }, signal);
+  if (found === undefined) throw new ClusterError("NOT_FOUND", `node ${node} not found`);
+  const { socket } = found;
+  response.once("close", () => socket.destroy());
+  if (response.destroyed) socket.destroy();
+  const client = clientOf(parts, incoming) ?? "the unix socket";
+  const fields = { client, node, call: `${incoming.method} /${call.join("/")}` };
+  parts.logger[incoming.method === "GET" ? "debug" : "info"](fields, "a migration calls a node");
+  const atNode = `${NODES_PATH}/${call.join("/")}${query.size > 0 ? `?${query}` : ""}`;
+  const upstream = new Upstream({ kind: "open", socket }, `node ${node}`);
+  await forward(incoming, response, upstream, atNode, { signal });
+}

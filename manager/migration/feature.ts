@@ -1,0 +1,48 @@
+/** Holds the services that `skep migrate` imports from a Docker Swarm, and releases them. */
+import { MIGRATING_PATH, type MigratingService, STAGES_PATH } from "../../shared/migration/api.ts";
+import { withKeptMounts } from "../../shared/migration/kept-mounts.ts";
+import { HELD_REASON, isHeldForMigration } from "../../shared/migration/stage.ts";
+import { acting } from "../api/ask-leader.ts";
+import { changeOf } from "../api/event.ts";
+import { type Handler, json, read } from "../api/route.ts";
+import type { ManagerFeature } from "../feature.ts";
+import { holdService } from "./hold-service.ts";
+import { changeStages } from "./stages.ts";
+
+const listMigrating: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) =>
+    json(
+      [...tx.all("service")].flatMap(({ id, spec, migration }): MigratingService[] =>
+        migration ? [{ ID: id, Name: spec.Name ?? id, Spec: spec, Migration: migration }] : [],
+      ),
+    ),
+  );
+
+export const MIGRATION: ManagerFeature = {
+  complete: withKeptMounts,
+  check: (_tx, { Name }, stored) =>
+    stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [],
+  clusterActions: { "hold-service": holdService, "change-stages": changeStages },
+  serviceEvent: (before, after) =>
+    changeOf("migration", before.migration?.stage, after.migration?.stage),
+  routes: [
+    {
+      method: "GET",
+      path: MIGRATING_PATH,
+      handler: listMigrating,
+      about: "Lists the services that come from a Docker Swarm (`skep migrate status`).",
+    },
+    {
+      method: "POST",
+      path: MIGRATING_PATH,
+      handler: acting("hold-service"),
+      about: "Creates or changes a service that starts no task yet (`skep migrate import`).",
+    },
+    {
+      method: "POST",
+      path: STAGES_PATH,
+      handler: acting("change-stages"),
+      about: "Starts and stops such services (`skep migrate move`, `back` and `finish`).",
+    },
+  ],
+};

@@ -1,0 +1,85 @@
+/** Creates a service that starts no task, or replaces the spec of one that is still held. */
+import { anything, conform, object, refuse, show, string } from "../../shared/document.ts";
+import type { Migration, Service } from "../../shared/domain/objects.ts";
+import type { ServiceId } from "../../shared/ids.ts";
+import { HELD_REASON } from "../../shared/migration/stage.ts";
+import type { ClusterAct } from "../api/action.ts";
+import { NO_BYTES, type UpdateRequest } from "../control/requests.ts";
+import { resolveNetworks } from "../control/service-references.ts";
+import { parseServiceSpec } from "../control/service-spec.ts";
+import { createService, updateService } from "../control/service-writes.ts";
+import { completeSpec, labelsOf, type ManagerFeature } from "../feature.ts";
+import { isSame } from "../is-same.ts";
+import { nameKey } from "../store/schema.ts";
+
+const HELD = object({ Spec: anything, SwarmID: string, SwarmDigest: string, RegistryAuth: string });
+
+export function holdService(document: unknown): ClusterAct {
+  const { Spec, SwarmID, SwarmDigest, RegistryAuth = "" } = conform(document, HELD, "");
+  const swarmId = parseWord(SwarmID, "SwarmID");
+  const swarmDigest = parseWord(SwarmDigest, "SwarmDigest");
+  if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(RegistryAuth)) {
+    refuse("RegistryAuth", "expected base64url of a JSON document");
+  }
+  const registryAuth = new Uint8Array(Buffer.from(RegistryAuth, "base64"));
+  return (tx, _now, context) => {
+    const spec = parseServiceSpec(Spec, labelsOf(context.features));
+    const [stored] = tx.by("service", "name", nameKey(spec.Name ?? ""));
+    const earlier = stored?.migration?.swarmId === swarmId ? stored.migration : undefined;
+    const migration: Migration = { places: [], ...earlier, swarmId, swarmDigest, stage: "held" };
+    const hold: ManagerFeature = { admit: (_tx, { service }) => held(service, migration) };
+    const write = { ...context, features: [...context.features, hold] };
+    const asked = {
+      kind: "service",
+      specJson: NO_BYTES,
+      registryAuth,
+      client: context.client,
+    } as const;
+    if (stored === undefined) {
+      return createService(tx, context.newId() as ServiceId, spec, asked, write);
+    }
+    requireHeld(stored);
+    const wanted = resolveNetworks(tx, completeSpec(context.features, spec, stored.spec));
+    const login = registryAuth.length > 0 ? registryAuth : (stored.registryAuth ?? NO_BYTES);
+    const isUnchanged =
+      isSame([wanted, migration], [stored.spec, stored.migration]) &&
+      Buffer.compare(login, stored.registryAuth ?? NO_BYTES) === 0;
+    if (isUnchanged) return [];
+    const request: UpdateRequest = {
+      ...asked,
+      id: stored.id,
+      versionIndex: stored.meta.versionIndex,
+      registryAuthFrom: "spec",
+      rollback: "",
+      rotateWorkerToken: false,
+      rotateManagerToken: false,
+      rotateManagerUnlockKey: false,
+      replaceData: false,
+    };
+    return updateService(tx, request, spec, write).filter((one) => !one.endsWith(HELD_REASON));
+  };
+}
+
+function parseWord(text: string | undefined, field: string): string {
+  if (text !== undefined && /^[\w:-]{1,100}$/.test(text)) return text;
+  return refuse(field, `${show(text)}: expected up to 100 letters and digits`);
+}
+
+function requireHeld({ spec: { Name }, migration }: Service): void {
+  if (migration === undefined) {
+    refuse(
+      "",
+      `service ${Name} exists already, and does not come from the Swarm`,
+      "ALREADY_EXISTS",
+    );
+  }
+  if (migration.stage === "held") return;
+  const why = `service ${Name} has left the Swarm, or is on its way: see \`skep migrate status\``;
+  refuse("", why, "FAILED_PRECONDITION");
+}
+
+/** No earlier spec has run, and a rollback to one would drop the volumes that a move has kept. */
+function held(service: Service, migration: Migration): Service {
+  const { previousSpec, previousSpecVersion, previousRegistryAuth, history, ...rest } = service;
+  return { ...rest, migration };
+}

@@ -1,0 +1,87 @@
+/** Takes services to another stage of their migration. */
+import {
+  boolean,
+  choice,
+  conform,
+  list,
+  object,
+  refuse,
+  string,
+  type TypeOf,
+  uint32,
+} from "../../shared/document.ts";
+import {
+  HEADINGS,
+  MIGRATION_STAGES,
+  MIGRATION_WAYS,
+  type Migration,
+  type MigrationStage,
+  type Service,
+} from "../../shared/domain/objects.ts";
+import type { NodeId, ServiceId } from "../../shared/ids.ts";
+import type { ClusterAct } from "../api/action.ts";
+import { find } from "../control/find.ts";
+
+const PLACE = object({
+  slot: uint32,
+  nodeId: string,
+  volumes: list(object({ target: string, name: string })),
+});
+const MIGRATION = object({
+  stage: choice(...MIGRATION_STAGES),
+  heading: choice(...HEADINGS),
+  way: choice(...MIGRATION_WAYS),
+  places: list(PLACE),
+  skepDigest: string,
+});
+const CHANGES = list(object({ ID: string, Migration: MIGRATION, HasEnded: boolean }));
+
+/** Each stage may also follow itself. */
+const NEXT_STAGES: Readonly<Record<MigrationStage, readonly MigrationStage[]>> = {
+  held: ["prepared", "serving"],
+  prepared: ["held", "standby", "serving"],
+  standby: ["held", "serving"],
+  serving: ["held", "standby"],
+};
+
+export function changeStages(document: unknown): ClusterAct {
+  const changes = conform(document, CHANGES, "");
+  return (tx) => {
+    for (const { ID = "", Migration: asked, HasEnded = false } of changes) {
+      const service = changed(find(tx, "service", ID as ServiceId), asked);
+      tx.update("service", HasEnded ? { ...service, spentVersion: service.specVersion } : service);
+    }
+    return [];
+  };
+}
+
+function changed(service: Service, asked: TypeOf<typeof MIGRATION> | undefined): Service {
+  const { migration, ...ordinary } = service;
+  const deny = (why: string): never =>
+    refuse("", `service ${service.spec.Name} ${why}`, "FAILED_PRECONDITION");
+  if (migration === undefined) return deny("is in no migration");
+  if (asked === undefined) return migration.heading === "out" ? ordinary : deny("may yet go back");
+  const { stage = migration.stage, heading, way, places = [], skepDigest } = asked;
+  if (migration.heading === "out" && (heading !== "out" || stage !== migration.stage)) {
+    deny("can't go back: the engines are leaving the Swarm");
+  }
+  if (stage !== migration.stage && !NEXT_STAGES[migration.stage].includes(stage)) {
+    deny(`is ${migration.stage}, and can't become ${stage}`);
+  }
+  const next: Migration = {
+    swarmId: migration.swarmId,
+    swarmDigest: migration.swarmDigest,
+    stage,
+    places: places.map(({ slot = 0, nodeId = "", volumes = [] }) => ({
+      slot,
+      nodeId: nodeId as NodeId,
+      volumes: volumes.map(({ target = "", name = "" }) => ({ target, name })),
+    })),
+    ...(heading && { heading }),
+    ...(way && { way }),
+    ...(skepDigest && { skepDigest }),
+  };
+  // Whether the service has ended is decided anew at its next move.
+  const { spentVersion, ...unspent } = ordinary;
+  return { ...(stage === "held" ? unspent : ordinary), migration: next };
+}
