@@ -31,7 +31,16 @@ export interface SwarmService extends ApiService {
 
 export interface SwarmTask extends ApiTask {
   readonly JobIteration?: { readonly Index?: number };
-  readonly NetworksAttachments?: readonly { readonly Network: { readonly ID: string } }[];
+  readonly NetworksAttachments?: readonly { readonly Network: TaskNetwork }[];
+}
+
+interface TaskNetwork {
+  readonly ID: string;
+  readonly Spec?: {
+    readonly IPAMOptions?: {
+      readonly Configs?: readonly Partial<Record<"Subnet" | "Range" | "Gateway", string>>[];
+    };
+  };
 }
 
 export type SwarmNetwork = NetworkSpec & { readonly Id: string; readonly Name: string };
@@ -64,6 +73,7 @@ export interface SwarmSnapshot {
     readonly Spec: SwarmSpec;
     readonly DataPathPort?: number;
     readonly DefaultAddrPool?: readonly string[];
+    readonly SubnetSize?: number;
   };
   /** The manager that answered. `dataRoot` is its engine's folder, such as /var/lib/docker. */
   readonly manager: { readonly nodeId: string; readonly dataRoot: string };

@@ -1,0 +1,68 @@
+/** Finds what can move, but needs a look first. */
+import { fixedPoolsOf } from "../swarm/network-spec.ts";
+import type { Remark } from "../swarm/obstacles.ts";
+import {
+  hostnameOf,
+  isLive,
+  liveTasksOf,
+  type SwarmNetwork,
+  type SwarmService,
+  type SwarmSnapshot,
+} from "../swarm/snapshot.ts";
+
+export function cautionsOf(swarm: SwarmSnapshot): readonly Remark[] {
+  const about = (kind: Remark["kind"], name: string, texts: readonly (string | false)[]) =>
+    texts.filter((text) => text !== false).map((text): Remark => ({ kind, name, text }));
+  return [
+    ...swarm.nodes.flatMap((node) =>
+      about("node", hostnameOf(node), [
+        node.Status.State !== "ready" &&
+          `is ${node.Status.State}. Bring it back, or remove it from the Swarm`,
+      ]),
+    ),
+    ...swarm.networks.flatMap((one) => about("network", one.Name, networkCautions(swarm, one))),
+    ...swarm.services.flatMap((one) =>
+      about("service", one.Spec.Name, serviceCautions(swarm, one)),
+    ),
+  ];
+}
+
+function networkCautions(swarm: SwarmSnapshot, network: SwarmNetwork): readonly (string | false)[] {
+  const options = Object.keys(network.Options ?? {});
+  if (network.Ingress === true) {
+    const own = options.filter((name) => name === "encrypted" || name.endsWith(".mtu"));
+    const remedy = "Skep has its own ingress network: create that anew before the import";
+    return [own.length > 0 && `has the option ${own.join(" and ")}. ${remedy}`];
+  }
+  const attached = swarm.attachments.filter(
+    (task) =>
+      isLive(task) && task.NetworksAttachments?.some((one) => one.Network.ID === network.Id),
+  );
+  const fixed = fixedPoolsOf(swarm, network).map(({ Subnet }) => Subnet);
+  return [
+    attached.length > 0 &&
+      `has containers of \`docker run\` (${attached.length}). They stay on the Swarm's network, ` +
+        "and lose the services that move. Create them anew at skepd's socket",
+    options.includes("encrypted") && "is encrypted, so its nodes need wireguard-tools",
+    fixed.length > 0 &&
+      `keeps its subnet ${fixed.join(", ")}. In Skep, that is also a route on its nodes`,
+  ];
+}
+
+function serviceCautions(swarm: SwarmSnapshot, service: SwarmService): readonly (string | false)[] {
+  const { Spec, UpdateStatus } = service;
+  const state = UpdateStatus?.State ?? "completed";
+  const wanted = service.ServiceStatus?.DesiredTasks ?? 0;
+  const running = liveTasksOf(swarm, service).filter(({ Status }) => Status.State === "running");
+  const constraints = Spec.TaskTemplate?.Placement?.Constraints ?? [];
+  return [
+    !state.endsWith("completed") &&
+      `has an update that is ${state.replace("_", " ")}. Finish it or roll it back: ` +
+        "Skep would run the newest spec in all tasks",
+    service.JobStatus === undefined &&
+      running.length < wanted &&
+      `runs ${running.length} of ${wanted} tasks. Its group goes back unless it becomes healthy`,
+    constraints.some((text) => /^\s*node\.id\b/i.test(text)) &&
+      "has a constraint on node.id. The import rewrites it; your stack file needs the new id too",
+  ];
+}

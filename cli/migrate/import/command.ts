@@ -1,0 +1,42 @@
+/** `skep migrate import` */
+import type { Command } from "commander";
+import { plainLine } from "../../../shared/plain-text.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
+import { locked } from "../nodes-driver.ts";
+import { remarkLine } from "../swarm/obstacles.ts";
+import { runImport } from "./import-driver.ts";
+
+export function registerImport(migrate: Command, context: CliContext): void {
+  withEngine(migrate.command("import"))
+    .description(
+      "Copy the Swarm's services, networks, secrets and configs; nothing starts or stops",
+    )
+    .action(async (options: EngineOption) => {
+      const skep = context.api();
+      const { changes, left, warnings } = await locked(skep, (lost) =>
+        runImport({
+          skep,
+          engine: engineFrom(options),
+          signal: AbortSignal.any([context.signal, lost]),
+          onChange: ({ kind, name, text }) =>
+            context.write(`${plainLine(`${kind} ${name}: ${text}`)}\n`),
+        }),
+      );
+      for (const one of warnings) context.note(`warning: ${plainLine(remarkLine(one))}\n`);
+      if (left.length > 0) {
+        const lines = [
+          "these were not imported:",
+          ...left.map((one) => `  ${plainLine(remarkLine(one))}`),
+          "Their groups can't move yet. Mend what is named, and run `skep migrate import` again.",
+        ];
+        throw new CliError(EXIT.failed, lines.join("\n"));
+      }
+      context.write(
+        changes === 0
+          ? "Nothing has changed: Skep has everything of the Swarm.\n"
+          : "Skep has everything of the Swarm. No service starts before `skep migrate move`.\n",
+      );
+    });
+}
