@@ -18,7 +18,38 @@ test("shows each group, each gap, and how to start Skep", () => {
     service("shop_web", { networks: ["back"], Mode: { Replicated: { Replicas: 2 } } }),
   ];
   const report = check(swarmOf(services, { nodes, networks: [network("back")] }));
-  expect(reportText(report)).toMatchInlineSnapshot();
+  expect(reportText(report)).toMatchInlineSnapshot(`
+    "NODE   ADDRESS     ROLE      AVAILABILITY   STATE   ENGINE   IN SKEP
+    one    192.0.2.1   manager   active         ready   28.5.2   no
+    two    192.0.2.2   worker    active         ready   28.5.2   no
+
+    STACK   SERVICES
+    shop    2
+
+    Secrets that can be read: 0 of 0. Registry logins: 0.
+
+    Group shop, on back: has a gap
+    SERVICE    MOVES BY          GAP         BECAUSE IT
+    shop_db    stop and start    5 to 15 s   has the volume shop_data; has one replica and no start-first
+    shop_web   running in both   none        has no data, and 2 replicas
+
+    Everything can move.
+
+    To start Skep beside the Swarm on one, two:
+    1. Open these ports:
+         2378/tcp from all nodes to the managers
+         7950/tcp between the managers
+         4790/udp between all nodes
+    2. Install Skep, add this to /etc/skep/skepd.json, and run \`systemctl restart skepd\`:
+         "raft-port": 7950, "wireguard-port": 7950
+    3. On this machine:
+         skep init --advertise-addr 192.0.2.1 --listen-addr 0.0.0.0:2378 --data-path-port 4790 --default-addr-pool 172.16.0.0/16
+    4. On each other node, with the token of \`skep join-token worker\`:
+         skep join --token TOKEN --listen-addr 0.0.0.0:2378 192.0.2.1:2378
+    5. On this machine:
+         skep migrate import
+    "
+  `);
 });
 
 test("chooses ports and addresses that neither the Swarm nor the machine uses", () => {
