@@ -59,7 +59,7 @@ test("chooses ports and addresses that neither the Swarm nor the machine uses", 
   const { init, ports } = check(swarm, { hostSubnets: ["172.16.4.2/24"] }).sideBySide;
   expect(init).toBe(
     "skep init --advertise-addr 192.0.2.1 --listen-addr 0.0.0.0:2379 --data-path-port 4790 " +
-      "--default-addr-pool 10.200.0.0/16 --autolock",
+      "--default-addr-pool 172.31.0.0/16 --autolock",
   );
   expect(ports.map(({ port }) => port).join(" ")).toBe(
     "2379/tcp 7950/tcp 4790/udp 7950/udp 7951/udp",
