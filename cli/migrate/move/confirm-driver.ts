@@ -1,0 +1,16 @@
+/** Asks a person before anything stops. */
+import { createInterface } from "node:readline/promises";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+
+export async function confirm(context: CliContext, question: string): Promise<void> {
+  const lines = createInterface({ input: process.stdin, terminal: false, signal: context.signal });
+  context.note(`${question} [y/N] `);
+  const { value: answer } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  if (typeof answer !== "string" || !process.stdin.isTTY) context.note("\n");
+  if (/^\s*y(?:es)?\s*$/i.test(answer ?? "")) return;
+  const isUnanswered = answer === undefined && !context.signal.aborted;
+  const hint = isUnanswered ? ": there was no answer. Add --yes in a script" : "";
+  throw new CliError(EXIT.failed, `nothing was changed${hint}`);
+}

@@ -1,0 +1,78 @@
+/** Says why a group must not begin to move, or to go back. */
+import { mountsOf } from "../../../shared/migration/kept-mounts.ts";
+import { hostnameOf, isLive } from "../swarm/snapshot.ts";
+import { type Facts, type Member, mayComplete, nodeOf, wantedTasks } from "./facts.ts";
+import { withoutKeptVolumes } from "./kept-volumes.ts";
+import { isSamePlaces, renumbered, survey } from "./places.ts";
+import { firstOf } from "./steps.ts";
+import { isNoted, specDigest } from "./swarm-spec.ts";
+import { countUp, neededTasks, stateOf } from "./waits.ts";
+
+/** A node that does not answer may run a task that nobody can stop. */
+export function troubleOfNodes(facts: Facts): string | undefined {
+  return (
+    firstOf(facts.swarmNodes, (node) =>
+      node.Status.State === "ready" ? undefined : `${hostnameOf(node)} is down in the Swarm`,
+    ) ??
+    firstOf(facts.nodes, ({ hostname, trouble }) => trouble && `${hostname} ${trouble}`) ??
+    firstOf(facts.swarmNodes, (node) =>
+      nodeOf(facts, node.ID) ? undefined : `${hostnameOf(node)} has not joined Skep's cluster`,
+    )
+  );
+}
+
+export function changeInSwarm({ name, swarm, migration }: Member): string | undefined {
+  if (specDigest(swarm.spec) === migration.swarmDigest) return undefined;
+  return `${name} has changed in the Swarm since the import: run \`skep migrate import\` again`;
+}
+
+/** Somebody has started, or removed, what a run had left in the other cluster. */
+export function whyOutOfStep({ name, swarm, migration }: Member): string | undefined {
+  if (migration.heading !== undefined) return undefined;
+  if (migration.stage !== "held") {
+    return `${name} runs in both clusters: scale it to 0 in the Swarm, or run \`skep migrate back\``;
+  }
+  if (!isNoted(swarm.spec)) return undefined;
+  return `an earlier move has stopped ${name} in the Swarm: deploy it there again, or remove it`;
+}
+
+export function hasChangedInSkep({ skep, migration }: Member): boolean {
+  return migration.stage !== "held" && specDigest(skep.spec) !== migration.skepDigest;
+}
+
+/** True if the service has no task to move: it has 0 replicas, fits no node, or has ended. */
+export function isIdle(member: Member): boolean {
+  const { swarm } = member;
+  if (isNoted(swarm.spec) || swarm.tasks.some(isLive)) return false;
+  if (isJob(member) || neededTasks(member, "swarm") === 0) return true;
+  return mayComplete(swarm.spec) && countUp(member, "swarm") >= neededTasks(member, "swarm");
+}
+
+export function isJob({ swarm: { spec } }: Member): boolean {
+  return spec.Mode?.ReplicatedJob !== undefined || spec.Mode?.GlobalJob !== undefined;
+}
+
+/** For a member that is at rest in the Swarm. */
+export function whyNotMove(facts: Facts, member: Member): string | undefined {
+  const { name, swarm } = member;
+  if (isIdle(member)) return undefined;
+  if (isJob(member)) return `the job ${name} still runs: let it end`;
+  if (swarm.isUpdating) return `the Swarm is updating ${name}: let it end`;
+  const places = survey(facts, swarm);
+  const running = wantedTasks(swarm).filter(({ Status }) => Status.State === "running");
+  const needed = neededTasks(forgetPlaces(member), "swarm");
+  if (running.length !== needed || places.length !== needed) {
+    const state = stateOf(facts, forgetPlaces(member), "swarm");
+    return `in the Swarm, ${state}: mend it, remove it or scale it to 0`;
+  }
+  const sources = mountsOf(withoutKeptVolumes(swarm.spec)).map(({ Source = "" }) => Source);
+  const perSlot = sources.find((source) => source.includes(".Task.Slot"));
+  if (perSlot === undefined || isSamePlaces(places, renumbered(places))) return undefined;
+  const slots = places.map(({ slot }) => slot).join(", ");
+  return `${name} mounts ${perSlot} in the slots ${slots}, and Skep would number them from 1`;
+}
+
+/** The places of an earlier move say nothing about today's tasks. */
+export function forgetPlaces(member: Member): Member {
+  return { ...member, migration: { ...member.migration, places: [] } };
+}

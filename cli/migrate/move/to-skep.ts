@@ -1,0 +1,194 @@
+/** Decides the next step of a group's move to Skep. README.md lists the steps. */
+import type { Migration } from "../../../shared/domain/objects.ts";
+import { type Facts, type Member, namesOf, wantedTasks, wayOf } from "./facts.ts";
+import {
+  isSamePlaces,
+  keepVolumes,
+  releaseVolumes,
+  renumbered,
+  survey,
+  withData,
+} from "./places.ts";
+import {
+  changeInSwarm,
+  forgetPlaces,
+  isIdle,
+  isJob,
+  troubleOfNodes,
+  whyNotMove,
+  whyOutOfStep,
+} from "./refusals.ts";
+import {
+  atRest,
+  failing,
+  firstOf,
+  type Step,
+  staged,
+  toStage,
+  updated,
+  type Waited,
+  type Write,
+  writing,
+} from "./steps.ts";
+import { pauseAllBut } from "./swarm-slots.ts";
+import { isNoted, isSameSpec, isStopped, replicasOf, specDigest, stopped } from "./swarm-spec.ts";
+import {
+  awaitCalm,
+  awaitEnd,
+  awaitHealth,
+  awaitPorts,
+  busyOf,
+  errorOf,
+  hasMeshPorts,
+  inWaves,
+  neededTasks,
+  WARM_UP_MS,
+  WATCH_MS,
+  withWay,
+} from "./waits.ts";
+
+export function nextToSkep(facts: Facts, waited: Waited): Step {
+  const { members } = facts;
+  const hasMoved = ({ migration }: Member): boolean =>
+    migration.stage === "serving" && migration.heading === undefined;
+  if (members.every(hasMoved)) return { kind: "done" };
+  const busy = busyOf(facts);
+  const overlapping = withWay(members, "overlap");
+  const standing = overlapping.filter(({ migration }) => migration.stage === "standby");
+  const step =
+    begin(facts) ??
+    pauseAllBut(facts, undefined) ??
+    failing(firstOf(members, (member) => whyNotGoOn(facts, member))) ??
+    keepVolumes(facts) ??
+    awaitPrepared(facts) ??
+    inWaves(facts, "skep", waited, (wave) => start(facts, wave)) ??
+    awaitHealth(facts, busy, "skep", waited) ??
+    awaitCalm(standing, "skep", waited, { forMs: WARM_UP_MS, what: "the tasks' warm-up" }) ??
+    staged(standing, toStage("serving"), `Skep takes over ${namesOf(standing)}`) ??
+    awaitPorts(facts, busy, "skep") ??
+    awaitCalm(busy, "skep", waited, { forMs: WATCH_MS, what: "late failures" }) ??
+    // A service with ports may need the others until its last request has ended.
+    stop(facts, overlapping.filter(hasMeshPorts)) ??
+    stop(facts, overlapping) ??
+    releaseIdle(facts) ??
+    releaseVolumes(facts, ({ swarm }) => swarm) ??
+    staged(members, atRest);
+  return step ?? { kind: "done" };
+}
+
+/** Says why the move would be refused now. Nothing has been written then. */
+export function refusalOfMove(facts: Facts): string | undefined {
+  const resting = facts.members.filter(
+    ({ migration, swarm }) => migration.stage === "held" && !isNoted(swarm.spec),
+  );
+  return (
+    troubleOfNodes(facts) ??
+    firstOf(facts.members, changeInSwarm) ??
+    firstOf(facts.members, whyOutOfStep) ??
+    firstOf(resting, (member) => whyNotMove(facts, forgetPlaces(member)))
+  );
+}
+
+function begin(facts: Facts): Step | undefined {
+  const { members } = facts;
+  if (members.every(({ migration }) => migration.heading === "skep")) return undefined;
+  const holds = members.flatMap((member): Write[] => {
+    const { skep, migration } = member;
+    const { way, places } = planOf(facts, member);
+    const Spec = withData(skep.spec, way === "restart" ? places : []);
+    if (migration.stage !== "held" || way === "idle" || isSameSpec(Spec, skep.spec)) return [];
+    const service = { Spec, SwarmID: migration.swarmId, SwarmDigest: migration.swarmDigest };
+    return [{ kind: "hold", service }];
+  });
+  return (
+    failing(refusalOfMove(facts)) ??
+    writing(holds) ??
+    staged(
+      members,
+      (member) => planOf(facts, member),
+      "pulling the images, and creating the containers",
+    )
+  );
+}
+
+/** A member that was on its way back keeps its way, and the places that have its data. */
+export function planOf(facts: Facts, member: Member): Migration {
+  const { migration, swarm, skep } = member;
+  if (migration.stage !== "held") return { ...migration, heading: "skep" };
+  const next = { ...migration, heading: "skep", skepDigest: specDigest(skep.spec) } as const;
+  if (isNoted(swarm.spec) && migration.way !== undefined) return { ...next, stage: "prepared" };
+  if (isIdle(forgetPlaces(member))) return { ...next, way: "idle", places: [] };
+  const found = renumbered(survey(facts, swarm));
+  // The containers may show volumes that their image's tag no longer has.
+  const hasVolumes = found.some(({ volumes }) => volumes.length > 0);
+  const way = member.choice === "overlap" && !hasVolumes ? "overlap" : "restart";
+  const places = way === "restart" || swarm.spec.Mode?.Global ? found : [];
+  return { ...next, stage: "prepared", way, places };
+}
+
+/** Until the Swarm has stopped a member, it may change the spec, or replace a task with its data. */
+function whyNotGoOn(facts: Facts, member: Member): string | undefined {
+  const { name, swarm, migration } = member;
+  if (isNoted(swarm.spec)) return changeInSwarm(member);
+  const places = renumbered(survey(facts, swarm));
+  const hasMoved = wayOf(member) === "restart" && !isSamePlaces(places, migration.places);
+  const hasStarted = wayOf(member) === "idle" && wantedTasks(swarm).length > 0;
+  return (
+    changeInSwarm(member) ??
+    (wayOf(member) === "idle" ? undefined : troubleOfNodes(facts)) ??
+    (hasMoved || hasStarted ? `the Swarm has started another task of ${name} meanwhile` : undefined)
+  );
+}
+
+function awaitPrepared(facts: Facts): Step | undefined {
+  const prepared = facts.members.filter(({ migration }) => migration.stage === "prepared");
+  return firstOf(prepared, (member): Step | undefined => {
+    const tasks = member.skep.tasks.filter(({ DesiredState }) => DesiredState === "ready");
+    const failed = tasks.find(({ Status }) => ["rejected", "failed"].includes(Status.State));
+    if (failed) return failing(`Skep can't prepare ${member.name} ${errorOf(facts, failed)}`);
+    const ready = tasks.filter(({ Status }) => Status.State === "ready").length;
+    const needed = neededTasks(member, "skep");
+    if (ready >= needed) return undefined;
+    const held = tasks.find(({ Status }) => Status.Err);
+    const why = held === undefined ? "" : ` (${errorOf(facts, held)})`;
+    const text = `the containers of ${member.name}: ${ready} of ${needed} are ready${why}`;
+    return { kind: "wait", key: `prepare ${member.name}`, text };
+  });
+}
+
+function start(facts: Facts, wave: readonly Member[]): Step | undefined {
+  const waiting = wave.filter(({ migration }) => migration.stage === "prepared");
+  const restarting = withWay(waiting, "restart");
+  const release = (member: Member): Migration =>
+    toStage(wayOf(member) === "restart" ? "serving" : "standby")(member);
+  return (
+    stop(facts, restarting) ??
+    awaitEnd(facts, restarting, ["skep"]) ??
+    staged(waiting, release, `starting ${namesOf(waiting)} in Skep`)
+  );
+}
+
+function stop(facts: Facts, members: readonly Member[]): Step | undefined {
+  const running = members.filter(({ swarm }) => !isStopped(swarm.spec));
+  const writes = running.map((member) => updated(member, stopped(member.swarm.spec)));
+  return (
+    writing(writes, `stopping ${namesOf(running)} in the Swarm`) ??
+    awaitEnd(facts, members, ["swarm"])
+  );
+}
+
+/** The Swarm's spec stays as it is, because each update of a job runs the job again. */
+function releaseIdle({ members }: Facts): Step | undefined {
+  const changes = members
+    .filter(({ migration }) => migration.stage === "held")
+    .map((member) => ({
+      ID: member.skep.id,
+      Migration: toStage("serving")(member),
+      HasEnded: isJob(member) || replicasOf(member.swarm.spec) > 0 || hasCompleted(member),
+    }));
+  return writing(changes.length === 0 ? [] : [{ kind: "stages", changes }]);
+}
+
+function hasCompleted({ swarm }: Member): boolean {
+  return swarm.tasks.some(({ Status }) => Status.State === "complete") && !!swarm.spec.Mode?.Global;
+}

@@ -1,0 +1,134 @@
+/** Runs `skep migrate move` and `back`: checks all groups, asks once, and takes one after another. */
+import { setTimeout as pause } from "node:timers/promises";
+import { MIGRATING_PATH, type MigratingService } from "../../../shared/migration/api.ts";
+import { plainLine } from "../../../shared/plain-text.ts";
+import type { CliContext } from "../../context.ts";
+import { asCliError, CliError, EXIT, isBrokenOff } from "../../exit.ts";
+import { joinLines } from "../../output.ts";
+import { connectNodes } from "../nodes-driver.ts";
+import { type Group, groupsOf } from "../swarm/groups.ts";
+import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
+import { type Clusters, look, write } from "./clusters-driver.ts";
+import { confirm } from "./confirm-driver.ts";
+import { type ClusterName, TITLES } from "./facts.ts";
+import { drive, type GroupPorts, moveGroup } from "./group-loop.ts";
+import { planLines } from "./plan-text.ts";
+import { adviceOf, chooseGroups, type State, statusOf } from "./status.ts";
+import { refusalOfMove } from "./to-skep.ts";
+import { refusalOfBack } from "./to-swarm.ts";
+
+export interface Travel {
+  readonly to: ClusterName;
+  readonly names: readonly string[];
+  readonly engine: Engine;
+  readonly timeoutMs: number;
+  readonly asks: boolean;
+  readonly isForced: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** A service in one of these states is where the command would take it. */
+const ARRIVED: Readonly<Record<ClusterName, readonly State[]>> = {
+  skep: ["skep", "removed"],
+  swarm: ["swarm", "changed", "not-imported", "removed"],
+};
+
+export async function travel(context: CliContext, asked: Travel): Promise<void> {
+  const { to, engine: swarm } = asked;
+  const skep = context.api();
+  const list = (): Promise<MigratingService[]> => skep.call(MIGRATING_PATH);
+  const imported = await list();
+  if (imported.some(({ Migration }) => Migration.heading === "out")) {
+    const message = "the engines are leaving the Swarm: run `skep migrate finish` again";
+    throw new CliError(EXIT.failed, message);
+  }
+  const nodes = await connectNodes(skep);
+  const clusters = { skep, swarm, nodes };
+  const snapshot = await readSwarm(swarm, ({ ID }) => nodes.find((n) => n.swarmId === ID)?.engine);
+  const all = groupsOf(snapshot);
+  const rows = statusOf(snapshot, all, imported);
+  const rowOf = (name: string): State | undefined => rows.find((r) => r.Service === name)?.State;
+  const groups = chooseGroups(all, asked.names).flatMap((group) => {
+    const members = group.members.filter(
+      ({ service }) => !ARRIVED[to].some((state) => state === rowOf(service.Spec.Name)),
+    );
+    if (members.length === 0) context.write(`${group.name} is in ${TITLES[to]} already.\n`);
+    return members.length === 0 ? [] : [{ ...group, members }];
+  });
+  await announce(context, clusters, groups, asked);
+  for (const group of groups) {
+    const began = performance.now();
+    await take(portsFor(context, clusters, group, asked.signal), group, asked);
+    const seconds = ((performance.now() - began) / 1000).toFixed(0);
+    context.write(`${group.name} runs in ${TITLES[to]} (after ${seconds} s).\n`);
+  }
+  if (to === "swarm") return;
+  const after = await readSwarm(swarm);
+  context.write(`${adviceOf(statusOf(after, groupsOf(after), await list()))}\n`);
+}
+
+async function announce(
+  context: CliContext,
+  clusters: Clusters,
+  groups: readonly Group[],
+  { to, asks, isForced }: Travel,
+): Promise<void> {
+  const lines: string[] = [];
+  for (const group of groups) {
+    const facts = await look(clusters, group);
+    const refusal = to === "skep" ? refusalOfMove(facts) : refusalOfBack(facts, isForced);
+    if (refusal !== undefined) throw refused(group, refusal);
+    const title = `${group.name} ${to === "skep" ? "moves" : "goes back"} to ${TITLES[to]}:`;
+    lines.push(title, ...planLines(facts, to));
+  }
+  context.write(joinLines(lines));
+  if (asks && groups.length > 0) await confirm(context, "Go on?");
+}
+
+function refused({ name }: Group, reason: string): CliError {
+  return new CliError(EXIT.failed, `${name} stays where it is: ${plainLine(reason)}`);
+}
+
+async function take(ports: GroupPorts, group: Group, { to, timeoutMs }: Travel): Promise<void> {
+  const stuck = (reason: string): CliError =>
+    new CliError(
+      EXIT.notConverged,
+      `${group.name} is not back in the Swarm yet: ${plainLine(reason)}\n` +
+        "Mend that, and go on with `skep migrate back` or `skep migrate move`.",
+    );
+  if (to === "swarm") {
+    const reason = await drive(ports, to, timeoutMs);
+    if (reason !== undefined) throw stuck(reason);
+    return;
+  }
+  const outcome = await moveGroup(ports, timeoutMs);
+  if (outcome.kind === "refused") throw refused(group, outcome.reason);
+  if (outcome.kind === "stuck") throw stuck(outcome.after);
+  if (outcome.kind === "moved") return;
+  const message = `${group.name} did not move, and runs in the Swarm: ${plainLine(outcome.reason)}`;
+  throw new CliError(EXIT.failed, message);
+}
+
+function portsFor(
+  context: CliContext,
+  clusters: Clusters,
+  group: Group,
+  signal: AbortSignal,
+): GroupPorts {
+  const rethrow = (error: unknown): never => {
+    const known = asCliError(error);
+    throw known && isBrokenOff(error) ? new CliError(EXIT.unavailable, known.message) : error;
+  };
+  let last = "";
+  return {
+    signal,
+    look: () => look(clusters, group).catch(rethrow),
+    write: async (one) => void (await write(clusters, one).catch(rethrow)),
+    sleep: (ms) => pause(ms),
+    now: () => performance.now(),
+    say: (text) => {
+      if (text !== last) context.note(`${plainLine(`${group.name}: ${text}`)}\n`);
+      last = text;
+    },
+  };
+}
