@@ -41,7 +41,9 @@ async function set(id: string, text: string, now = 0): Promise<string> {
 const view = () => store.view((tx) => tx.get("service", "web" as ServiceId));
 const usedSecret = () => view()?.spec.TaskTemplate?.ContainerSpec?.Secrets?.[0]?.SecretID;
 const create = (spec: ServiceSpec) =>
-  store.update((tx) => createService(tx, "web" as ServiceId, spec, NO_AUTH, CONTEXT));
+  store.update((tx) =>
+    createService(tx, "web" as ServiceId, spec, { registryAuth: NO_AUTH }, CONTEXT),
+  );
 const update = (spec: ServiceSpec, versionIndex: number, rollback: "" | "previous" = "") =>
   store.update((tx) =>
     updateService(
@@ -123,7 +125,9 @@ describe("new data of a secret", () => {
     const names = Array.from({ length: 12 }, (_, at) => `web${at}`);
     for (const Name of names) {
       const spec = using("v1", { Name, Labels: { long: "x".repeat(300_000) } });
-      await store.update((tx) => createService(tx, Name as ServiceId, spec, NO_AUTH, CONTEXT));
+      await store.update((tx) =>
+        createService(tx, Name as ServiceId, spec, { registryAuth: NO_AUTH }, CONTEXT),
+      );
     }
     await set("v2", "two");
     const changed: string[] = [];

@@ -26,7 +26,9 @@ class Cluster {
 
   create(spec: ServiceSpec): Promise<unknown> {
     const id = newId<ServiceId>(this.#rng);
-    return this.store.update((tx) => createService(tx, id, spec, NO_AUTH, CONTEXT));
+    return this.store.update((tx) =>
+      createService(tx, id, spec, { registryAuth: NO_AUTH }, CONTEXT),
+    );
   }
 
   named(name: string): Service {
