@@ -8,7 +8,7 @@ import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import { isSameSpec } from "../../shared/stacks/same-spec.ts";
 import { completeSpec, type ManagerFeature, overruleSpec, type ServiceWrite } from "../feature.ts";
-import { keepRevision } from "../orchestrator/history.ts";
+import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
   changedService,
   newService,
@@ -88,10 +88,10 @@ export function updateService(
   const isInVain = overruled.warnings.length > 0 && isSameSpec(service.spec, wanted);
   const hasEffect = request.registryAuth.length > 0 || service.updateStatus?.state === "paused";
   if (isInVain && !hasEffect) return warnings;
-  const write = withoutUndeployed(
-    tx,
-    rollback ? rolledBackService(service, auth, now) : changedService(service, wanted, auth, now),
-  );
+  const changed = rollback
+    ? rolledBackService(service, auth, now)
+    : changedService(service, wanted, auth, now);
+  const write = withRoomInHistory(tx, withoutUndeployed(tx, changed));
   const change = { service: write.service, stored: service, isRollback: rollback, now };
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
@@ -117,7 +117,7 @@ export function removeService(tx: WriteTx, id: ServiceId): void {
 
 /** After this write, a client that read the older spec gets `update out of sequence`. */
 export function writeSpec(tx: WriteTx, write: ServiceWithRevision, client: string): void {
-  const { service, revision } = withoutUndeployed(tx, write);
+  const { service, revision } = withRoomInHistory(tx, withoutUndeployed(tx, write));
   tx.update("service", { ...service, specSince: tx.index });
   keepRevision(tx, askedBy(revision, client));
 }

@@ -70,6 +70,26 @@ describe("services", () => {
     ]);
   });
 
+  it("keep their versions' numbers through rollbacks and many scalings", async () => {
+    const id = await create();
+    const change = async (fields: object) => {
+      const { Version, Spec } = await inspect(id);
+      const path = `/services/web/update?version=${Version.Index}`;
+      expect((await client.ask("POST", path, { ...Spec, ...fields })).status).toBe(200);
+    };
+    const versions = async () =>
+      (await client.ask("GET", "/skep/v1/services/web/history")).json.map((one) => one.Version);
+    const goBack = () => client.ask("POST", "/skep/v1/services/web/rollback", { To: 1 });
+    await change({ Mode: { Replicated: { Replicas: 3 } } });
+    await goBack();
+    expect(await versions()).toEqual([3, 2, 1]);
+    for (let Replicas = 4; Replicas <= 30; Replicas++) {
+      await change({ Mode: { Replicated: { Replicas } } });
+    }
+    expect(await versions()).toEqual([30, 29, 28, 27, 26, 25, 24, 23, 1]);
+    expect((await goBack()).status).toBe(204);
+  });
+
   it("that are jobs go back without an update, which would never end", async () => {
     const job = { ...WEB, Mode: { ReplicatedJob: {} } };
     const id = await create(job);

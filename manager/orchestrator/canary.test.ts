@@ -217,7 +217,7 @@ describe("a canary", () => {
     const model = await started(web({ canary: "1" }));
     await model.changeService("s", (spec) => ({ ...spec, Labels: { ...spec.Labels, a: "b" } }));
     await model.run(3);
-    expect(model.service("s")).toMatchObject({ history: [2] });
+    expect(model.service("s")).toMatchObject({ history: [1, 2] });
     expect(stateOf(model)).toBeUndefined();
   });
 });
@@ -319,7 +319,7 @@ describe("the history", () => {
       .view((tx) => tx.by("specRevision", "service", "s").map((one) => one.specVersion))
       .toSorted((a, b) => a - b);
 
-  test("keeps ten versions that ran, not failed ones, and counts no scaling", async () => {
+  test("keeps ten versions that ran, and no failed ones", async () => {
     const model = await started(web({}));
     for (let version = 2; version <= 12; version++) await changeImage(model, `web:${version}`, 80);
     await model.changeService("s", (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 2 } } }));
@@ -327,8 +327,8 @@ describe("the history", () => {
     await changeImage(model, "bad");
     model.fate = () => undefined;
     await changeImage(model, "web:15", 80);
-    expect(model.service("s").history).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 13, 15]);
-    expect(versions(model)[0]).toBe(4);
+    expect(model.service("s").history).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 15]);
+    expect(versions(model)[0]).toBe(5);
   });
 
   test("keeps at most 1 MiB of specs that nothing runs", async () => {
@@ -346,10 +346,10 @@ describe("the history", () => {
     await act(model, (tx, service, context) => returnToVersion(tx, service, context, { To: 1 }));
     await model.run(150);
     expect(images(model)).toEqual({ "web:1": 6 });
-    expect(model.service("s").history).toEqual([2, 4, 5]);
+    expect(model.service("s").history).toEqual([1, 2, 3, 4, 5]);
     const wrong = act(model, (tx, service, context) =>
-      returnToVersion(tx, service, context, { To: 3 }),
+      returnToVersion(tx, service, context, { To: 7 }),
     );
-    await expect(wrong).rejects.toThrow("has no version 3. `skep service history");
+    await expect(wrong).rejects.toThrow("has no version 7. `skep service history");
   });
 });

@@ -1,12 +1,13 @@
 /**
  * A service's history: the specs that it can go back to. `Service.history` has the versions that an
  * update brought to all tasks, oldest first; their specs are kept as revisions. The current version
- * is the last one, unless its update is unfinished.
+ * is the last one, unless its update is unfinished. A version keeps its number until it is dropped.
  */
 
 import { cached } from "../../shared/cached.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import type { WriteTx } from "../store/types.ts";
+import { specRevisionId } from "../../shared/ids.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
 import { compareSpecs } from "./dirty.ts";
 import type { ServiceView } from "./service-view.ts";
 
@@ -23,21 +24,37 @@ export function isFinished(service: Service): boolean {
   return historyOf(service).at(-1) === service.specVersion;
 }
 
-/** @param replaced the version whose spec is the same */
-export function withVersion(
-  service: Service,
-  version: number,
-  replaced: number = version,
-): readonly number[] {
-  const others = historyOf(service).filter((one) => one !== replaced && one !== version);
+export function withVersion(service: Service, version: number): readonly number[] {
+  const others = historyOf(service).filter((one) => one !== version);
   return [...others, version].slice(-MAX_VERSIONS);
 }
 
-/** Scaling a finished service adds no version: it replaces the last one. */
+/** A change that replaces no task of a finished service, such as a scaling, is finished at once. */
 export function historyAfter(service: Service, next: Service["spec"]): readonly number[] {
   const isSame = isFinished(service) && compareSpecs(service.spec, next) === "none";
-  if (!isSame) return historyOf(service);
-  return withVersion(service, service.specVersion + 1, service.specVersion);
+  return isSame ? withVersion(service, service.specVersion + 1) : historyOf(service);
+}
+
+/**
+ * Makes room in a full history by dropping the oldest scaling or rollback, whose tasks an earlier
+ * version has too. Otherwise ten scalings would push out every version that is worth going back to.
+ */
+export function withRoomInHistory<Write extends { readonly service: Service }>(
+  tx: ReadTx,
+  write: Write,
+): Write {
+  const { service } = write;
+  const history = historyOf(service);
+  if (history.length < MAX_VERSIONS) return write;
+  const earlier = history
+    .slice(0, -1)
+    .flatMap((version) => tx.get("specRevision", specRevisionId(service.id, version)) ?? []);
+  const repeat = earlier.find(({ spec }, at) =>
+    earlier.slice(0, at).some((before) => compareSpecs(before.spec, spec) === "none"),
+  );
+  if (repeat === undefined) return write;
+  const kept = history.filter((version) => version !== repeat.specVersion);
+  return { ...write, service: { ...service, history: kept } };
 }
 
 /** By revision, because a spec never changes. */

@@ -125,7 +125,7 @@ export function returnedService(
   const isKnown = historyOf(service).includes(to.specVersion);
   const fields = {
     ...(service.canary === undefined && !isHeld(service) && previousAfter(service, to.spec)),
-    ...(isKnown && { history: withVersion(service, service.specVersion + 1, to.specVersion) }),
+    ...(isKnown && { history: withVersion(service, service.specVersion + 1) }),
     // A job's tasks are not updated, so that would never end.
     ...(!isJob(modeOf(to.spec)) && {
       updateStatus: { state: "rollback_started", startedMs: now, message } as const,

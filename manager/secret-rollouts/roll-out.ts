@@ -4,7 +4,7 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { groupBy } from "../../shared/group-by.ts";
 import type { ServiceId } from "../../shared/ids.ts";
-import { keepRevision } from "../orchestrator/history.ts";
+import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import { changedService } from "../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { awaitedDeploy, type Follower, followersOf, type Rollout, rolloutsOf } from "./due.ts";
@@ -75,10 +75,8 @@ function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Inst
     new Map(steps.flatMap(({ rollout }) => [...rollout.newest])),
   );
   const cause = steps.some(({ isOfDeploy }) => isOfDeploy) ? UNDEPLOYED : CAUSE;
-  const next = withoutUndeployed(
-    tx,
-    changedService(service, spec, service.registryAuth, now, cause),
-  );
+  const changed = changedService(service, spec, service.registryAuth, now, cause);
+  const next = withRoomInHistory(tx, withoutUndeployed(tx, changed));
   tx.update("service", next.service);
   keepRevision(tx, next.revision);
 }

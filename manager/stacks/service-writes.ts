@@ -9,7 +9,7 @@ import type { ServiceId } from "../../shared/ids.ts";
 import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
 import { checkService } from "../control/service-checks.ts";
 import { admitted, askedBy, removeService } from "../control/service-writes.ts";
-import { keepRevision } from "../orchestrator/history.ts";
+import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import { yieldPorts } from "../orchestrator/hold.ts";
 import { changedService, newService, type ServiceWithRevision } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
@@ -94,7 +94,8 @@ function plan(write: StackWrite, wanted: WantedService, reason: Reason): Service
   const { now } = write;
   if (stored === undefined) return newService(write.newId() as ServiceId, wanted.spec, login, now);
   const spec = keepUnchanged(stored.spec, wanted.spec);
-  const next = withoutUndeployed(write.tx, changedService(stored, spec, login, now, reason.cause));
+  const changed = changedService(stored, spec, login, now, reason.cause);
+  const next = withRoomInHistory(write.tx, withoutUndeployed(write.tx, changed));
   if (reason.kind === "deploy") return next;
   // A version that has run needs no canary. Without rules for a rollback those of an update hold,
   // so that a service that starts its new tasks first also goes back without a gap.
