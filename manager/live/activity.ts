@@ -42,7 +42,7 @@ export function sampleOf(id: string, { atMs, replicas, requests }: Activity): Se
 }
 
 /**
- * The records hold totals instead of rates, so a chart that reads only some of them misses no error.
+ * The records hold totals instead of rates, so a chart that reads few of them misses no error.
  *
  * @param samples oldest first
  * @param gapMs the lines break between samples that are further apart

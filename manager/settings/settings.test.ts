@@ -32,7 +32,7 @@ test.each([
   [container({ Healthcheck: { Test: ["NONE"] } }), "Health check, Command: Turned off"],
   [
     container({}, { Networks: [{ Target: "7", Aliases: ["web"] }] }),
-    "Networks, Networks: net-7 as web",
+    "Networks, Attached to: net-7 as web",
   ],
   [
     container({}, { Placement: { Constraints: ["b==1", "a==2"] } }),

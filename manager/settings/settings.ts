@@ -76,7 +76,7 @@ function networkRows(
     return `${PublishedPort || "a free port"} → ${TargetPort}/${Protocol}${where}`;
   });
   return [
-    row("Networks", attached.sort(), LITERAL),
+    row("Attached to", attached.sort(), LITERAL),
     row("Published ports", ports.sort(), LITERAL),
     row("Its name resolves to", Mode === "dnsrr" && "The addresses of its tasks"),
   ].flat();

@@ -28,7 +28,7 @@ test("compares two versions by names, and gives variables' values only on the op
   expect(linesOf(await shop.ok("GET", "/skep/v1/stacks/shop/difference?from=1&to=2"))).toEqual([
     "add shop_db Image: - > db:1",
     "change shop_web PASSWORD: - > -",
-    "change shop_web Networks: - > shop_default",
+    "change shop_web Attached to: - > shop_default",
     "change shop_web shop_key: /run/secrets/key > /run/secrets/key, version 2",
   ]);
   const whole = await shop.ok("GET", "/skep/v1/stacks/shop/difference/whole?from=2&to=1");
@@ -44,6 +44,7 @@ test("compares two versions by names, and gives variables' values only on the op
 test.each([
   ["shop/difference?from=1", "to: missing: expected a version"],
   ["shop/difference?from=7&to=1", 'from: shop has no version "7"'],
+  ["shop/rollback?to=x", 'to: "x": expected a version'],
   ["mail/difference?from=1&to=2", "stack mail not found"],
 ])("refuses %s", async (path, message) => {
   const shop = await twoVersions();
@@ -54,11 +55,11 @@ test("a rollback's check changes nothing, and knows that a scaled service keeps 
   const shop = await twoVersions();
   await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(5) }));
   const [index, history] = [shop.index(), await shop.history()];
-  const check = await shop.ok("POST", "/skep/v1/stacks/shop/rollback", { To: 1, Check: true });
+  const check = await shop.ok("GET", "/skep/v1/stacks/shop/rollback?to=1");
   expect(linesOf(check.Difference)).toEqual([
     "remove shop_db Image: db:1 > -",
     "change shop_web PASSWORD: new > old",
-    "change shop_web Networks: shop_default > -",
+    "change shop_web Attached to: shop_default > -",
     expect.stringMatching(/^change shop_web shop_key: .*version 2 > /),
   ]);
   expect([shop.index(), await shop.history()]).toEqual([index, history]);

@@ -2,11 +2,15 @@
 import type { ManagerFeature } from "../feature.ts";
 import { deployStack } from "./deploy.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
-import { rollBackStack } from "./rollback.ts";
+import { checkStackRollback, rollBackStack } from "./rollback.ts";
 import { STACK_ROUTES } from "./routes.ts";
 
 export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: STACK_ROUTES,
-  clusterActions: { "deploy-stack": deployStack, "roll-back-stack": rollBackStack },
+  clusterActions: {
+    "deploy-stack": deployStack,
+    "roll-back-stack": rollBackStack,
+    "check-stack-rollback": checkStackRollback,
+  },
 };

@@ -1,5 +1,5 @@
 /** Brings back the services, secrets and configs of an earlier version, as a new version. */
-import { boolean, conform, object, uint64 } from "../../shared/document.ts";
+import { conform, object, uint64 } from "../../shared/document.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import type { Service, StackService, StackVersion } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -12,7 +12,7 @@ import {
   withNetworks,
   withReplicasOf,
 } from "../../shared/stacks/spec-parts.ts";
-import type { ClusterAct } from "../api/action.ts";
+import type { ClusterAct, ClusterAction } from "../api/action.ts";
 import { resolveNetworks } from "../control/service-references.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
@@ -33,14 +33,17 @@ import {
 import { finishWrite, storesVersions } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, specIn } from "./versions.ts";
 
-const ARGUMENTS = object({ To: uint64, Check: boolean });
+const ARGUMENTS = object({ To: uint64 });
 
-export function rollBackStack(document: unknown): ClusterAct {
-  const { To, Check = false } = conform(document, ARGUMENTS, "");
+export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
+export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
+
+function rollingBack(document: unknown, isCheck: boolean): ClusterAct {
+  const { To } = conform(document, ARGUMENTS, "");
+  const steps = isCheck ? check : apply;
   return (tx, _now, context) => {
     checkStoresVersions(tx);
-    const answer = allOrNothing(tx, context, Check, (write) => (Check ? check : apply)(write, To));
-    return { answer: Check ? { ...answer, IsCheck: true } : answer };
+    return { answer: allOrNothing(tx, context, isCheck, (write) => steps(write, To)) };
   };
 }
 

@@ -1,6 +1,7 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
 import { CLIENT_HEADER } from "../../shared/docker-api.ts";
 import { parseJson, refuse, show } from "../../shared/document.ts";
+import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { StackVersion } from "../../shared/domain/objects.ts";
 import type { ServiceDifference } from "../../shared/domain/settings-report.ts";
 import {
@@ -9,6 +10,7 @@ import {
   type StackSummary,
   type StackVersionReport,
 } from "../../shared/domain/stack.ts";
+import { askLeader } from "../api/ask-leader.ts";
 import { timestamp } from "../api/json.ts";
 import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
 import { differenceOf, withoutPrivateValues } from "./difference.ts";
@@ -29,6 +31,14 @@ function acting(action: string): Handler {
     return json(result);
   };
 }
+
+const checkRollback: Handler = async (request, ports) => {
+  const to = request.query.get("to");
+  if (to !== null && !/^\d{1,15}$/.test(to)) refuse("to", `${show(to)}: expected a version`);
+  const argumentsJson = jsonBytes(to === null ? {} : { To: Number(to) });
+  const asked = { action: "check-stack-rollback", subject: idOf(request), argumentsJson };
+  return json(await askLeader(ports, asked, request.signal));
+};
 
 const listStacks: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
@@ -114,12 +124,18 @@ export const STACK_ROUTES: readonly Route[] = [
     about: "Checks a whole stack and commits it at once (`skep up`, `skep stack deploy`).",
   },
   {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/rollback",
+    handler: checkRollback,
+    page: "operator",
+    about: "Says what a rollback would change, or why it would be refused. `to` names the version.",
+  },
+  {
     method: "POST",
     path: "/skep/v1/stacks/:id/rollback",
     handler: acting("roll-back-stack"),
     page: "operator",
     plan: true,
-    about:
-      "Brings back an earlier version of a stack (`skep stack rollback`); with `Check`, says what that would do.",
+    about: "Brings back an earlier version of a stack (`skep stack rollback`).",
   },
 ];

@@ -58,11 +58,11 @@ export interface StackResult {
   readonly Refusals: readonly StackRemark[];
 }
 
-/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `To` and `Check`. */
+/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `{ To?: number }`. */
 export interface StackRollback extends StackResult {
   /** The version that runs again. */
   readonly To: number;
-  /** Only of a `Check`, which changes nothing: what the rollback would change. */
+  /** Only in the answer to a GET, which changes nothing: what the rollback would change. */
   readonly Difference?: readonly ServiceDifference[];
 }
 

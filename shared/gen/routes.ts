@@ -94,6 +94,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/stacks/:id/difference", answeredBy: "manager", page: "read-only" },
   { method: "GET", path: "/skep/v1/stacks/:id/difference/whole", answeredBy: "manager", page: "operator" },
   { method: "GET", path: "/skep/v1/stacks/:id/history", answeredBy: "manager", page: "read-only", plan: true },
+  { method: "GET", path: "/skep/v1/stacks/:id/rollback", answeredBy: "manager", page: "operator" },
   { method: "POST", path: "/skep/v1/stacks/:id/rollback", answeredBy: "manager", page: "operator", plan: true },
   { method: "GET", path: "/skep/v1/swarm-info", answeredBy: "manager" },
   { method: "GET", path: "/skep/v1/task-limit", answeredBy: "manager" },

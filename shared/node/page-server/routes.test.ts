@@ -49,6 +49,7 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/stacks/shop/history", READ],
   ["GET", "/skep/v1/stacks/shop/difference?from=1&to=2", READ],
   ["GET", "/skep/v1/stacks/shop/difference/whole?from=1&to=2", WRITE],
+  ["GET", "/skep/v1/stacks/shop/rollback?to=1", WRITE],
   ["POST", "/skep/v1/stacks/shop/rollback", WRITE],
   ["GET", "/skep/v1/top?by=task", READ],
   ["GET", "/skep/v1/usage?since=1", READ],
