@@ -31,16 +31,32 @@ interface View {
 const VIEWS: Readonly<Record<string, View>> = {
   "": { title: "Overview", icon: "overview", load: async () => MapView },
   nodes: { title: "Nodes", icon: "node", load: async () => MapView },
+  stacks: {
+    title: "Stacks",
+    icon: "stack",
+    apart: true,
+    load: async () => (await import("./views/stacks.tsx")).StacksView,
+  },
   services: {
     title: "Services",
     icon: "service",
-    apart: true,
     load: async () => (await import("./views/service.tsx")).ServiceView,
   },
-  sites: {
-    title: "Sites",
+  routes: {
+    title: "Routes",
     icon: "route",
     load: async () => (await import("./views/sites.tsx")).SitesView,
+  },
+  sites: { title: "Routes", load: async () => (await import("./views/sites.tsx")).SitesView },
+  volumes: {
+    title: "Volumes",
+    icon: "volume",
+    load: async () => (await import("./views/volumes.tsx")).VolumesView,
+  },
+  schedules: {
+    title: "Schedules",
+    icon: "schedule",
+    load: async () => (await import("./views/schedules.tsx")).SchedulesView,
   },
   timeline: {
     title: "Timeline",

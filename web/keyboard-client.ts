@@ -6,8 +6,11 @@ import { stepToEvent } from "./views/timeline/timeline-client.ts";
 /** Pressing "g" and then one of these keys opens the view. */
 export const VIEW_KEYS: Readonly<Record<string, readonly [path: string, name: string]>> = {
   m: ["/", "map"],
+  k: ["/stacks", "stacks"],
   s: ["/services", "services"],
-  h: ["/sites", "sites (HTTPS)"],
+  h: ["/routes", "routes (HTTPS)"],
+  v: ["/volumes", "volumes"],
+  c: ["/schedules", "schedules (cron)"],
   t: ["/timeline", "timeline"],
   l: ["/logs", "logs"],
   u: ["/usage", "usage"],

@@ -41,7 +41,7 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
 
   test("shows a service within a second of its creation by the docker CLI", async () => {
     await page.goto(`${origin}/services`);
-    await page.getByRole("heading", { name: "No services yet" }).waitFor();
+    await page.getByText("No services yet").waitFor();
     await createService("first", "--env", "V=1");
     const begun = performance.now();
     await page.getByRole("link", { name: "first" }).waitFor();
@@ -52,9 +52,9 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     const flags = ["--label", "skep.update.canary=1", "--update-delay", "1s", "--env", "V=1"];
     await createService("app", "--replicas", "3", "--update-monitor", "100ms", ...flags);
     await page.goto(`${origin}/services/app`);
-    await expect.poll(() => page.getByText("running for").count()).toBe(3);
+    await expect.poll(() => page.getByRole("cell", { name: /^Running/ }).count()).toBe(3);
     await press("Update");
-    await page.getByLabel("Environment, a variable a line").fill("V=2");
+    await page.getByLabel("Environment, one variable on each line").fill("V=2");
     await page.getByText("One task gets it first, as a canary").waitFor();
     await page.locator("form").getByRole("button", { name: "Update" }).click();
     await page.getByText("The canary waits for your decision").waitFor();
@@ -82,7 +82,7 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
   test("opens a terminal in a task on another host", async () => {
     await createService("far", "--constraint", "node.hostname==worker-2", "--env", "V=far");
     await page.goto(`${origin}/services/far`);
-    await page.getByText("on worker-2").waitFor();
+    await page.getByRole("link", { name: "worker-2", exact: true }).first().waitFor();
     await page.getByRole("link", { name: "Console of far.1" }).click();
     await page.locator(".xterm-helper-textarea").waitFor({ state: "attached" });
     await page.keyboard.type("echo $V $((6 * 7)); exit 3\r");

@@ -32,11 +32,11 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
 
   test("scales a service, and says before what will happen", async () => {
     await press("Scale");
-    await page.getByLabel("Replicas").fill("8");
+    await page.getByRole("spinbutton", { name: "Replicas" }).fill("8");
     await page.getByText("Starts 3 more tasks.").waitFor();
     expect(await seriousProblems(page)).toEqual([]);
     await press("Scale to 8");
-    await page.getByLabel("Replicas").waitFor({ state: "detached" });
+    await page.getByRole("dialog").waitFor({ state: "detached" });
     const [call] = server.calls;
     expect(call?.path).toMatch(/^\/services\/\w+\/update\?version=\d+$/);
     expect(call?.body).toMatchObject({ Name: "mail_queue", Mode: { Replicated: { Replicas: 8 } } });
@@ -80,7 +80,6 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
   test("explains node by node why a task waits", async () => {
     await page.goto(`${server.origin}/services/shop_search`);
     const waits = page.getByRole("region", { name: "What tasks wait for" });
-    await waits.getByText("Node by node").click();
     await waits.getByRole("cell", { name: "1 GB needed, 212 MB free" }).first().waitFor();
     expect(await seriousProblems(page)).toEqual([]);
   });

@@ -14,8 +14,8 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
     browser = await openBrowser();
     page = await browser.newPage();
     await page.goto(await server.start());
-    await page.getByRole("link", { name: "Sites" }).click();
-    await page.getByRole("heading", { name: "6 routes" }).waitFor();
+    await page.getByRole("link", { name: "Routes" }).click();
+    await page.getByText("6 routes").waitFor();
   });
   afterAll(async () => {
     await browser?.close();
@@ -25,14 +25,14 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
   const rows = () => page.locator(".routes tbody tr").allTextContents();
 
   test("start with the route that has a problem, and name the edge that has one", async () => {
-    expect((await rows())[0]).toMatch(/search\.example\.com.*no edge answers.*next try in/);
+    expect((await rows())[0]).toMatch(/search\.example\.com.*no edge answers.*Next try in/);
     await page.getByText("another program listens on port 443").waitFor();
     expect(await seriousProblems(page)).toEqual([]);
   });
 
   test("lead to the service, which links to its addresses", async () => {
     await page.getByLabel("Find routes").fill("/api");
-    await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*ends in 54 d/)]);
+    await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);
     await page.getByRole("link", { name: "shop_api" }).click();
     await page.getByRole("heading", { name: "shop_api" }).waitFor();
     const address = page.getByRole("link", { name: "shop.example.com/api" });

@@ -11,8 +11,17 @@ export interface Answer<T> {
 /** A path is fetched again only after `changed` has stayed the same for this long. */
 const SETTLE_MS = 300;
 
-/** Fetches the path if it is defined, and fetches it again whenever `changed` changes. */
-export function useAnswer<T>(path: string | undefined, changed: unknown): Answer<T> {
+/**
+ * Fetches the path if it is defined, and fetches it again whenever `changed` changes.
+ *
+ * @param everyMs also fetches it again this long after each answer. A fixed timer would cut off
+ * every request while the manager waits for a leader, and no error would ever show.
+ */
+export function useAnswer<T>(
+  path: string | undefined,
+  changed: unknown,
+  everyMs?: number,
+): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T> & { readonly path?: string | undefined }>({});
   useEffect(() => {
     if (path === undefined) return;
@@ -22,14 +31,21 @@ export function useAnswer<T>(path: string | undefined, changed: unknown): Answer
       try {
         setAnswer({ path, value: await api<T>("GET", path, { signal }) });
       } catch (error) {
-        if (!signal.aborted) setAnswer({ path, problem: String((error as Error).message) });
+        if (!signal.aborted) setAnswer({ path, problem: reasonOf(error) });
       }
+      if (everyMs !== undefined && !signal.aborted) timer = setTimeout(() => void ask(), everyMs);
     };
-    const timer = setTimeout(() => void ask(), answer.path === path ? SETTLE_MS : 0);
+    let timer = setTimeout(() => void ask(), answer.path === path ? SETTLE_MS : 0);
     return () => {
       clearTimeout(timer);
       stop.abort();
     };
   }, [path, changed]);
   return answer.path === path ? answer : {};
+}
+
+/** Returns an error's message without the prefix that the API keeps for Docker's clients. */
+export function reasonOf(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return message.replace(/^rpc error: code = \w+ desc = /, "");
 }

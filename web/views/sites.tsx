@@ -1,170 +1,188 @@
-/** `/sites` lists the routes with their certificates, and the edges that serve them. */
+/** `/routes` and `/sites` list the routes with their certificates, and the edges that serve them. */
 import type { JSX } from "preact";
 import type { EdgeStatus, HttpReport, RouteReport } from "../../shared/http/http-report.ts";
-import { link, moment, query } from "../address-client.ts";
-import { shownAt } from "../cluster.ts";
+import { moment, query } from "../address-client.ts";
+import { now } from "../cluster.ts";
 import { formatCount, formatDuration, formatMoment } from "../format.ts";
+import { Badge } from "../parts/badge.tsx";
+import { Card } from "../parts/card.tsx";
+import { Empty } from "../parts/empty.tsx";
+import { PageHeader } from "../parts/page-header.tsx";
+import { Table } from "../parts/table.tsx";
+import { problems } from "../problems.ts";
 import { Search } from "../search.tsx";
+import type { Tone } from "../service-state.ts";
 import { useAnswer } from "./answer-client.ts";
+import { NodeLink, None, ProblemsNow, ServiceLink, Unanswered, useFirst } from "./lists.tsx";
+import { capitalized } from "./service/change-words.ts";
+import { troubleText } from "./service/stated-services.ts";
 import { SiteLink } from "./sites/site-link.tsx";
 import { certificateText, issuerText, type SiteRow, siteRows } from "./sites/site-rows.ts";
 
 /** The live state has neither the edges' reports nor the certificates, so the view asks again. */
 const REFRESH_MS = 5_000;
-const MAX_ROWS = 200;
 
 export function SitesView(): JSX.Element {
-  const isPast = moment.value !== undefined;
-  const round = Math.floor(shownAt.value / REFRESH_MS);
-  const { value, problem } = useAnswer<HttpReport>(isPast ? undefined : "/skep/v1/http", round);
-  if (isPast) return <p class="empty">Sites have no history. Press Esc to see them now.</p>;
-  if (problem !== undefined) {
-    return (
-      <p class="empty" role="alert">
-        The sites could not be listed: {problem}
-      </p>
-    );
-  }
-  if (value === undefined) return <p class="empty">Loading…</p>;
-  if (value.Routes.length === 0) {
-    return (
-      <div class="empty">
-        <h1>No sites yet</h1>
-        <code>docker service create --name web --label skep.http=web.localhost:80 nginx</code>
-      </div>
-    );
-  }
-  const rows = siteRows(value.Routes, query.value);
+  const { value, problem } = useAnswer<HttpReport>("/skep/v1/http", undefined, REFRESH_MS);
+  const all = siteRows(value?.Routes ?? [], "");
+  const summary = `${formatCount(all.length, "route")}${troubleText(all)}`;
   return (
-    <div class="sites stack">
-      <div class="row">
-        <h1>{formatCount(value.Routes.length, "route")}</h1>
-        <Search label="Find routes" placeholder="Host, path or service" />
-      </div>
-      {value.Warnings.map((warning) => (
-        <p key={warning} class="panel needs-user">
-          {warning}
-        </p>
-      ))}
-      {rows.length === 0 ? <p class="muted">No route matches.</p> : <Routes rows={rows} />}
-      <h2>{formatCount(value.Edges.length, "edge")}</h2>
-      <Edges edges={value.Edges} />
-    </div>
-  );
-}
-
-function Routes({ rows }: { readonly rows: readonly SiteRow[] }): JSX.Element {
-  return (
-    <div class="scroll">
-      <table class="routes">
-        <thead>
-          <tr>
-            <th scope="col">Address</th>
-            <th scope="col">Service</th>
-            <th scope="col">Ready tasks</th>
-            <th scope="col">Certificate</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.slice(0, MAX_ROWS).map((row) => (
-            <Route key={`${row.place} ${row.route.ServiceID}`} row={row} />
-          ))}
-        </tbody>
-      </table>
-      {rows.length > MAX_ROWS && (
-        <p class="muted">
-          The search finds the other {formatCount(rows.length - MAX_ROWS, "route")}.
-        </p>
+    <div class="view">
+      <PageHeader title="Routes" summary={all.length > 0 && summary}>
+        {all.length > 0 && <Search label="Find routes" placeholder="Host, path or service" />}
+      </PageHeader>
+      <ProblemsNow kinds={["certificate", "edge"]} />
+      {value === undefined ? (
+        <Unanswered what="The routes" problem={problem} />
+      ) : all.length === 0 ? (
+        <Empty
+          icon="route"
+          title="No routes yet"
+          command="docker service create --name web --label skep.http=web.localhost:80 nginx"
+        >
+          A service with the label skep.http is served over HTTPS, with a certificate.
+        </Empty>
+      ) : (
+        <Report report={value} />
       )}
     </div>
   );
 }
 
+function Report({ report }: { readonly report: HttpReport }): JSX.Element {
+  const rows = siteRows(report.Routes, query.value);
+  const [shown, more] = useFirst(rows, "route");
+  const [edges, moreEdges] = useFirst(report.Edges, "edge");
+  // The problems above say the same, with a next step.
+  const isTold = moment.value === undefined && problems.value.some(({ kind }) => kind === "edge");
+  return (
+    <>
+      {!isTold &&
+        report.Warnings.map((warning) => (
+          <p key={warning} class="note" data-tone="warning">
+            {capitalized(warning)}
+          </p>
+        ))}
+      <Card flush>
+        {rows.length === 0 ? (
+          <Empty title="No route matches" />
+        ) : (
+          <Table
+            caption="Routes"
+            class="listing routes"
+            columns={[
+              "Address",
+              "State",
+              ["Service", "wide-only"],
+              ["Ready tasks", "wide-only"],
+              ["Certificate", "wide-only"],
+            ]}
+          >
+            {shown.map((row) => (
+              <Route key={`${row.place} ${row.route.ServiceID}`} row={row} />
+            ))}
+          </Table>
+        )}
+        {more}
+      </Card>
+      <Card title="Edges" aside="The nodes that take requests on ports 80 and 443" flush>
+        <Table
+          caption="Edges"
+          class="listing"
+          columns={["Node", "State", "Address", ["HAProxy", "wide-only"]]}
+        >
+          {edges.map((edge) => (
+            <Edge key={edge.NodeID} edge={edge} />
+          ))}
+        </Table>
+        {moreEdges}
+      </Card>
+    </>
+  );
+}
+
 function Route({ row }: { readonly row: SiteRow }): JSX.Element {
-  const { route, place, mark, problems } = row;
+  const { route, place, state, problems: reasons } = row;
   const { Service, Port, Protocol, RedirectTo, ReadyTasks, WantedTasks, CanaryPercent } = route;
   return (
     <tr>
       <th scope="row">
-        <i class={`mark ${mark}`} /> {Protocol === "h2c" ? place : <SiteLink place={place} />}
-        {RedirectTo !== undefined && <span class="muted"> → {RedirectTo}</span>}
-        {problems.map((problem) => (
-          <div key={problem} class={mark === "failed" ? "why problem" : "why muted"}>
-            {problem}
-          </div>
-        ))}
+        {Protocol === "h2c" ? <span>{place}</span> : <SiteLink place={place} />}
+        {RedirectTo !== undefined && <div class="detail">Redirects to {RedirectTo}</div>}
       </th>
       <td>
-        <a href={link(`/services/${Service}`)}>{Service}</a>
+        <Badge tone={state.tone} plain>
+          {state.word}
+        </Badge>
+        {reasons.map((reason) => (
+          <div key={reason} class="detail reason">
+            {reason}
+          </div>
+        ))}
+      </td>
+      <td class="wide-only">
+        <ServiceLink name={Service} />
         {Port !== undefined && (
-          <div class="muted small">
-            port {Port}
+          <div class="detail">
+            Port {Port}
             {Protocol === "h2c" && ", HTTP/2"}
           </div>
         )}
       </td>
-      <td>
-        {RedirectTo === undefined && `${ReadyTasks} of ${WantedTasks}`}
-        {CanaryPercent !== undefined && (
-          <div class="muted small">{CanaryPercent}% to the canary</div>
-        )}
+      <td class="wide-only nowrap">
+        {RedirectTo === undefined ? `${ReadyTasks} of ${WantedTasks}` : <None />}
+        {CanaryPercent !== undefined && <div class="detail">{CanaryPercent}% to the canary</div>}
       </td>
-      <td>
+      <td class="wide-only">
         <Certificate route={route} />
       </td>
     </tr>
   );
 }
 
-function Certificate({ route }: { readonly route: RouteReport }): JSX.Element | null {
+function Certificate({ route }: { readonly route: RouteReport }): JSX.Element {
   const status = route.Certificate;
-  if (status === undefined) return null;
+  if (status === undefined) return <None />;
   const { NotAfter, NextTry, Problem } = status;
-  const now = shownAt.value;
-  const retry = Problem && NextTry && `next try in ${formatDuration(Date.parse(NextTry) - now)}`;
+  const retry =
+    Problem && NextTry && `next try in ${formatDuration(Date.parse(NextTry) - now.value)}`;
   return (
     <>
-      <span title={NotAfter && formatMoment(Date.parse(NotAfter))}>
-        {certificateText(status, now)}
+      <span class="nowrap" title={NotAfter && formatMoment(Date.parse(NotAfter))}>
+        {certificateText(status, now.value)}
       </span>
-      <div class="muted small">{[issuerText(status), retry].filter(Boolean).join(", ")}</div>
+      <div class="detail">
+        {capitalized([issuerText(status), retry].filter(Boolean).join(", "))}
+      </div>
     </>
   );
 }
 
-const EDGE_MARKS: Readonly<Partial<Record<EdgeStatus["State"], string>>> = {
-  running: "running",
-  starting: "starting",
-  unknown: "waiting",
+const EDGE_STATES: Readonly<Record<EdgeStatus["State"], readonly [word: string, tone: Tone]>> = {
+  running: ["Serving", "good"],
+  starting: ["Starting", "busy"],
+  unknown: ["No report", "warning"],
+  missing: ["No HAProxy", "critical"],
+  "port-taken": ["Port taken", "critical"],
+  failed: ["Failed", "critical"],
+  "too-old": ["Skep is too old", "critical"],
 };
 
 /** The warnings above the routes have each edge's problem. */
-function Edges({ edges }: { readonly edges: readonly EdgeStatus[] }): JSX.Element {
+function Edge({ edge: { Node, Addr, State, Version } }: { readonly edge: EdgeStatus }) {
+  const [word, tone] = EDGE_STATES[State];
   return (
-    <div class="scroll">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Node</th>
-            <th scope="col">Address</th>
-            <th scope="col">State</th>
-            <th scope="col">HAProxy</th>
-          </tr>
-        </thead>
-        <tbody>
-          {edges.map(({ Node, NodeID, Addr, State, Version }) => (
-            <tr key={NodeID}>
-              <th scope="row">
-                <i class={`mark ${EDGE_MARKS[State] ?? "failed"}`} />{" "}
-                <a href={link("/", { node: NodeID })}>{Node}</a>
-              </th>
-              <td>{Addr}</td>
-              <td>{State.replace("-", " ")}</td>
-              <td>{Version}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <tr>
+      <th scope="row">
+        <NodeLink name={Node} />
+      </th>
+      <td>
+        <Badge tone={tone} plain>
+          {word}
+        </Badge>
+      </td>
+      <td>{Addr}</td>
+      <td class="wide-only">{Version || <None />}</td>
+    </tr>
   );
 }

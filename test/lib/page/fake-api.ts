@@ -46,7 +46,7 @@ function historyOf({ version, image, createdMs }: LiveService): readonly object[
     State: i === 0 ? "current" : "",
     Cause: i === version - 1 ? "created" : "update",
     Client: "docker",
-    Changes: i === version - 1 ? [] : ["TaskTemplate.ContainerSpec.Image"],
+    Changes: i === version - 1 ? [] : ["Env", "Resources"],
   }));
 }
 

@@ -4,6 +4,7 @@ import type { UsageChart, UsageLine } from "../../../shared/live/protocol.ts";
 import type { Answer } from "./fake-api.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 import { fakeSites } from "./fake-sites.ts";
+import { answerViewsGet } from "./fake-views-api.ts";
 
 /** @returns undefined for what it does not know */
 export function answerSkepGet(
@@ -16,7 +17,8 @@ export function answerSkepGet(
   if (path === "/skep/v1/top") return { status: 200, body: topTasks(cluster) };
   const name = /^\/skep\/v1\/why\/(.+)$/.exec(path)?.[1];
   if (name !== undefined) return { status: 200, body: whyReport(cluster, name) };
-  return undefined;
+  const body = answerViewsGet(cluster, path, query);
+  return body === undefined ? undefined : { status: 200, body };
 }
 
 const MIB = 1024 ** 2;

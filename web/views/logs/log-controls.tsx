@@ -109,10 +109,9 @@ function Switch({ name, children }: { readonly name: string; readonly children: 
 }
 
 /** Leads from a service to one of its tasks, and back. */
-function Tasks({ source: { service, tasks, paths } }: { readonly source: LogSource }) {
-  const isService = paths[0] === `/services/${service.id}`;
+function Tasks({ source: { kind, owner, tasks } }: { readonly source: LogSource }) {
   const names = [...new Set(tasks.map(taskName))].sort(compareNames);
-  if (!isService) return <a href={link(`/logs/${service.name}`)}>All tasks</a>;
+  if (kind === "tasks") return <a href={link(`/logs/${owner}`)}>All tasks</a>;
   if (names.length < 2) return null;
   return (
     <select
@@ -138,7 +137,7 @@ function Download({ reader, source }: LogControlsProps): JSX.Element {
       ({ atMs, task, text }) =>
         `${new Date(atMs).toISOString()} ${names.get(task) ?? task} ${text}\n`,
     );
-    saveText(`${source.service.name}.log`, lines);
+    saveText(`${source.owner}.log`, lines);
   };
   return (
     <button type="button" title="Saves the lines that are loaded" onClick={save}>

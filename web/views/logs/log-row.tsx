@@ -5,7 +5,7 @@ import type { ShownLine } from "./log-stream.ts";
 import { formatLogTime } from "./log-time.ts";
 
 export interface TaskLabel {
-  /** The service's name, such as `shop_web`. */
+  /** What all tasks of the log share: `shop_web`, or `shop_` in a stack's log. */
   readonly service: string;
   /** The rest of the task's name, such as `.1`. */
   readonly slot: string;

@@ -1,25 +1,53 @@
-/** Finds what `/logs/NAME` shows: a service, one task, or all tasks of a slot, even ended ones. */
+/** Finds what `/logs/NAME` shows: a stack, a service, one task, or all tasks of a slot. */
+import { compareNames } from "../../../shared/compare-names.ts";
 import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
 import { serviceNamed, services, taskName, tasks } from "../../cluster.ts";
 import { tasksOf } from "../service-tasks.ts";
 
 export interface LogSource {
-  readonly service: LiveService;
+  readonly kind: "stack" | "service" | "tasks";
+  /** The name of the stack or the service. A narrow screen leaves it out of the tasks' names. */
+  readonly owner: string;
+  /** The number of a stack's services whose logs are not read. */
+  readonly leftOut?: number;
   readonly tasks: readonly LiveTask[];
   /** The API paths whose logs are read: `/services/ID`, or `/tasks/ID` for each task. */
   readonly paths: readonly string[];
 }
 
-/** @param name `web`, `web.1`, `web.NODE` or a task's id */
+const STACK = "stack:";
+/** Each service takes a connection, and the page server allows a visitor 200 calls at once. */
+const MOST_SERVICES = 50;
+
+/** @param name `stack:shop`, `web`, `web.1`, `web.NODE` or a task's id */
 export function logSource(name: string): LogSource | undefined {
+  if (name.startsWith(STACK)) return stackSource(name.slice(STACK.length));
   const service = serviceNamed(name);
   if (service !== undefined) {
-    return { service, tasks: tasksOf(service), paths: [`/services/${service.id}`] };
+    return { kind: "service", owner: name, tasks: tasksOf(service), paths: [pathOf(service)] };
   }
   const found = tasksNamed(name);
   const owner = services.get(found[0]?.service ?? "");
   const paths = found.map(({ id }) => `/tasks/${id}`).sort();
-  return owner && { service: owner, tasks: found, paths };
+  return owner && { kind: "tasks", owner: owner.name, tasks: found, paths };
+}
+
+function stackSource(stack: string): LogSource | undefined {
+  const all = services.all.value.filter((service) => service.stack === stack);
+  const read = all.sort((a, b) => compareNames(a.name, b.name)).slice(0, MOST_SERVICES);
+  if (read.length === 0) return undefined;
+  const leftOut = all.length - read.length;
+  return {
+    kind: "stack",
+    owner: stack,
+    leftOut,
+    tasks: read.flatMap(tasksOf),
+    paths: read.map(pathOf),
+  };
+}
+
+function pathOf({ id }: LiveService): string {
+  return `/services/${id}`;
 }
 
 function tasksNamed(name: string): readonly LiveTask[] {

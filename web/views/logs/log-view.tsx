@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Instant } from "../../../shared/clock.ts";
 import { address, query } from "../../address-client.ts";
-import { services, taskName, tasks } from "../../cluster.ts";
+import { taskName, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
 import { LEVELS, type Level } from "./level.ts";
 import { LogClient } from "./log-client.ts";
@@ -58,6 +58,11 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
           attempts.value++;
         }}
       />
+      {Boolean(source.leftOut) && (
+        <p class="note" data-tone="warning">
+          This log leaves out the last {formatCount(source.leftOut ?? 0, "service")} of the stack.
+        </p>
+      )}
       <LogList
         lines={lines}
         search={search}
@@ -66,9 +71,9 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
         chosen={chosen}
         follows={follows}
         reachedTop={() => void reader.readOlder()}
-        labelOf={(task) => labelOf(task, labels)}
+        labelOf={(task) => labelOf(task, source, labels)}
         taskColumns={Math.min(MOST_TASK_COLUMNS, longest)}
-        slotColumns={Math.min(MOST_TASK_COLUMNS, longest) - source.service.name.length}
+        slotColumns={Math.min(MOST_TASK_COLUMNS, longest) - source.owner.length}
       />
       {chosen.value !== undefined && (
         <LogDetails
@@ -181,18 +186,25 @@ function longestName({ tasks: own }: LogSource): number {
 const COLOURS = 8;
 
 /** Returns a task's label and caches it, because the task may be removed while its lines stay. */
-function labelOf(id: string, labels: Map<string, TaskLabel>): TaskLabel {
+function labelOf(
+  id: string,
+  { kind, owner, paths }: LogSource,
+  labels: Map<string, TaskLabel>,
+): TaskLabel {
   const known = labels.get(id);
   if (known !== undefined) return known;
   const task = tasks.peek(id);
   if (task === undefined) return { service: "", slot: id.slice(0, 12), colour: 0 };
   const name = taskName(task);
   const sum = [...name].reduce((total, letter) => total + letter.charCodeAt(0), 0);
-  const service = services.peek(task.service)?.name ?? "";
+  // In a stack's log, the colour tells the services apart.
+  const prefix = kind === "stack" ? `${owner}_` : owner;
+  const service = name.startsWith(prefix) ? prefix : "";
+  const colour = kind === "stack" ? paths.indexOf(`/services/${task.service}`) : task.slot || sum;
   const label = {
     service,
     slot: name.slice(service.length),
-    colour: (task.slot > 0 ? task.slot : sum) % COLOURS,
+    colour: Math.max(0, colour) % COLOURS,
   };
   labels.set(id, label);
   return label;

@@ -1,7 +1,8 @@
 /** The form explains an action before it runs, and shows the API's error if the action fails. */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useId, useMemo, useRef } from "preact/hooks";
+import { useEffect, useId, useRef } from "preact/hooks";
+import { reasonOf } from "../answer-client.ts";
 
 interface ActionFormProps {
   readonly title: string;
@@ -15,24 +16,12 @@ interface ActionFormProps {
   readonly children?: ComponentChildren;
 }
 
-/** Gives the focus back to what opened the form. */
-function useReturn(): void {
-  const opener = useMemo(() => document.activeElement, []);
-  useEffect(
-    () => () => {
-      if (opener instanceof HTMLElement) opener.focus();
-    },
-    [],
-  );
-}
-
 export function ActionForm(props: ActionFormProps): JSX.Element {
   const { title, explanation, submit, disabled = false, run, close, children } = props;
   const problem = useSignal("");
   const warnings = useSignal<readonly string[]>([]);
   const isBusy = useSignal(false);
   const id = useId();
-  useReturn();
   const send = async (): Promise<void> => {
     isBusy.value = true;
     problem.value = "";
@@ -41,7 +30,7 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       if (Array.isArray(result) && result.length > 0) warnings.value = result;
       else close();
     } catch (error) {
-      problem.value = error instanceof Error ? error.message : String(error);
+      problem.value = reasonOf(error);
     }
     isBusy.value = false;
   };
@@ -49,7 +38,7 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
     return <Warnings title={title} texts={warnings.value} close={close} />;
   return (
     <form
-      class="panel action-form"
+      class="action-form"
       aria-labelledby={id}
       onSubmit={(event) => {
         event.preventDefault();
@@ -58,7 +47,7 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
     >
       <h2 id={id}>{title}</h2>
       {children}
-      <p>{explanation}</p>
+      <p class="muted">{explanation}</p>
       {problem.value !== "" && (
         <p class="problem" role="alert">
           {problem.value}
@@ -84,7 +73,7 @@ function Warnings({ title, texts, close }: WarningsProps): JSX.Element {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => button.current?.focus(), []);
   return (
-    <div class="panel action-form">
+    <div class="action-form">
       <h2>{title}: accepted with warnings</h2>
       {texts.map((text) => (
         <p key={text} class="problem" role="alert">
@@ -93,6 +82,24 @@ function Warnings({ title, texts, close }: WarningsProps): JSX.Element {
       ))}
       <div class="row">
         <button type="button" class="primary" ref={button} onClick={close}>
+          Close
+        </button>
+      </div>
+    </div>
+  );
+}
+
+interface UnreadyProps extends Pick<ActionFormProps, "close"> {
+  readonly problem: string | undefined;
+}
+
+/** Stands in for a form while what the form needs is on its way, or says why there is no form. */
+export function Unready({ problem, close }: UnreadyProps): JSX.Element {
+  return (
+    <div class="action-form">
+      <p role="status">{problem ?? "Loading…"}</p>
+      <div class="row">
+        <button type="button" onClick={close}>
           Close
         </button>
       </div>

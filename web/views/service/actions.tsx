@@ -3,11 +3,13 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import type { Schedule, ServiceVersion } from "../../../shared/domain/service-report.ts";
-import { LABELS } from "../../../shared/gen/labels.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
 import { formatDuration } from "../../format.ts";
+import { isScheduled } from "../../service-state.ts";
 import { useAnswer } from "../answer-client.ts";
-import { ActionForm } from "./action-form.tsx";
+import { ActionButton } from "./action-button.tsx";
+import { ActionForm, Unready } from "./action-form.tsx";
+import { shortImage } from "./change-words.ts";
 import { followsLoad } from "./load-panel.tsx";
 import { type ApiService, actOn, changeSpec } from "./service-client.ts";
 import {
@@ -31,9 +33,6 @@ interface Action {
   readonly Form: ComponentType<ActionProps>;
 }
 
-export const isScheduled = ({ labels, invalidLabels = [] }: LiveService): boolean =>
-  labels[LABELS.cron.name] !== undefined && !invalidLabels.includes(LABELS.cron.name);
-
 const ACTIONS: Readonly<Record<string, Action>> = {
   scale: {
     label: "Scale",
@@ -46,36 +45,20 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   rollback: { label: "Roll back", isOffered: () => true, Form: RollBack },
   restart: { label: "Restart", isOffered: (service) => !isScheduled(service), Form: Restart },
   run: { label: "Run now", isOffered: isScheduled, Form: Run },
-  schedule: { label: "Schedule", isOffered: isScheduled, Form: PauseSchedule },
+  schedule: { label: "Pause or resume", isOffered: isScheduled, Form: PauseSchedule },
 };
 
-/** One form is open at a time, below the buttons. */
 export function Actions(props: Omit<ActionProps, "close">): JSX.Element {
-  const open = useSignal("");
-  const close = (): void => {
-    open.value = "";
-  };
-  const Form = ACTIONS[open.value]?.Form;
   return (
-    <div class="stack">
-      <fieldset class="row plain" aria-label="Actions">
-        {Object.entries(ACTIONS)
-          .filter(([, { isOffered }]) => isOffered(props.service))
-          .map(([name, { label }]) => (
-            <button
-              key={name}
-              type="button"
-              aria-expanded={open.value === name}
-              onClick={() => {
-                open.value = open.value === name ? "" : name;
-              }}
-            >
-              {label}
-            </button>
-          ))}
-      </fieldset>
-      {Form !== undefined && <Form {...props} close={close} />}
-    </div>
+    <fieldset class="row actions" aria-label="Actions">
+      {Object.entries(ACTIONS)
+        .filter(([, { isOffered }]) => isOffered(props.service))
+        .map(([name, { label, Form }]) => (
+          <ActionButton key={name} label={label}>
+            {(close) => <Form {...props} close={close} />}
+          </ActionButton>
+        ))}
+    </fieldset>
   );
 }
 
@@ -98,7 +81,7 @@ function Scale({ service, close }: ActionProps): JSX.Element {
       close={close}
     >
       <label>
-        Replicas{" "}
+        Replicas
         <input
           type="number"
           min="0"
@@ -139,7 +122,8 @@ function Update({ service, tasks, close }: ActionProps): JSX.Element {
   const before = spec && templateOf(spec);
   const image = useSignal<string | undefined>(undefined);
   const environment = useSignal<string | undefined>(undefined);
-  if (spec === undefined || before === undefined) return <Waiting problem={problem} />;
+  if (spec === undefined || before === undefined)
+    return <Unready problem={problem} close={close} />;
   const change = {
     image: image.value ?? before.image,
     environment: environment.value ?? before.environment,
@@ -168,7 +152,7 @@ function Update({ service, tasks, close }: ActionProps): JSX.Element {
         />
       </label>
       <label>
-        Environment, a variable a line
+        Environment, one variable on each line
         <textarea
           class="mono"
           rows={4}
@@ -189,11 +173,11 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
   const history = useAnswer<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`, version);
   const chosen = useSignal<number | undefined>(undefined);
   if (spec === undefined || history.value === undefined)
-    return <Waiting problem={problem ?? history.problem} />;
+    return <Unready problem={problem ?? history.problem} close={close} />;
   const others = history.value.filter((one) => one.Version !== version);
   const to = chosen.value ?? others[0]?.Version;
   if (to === undefined)
-    return <Waiting problem="No earlier version is kept: this is the first one." />;
+    return <Unready problem="No earlier version is kept: this is the first one." close={close} />;
   return (
     <ActionForm
       title={`Roll ${name} back`}
@@ -203,7 +187,7 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
       close={close}
     >
       <label>
-        To{" "}
+        To
         <select
           value={to}
           ref={focus}
@@ -213,7 +197,7 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
         >
           {others.map((one) => (
             <option key={one.Version} value={one.Version}>
-              version {one.Version}: {one.Image.split("@")[0]}
+              version {one.Version}: {shortImage(one.Image)}
             </option>
           ))}
         </select>
@@ -225,7 +209,7 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
 function Restart({ service, tasks, close }: ActionProps): JSX.Element {
   const { id, name } = service;
   const { spec, problem } = useSpec(service);
-  if (spec === undefined) return <Waiting problem={problem} />;
+  if (spec === undefined) return <Unready problem={problem} close={close} />;
   return (
     <ActionForm
       title={`Restart ${name}`}
@@ -237,11 +221,11 @@ function Restart({ service, tasks, close }: ActionProps): JSX.Element {
   );
 }
 
-function Run({ service: { id, name }, close }: ActionProps): JSX.Element {
+export function Run({ service: { id, name }, close }: Omit<ActionProps, "tasks">): JSX.Element {
   return (
     <ActionForm
       title={`Run ${name} now`}
-      explanation="Starts a run besides the schedule."
+      explanation="Starts one run now. The schedule stays as it is."
       submit="Run now"
       run={() => actOn(id, "run")}
       close={close}
@@ -251,7 +235,7 @@ function Run({ service: { id, name }, close }: ActionProps): JSX.Element {
 
 function PauseSchedule({ service: { id, name }, close }: ActionProps): JSX.Element {
   const { value, problem } = useAnswer<Schedule>(`/skep/v1/schedules/${id}`, undefined);
-  if (value === undefined) return <Waiting problem={problem} />;
+  if (value === undefined) return <Unready problem={problem} close={close} />;
   const next = value.NextRun === undefined ? 0 : Date.parse(value.NextRun) - Date.now();
   const soon = next > 0 ? ` The next one would be in ${formatDuration(next)}.` : "";
   return (
@@ -267,10 +251,6 @@ function PauseSchedule({ service: { id, name }, close }: ActionProps): JSX.Eleme
       close={close}
     />
   );
-}
-
-function Waiting({ problem }: { readonly problem: string | undefined }): JSX.Element {
-  return <p class={problem === undefined ? "muted" : "problem"}>{problem ?? "Loading…"}</p>;
 }
 
 function focus(field: HTMLElement | null): void {

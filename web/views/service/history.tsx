@@ -1,97 +1,52 @@
-/** Shows who changed what in each version of a service, and how each run of a job ended. */
+/** Shows who changed what in each version of a service. */
 import type { JSX } from "preact";
-import type {
-  Schedule,
-  ScheduledRun,
-  ServiceVersion,
-} from "../../../shared/domain/service-report.ts";
+import type { ServiceVersion } from "../../../shared/domain/service-report.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
-import { formatDuration, formatMoment } from "../../format.ts";
+import { shownAt } from "../../cluster.ts";
+import { Card } from "../../parts/card.tsx";
+import { Table } from "../../parts/table.tsx";
 import { useAnswer } from "../answer-client.ts";
+import { Ago, None, Unanswered } from "../lists.tsx";
+import { capitalized, changeWords, shortImage } from "./change-words.ts";
 
-interface HistoryProps {
-  readonly service: LiveService;
-}
-
-export function Versions({ service }: HistoryProps): JSX.Element {
+export function Versions({ service }: { readonly service: LiveService }): JSX.Element | null {
   const { id, version, update } = service;
-  const changed = `${version} ${update?.state}`;
   const path = `/skep/v1/services/${id}/history`;
-  const { value, problem } = useAnswer<readonly ServiceVersion[]>(path, changed);
+  const { value, problem } = useAnswer<readonly ServiceVersion[]>(
+    path,
+    `${version} ${update?.state}`,
+  );
+  // In the past, the later versions did not exist yet.
+  const versions = value?.filter(({ Version }) => Version <= version);
+  if (versions?.length === 0) return null;
   return (
-    <section class="stack" aria-label="Versions">
-      <h2>Versions</h2>
-      {problem !== undefined && <p class="problem">{problem}</p>}
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col" class="number">
-                Version
+    <Card title="Versions" flush>
+      {versions === undefined ? (
+        <Unanswered what="The versions" problem={problem} />
+      ) : (
+        <Table
+          caption="Versions"
+          class="listing"
+          columns={["Version", "Change", ["Image", "wide-only"], ["By", "wide-only"], "When"]}
+        >
+          {versions.map((one) => (
+            <tr key={one.Version}>
+              <th scope="row" class="nowrap">
+                {one.Version} {one.Version === version && <span class="tag">current</span>}
               </th>
-              <th scope="col">Since</th>
-              <th scope="col">Image</th>
-              <th scope="col">Change</th>
-              <th scope="col">By</th>
+              <td>
+                {capitalized(one.Cause)}
+                <div class="detail">{changeWords(one.Changes.join(", "))}</div>
+              </td>
+              <td class="mono wide-only">{shortImage(one.Image)}</td>
+              <td class="wide-only">{one.Client || <None />}</td>
+              <td>
+                <Ago at={one.CreatedAt} from={shownAt.value} />
+              </td>
             </tr>
-          </thead>
-          <tbody>
-            {value?.map((one) => (
-              <tr key={one.Version} aria-current={one.Version === version ? "true" : undefined}>
-                <td class="number">{one.Version}</td>
-                <td>{formatMoment(Date.parse(one.CreatedAt))}</td>
-                <td class="mono">{one.Image.split("@")[0]}</td>
-                <td>{[one.Cause, one.Changes.join(", ")].filter(Boolean).join(": ")}</td>
-                <td>{one.Client}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </section>
-  );
-}
-
-export function Runs({ service: { id, nextRunMs, update } }: HistoryProps): JSX.Element {
-  const path = `/skep/v1/schedules/${id}`;
-  const { value, problem } = useAnswer<Schedule>(path, `${nextRunMs} ${update?.startedMs}`);
-  return (
-    <section class="stack" aria-label="Runs">
-      <h2>Runs</h2>
-      {problem !== undefined && <p class="problem">{problem}</p>}
-      {value !== undefined && (
-        <p>
-          <code>{value.Cron}</code> {value.Timezone}.{" "}
-          {value.Paused && <strong>The schedule is paused.</strong>}
-          {value.NextRun !== undefined && `Next: ${formatMoment(Date.parse(value.NextRun))}.`}
-        </p>
+          ))}
+        </Table>
       )}
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Due</th>
-              <th scope="col">Started</th>
-              <th scope="col">Took</th>
-              <th scope="col">Result</th>
-            </tr>
-          </thead>
-          <tbody>
-            {value?.Runs.toReversed().map((run) => (
-              <tr key={`${run.DueAt} ${run.StartedAt}`}>
-                <td>{run.DueAt === undefined ? "by hand" : formatMoment(Date.parse(run.DueAt))}</td>
-                <td>{run.StartedAt !== undefined && formatMoment(Date.parse(run.StartedAt))}</td>
-                <td>{tookOf(run)}</td>
-                <td>{run.Result}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </section>
+    </Card>
   );
-}
-
-function tookOf({ StartedAt: start, EndedAt: end }: ScheduledRun): string {
-  return start && end ? formatDuration(Date.parse(end) - Date.parse(start)) : "";
 }

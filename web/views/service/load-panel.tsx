@@ -5,7 +5,7 @@ import type { ScaleDetails } from "../../../shared/autoscale/scale-report.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
 import { setParams } from "../../address-client.ts";
-import { shownAt } from "../../cluster.ts";
+import { Card } from "../../parts/card.tsx";
 import { useAnswer } from "../answer-client.ts";
 import { useLineChart } from "../usage/chart-client.ts";
 
@@ -18,14 +18,14 @@ export const followsLoad = ({ labels, invalidLabels = [] }: LiveService): boolea
 export function LoadPanel({ service }: { readonly service: LiveService }): JSX.Element {
   const { value, problem } = useAnswer<ScaleDetails>(
     `/skep/v1/scale/${service.id}`,
-    `${service.replicas} ${Math.floor(shownAt.value / REFRESH_MS)}`,
+    service.replicas,
+    REFRESH_MS,
   );
   return (
-    <section class="panel stack" aria-label="Load and replicas">
-      <h2>Follows its load within {service.labels[LABELS.scale.name]}</h2>
+    <Card title="Load and replicas" aside={`Scales within ${service.labels[LABELS.scale.name]}`}>
       {problem !== undefined && <p class="problem">{problem}</p>}
       {value !== undefined && <Load details={value} />}
-    </section>
+    </Card>
   );
 }
 

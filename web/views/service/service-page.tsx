@@ -1,53 +1,57 @@
-/** Shows one service: its tasks and what they wait for, its update, and the actions on it. */
-
+/** Shows one service: its state and the reason, its charts, tasks, spec and versions. */
 import type { JSX } from "preact";
 import type { LiveService, LiveUpdate } from "../../../shared/live/protocol.ts";
 import { link, moment } from "../../address-client.ts";
-import { nodes, shownAt, taskName } from "../../cluster.ts";
-import { formatDuration, formatMoment } from "../../format.ts";
+import { shownAt, taskName } from "../../cluster.ts";
+import { shortDigests } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Icon } from "../../parts/icon.tsx";
+import { PageHeader } from "../../parts/page-header.tsx";
+import { ProblemCards } from "../../parts/problem-card.tsx";
+import { problems } from "../../problems.ts";
+import { isJob, isScheduled, type ServiceState, serviceState } from "../../service-state.ts";
+import { Ago, stackPath } from "../lists.tsx";
+import { Runs } from "../schedules/runs.tsx";
 import { tasksOf } from "../service-tasks.ts";
-import { placesOf, SiteLink } from "../sites/site-link.tsx";
-import { Actions, isScheduled } from "./actions.tsx";
-import { Runs, Versions } from "./history.tsx";
+import { VolumesOf } from "../volumes/volume-table.tsx";
+import { Actions } from "./actions.tsx";
+import { Activity } from "./activity.tsx";
+import { Addresses } from "./addresses.tsx";
+import { Versions } from "./history.tsx";
+import { LastFailure } from "./last-failure.tsx";
 import { followsLoad, LoadPanel } from "./load-panel.tsx";
-import { portLink } from "./port-link.ts";
-import { slotRows } from "./slots.ts";
+import { lastFailure, slotRows } from "./slots.ts";
 import { SlotsTable } from "./slots-table.tsx";
+import { Spec } from "./spec.tsx";
 import { UpdatePanel } from "./update-panel.tsx";
 import { isUnderWay } from "./update-state.ts";
-import { Volumes } from "./volumes.tsx";
 import { Waiting } from "./waiting.tsx";
 
 export function ServicePage({ service }: { readonly service: LiveService }): JSX.Element {
-  const rows = slotRows(service, tasksOf(service), taskName);
+  const tasks = tasksOf(service);
+  const rows = slotRows(service, tasks, taskName);
+  const state = serviceState(service, tasks, problems.value);
+  const failed = lastFailure(tasks, state, shownAt.value);
   const { update } = service;
+  const isLive = moment.value === undefined;
   return (
-    <div class="service stack">
-      <header class="stack">
-        <div class="row">
-          <h1>{service.name}</h1>
-          <span class="grow" />
-          <a href={link(`/logs/${service.name}`)}>Logs</a>
-          <a href={link("/usage", { by: "services", of: service.id })}>Usage</a>
-          {"skep.http" in service.labels && (
-            <a href={link("/sites", { q: service.name })}>Routes</a>
-          )}
-          <a href={link("/", { q: service.name })}>On the map</a>
-        </div>
-        <Facts service={service} />
-      </header>
-      {canAct.value && <Actions service={service} tasks={rows.length} />}
-      {update !== undefined && isRecent(update) && (
+    <div class="view service">
+      <Header service={service} state={state} slots={rows.length} />
+      <ProblemCards problems={state.problems} />
+      {failed !== undefined && <LastFailure key={failed.id} task={failed} />}
+      {update !== undefined && !isJob(service) && isRecent(update) && (
         <UpdatePanel service={service} update={update} rows={rows} />
       )}
       <Waiting service={service} rows={rows} />
-      {followsLoad(service) && moment.value === undefined && <LoadPanel service={service} />}
-      <SlotsTable rows={rows} />
-      {/* The API has only the current volumes, runs and versions, so a view of the past omits them. */}
-      {moment.value === undefined && <Volumes service={service} />}
-      {isScheduled(service) && moment.value === undefined && <Runs service={service} />}
-      {moment.value === undefined && <Versions service={service} />}
+      {!isJob(service) && <Activity service={service} state={state} />}
+      {followsLoad(service) && isLive && <LoadPanel service={service} />}
+      {/* The API has only the present runs and volumes, so a view of the past omits them. */}
+      {isScheduled(service) && isLive && <Runs service={service} />}
+      <SlotsTable rows={rows} isJob={isJob(service)} />
+      {isLive && <VolumesOf services={[service]} />}
+      <Spec service={service} />
+      <Versions service={service} />
     </div>
   );
 }
@@ -58,69 +62,39 @@ function isRecent(update: LiveUpdate): boolean {
   return isUnderWay(update) || shownAt.value - (update.completedMs ?? 0) < RECENT_MS;
 }
 
-function Facts({ service }: { readonly service: LiveService }): JSX.Element {
-  const { image, mode, replicas, stack, ports, nextRunMs, createdMs } = service;
-  const places = placesOf(service);
-  return (
-    <dl class="facts across">
-      <Fact name="Image">
-        <code>{image.split("@")[0]}</code>
-      </Fact>
-      <Fact name="Mode">{replicas === undefined ? mode : `${mode}, ${replicas}`}</Fact>
-      {stack !== undefined && (
-        <Fact name="Stack">
-          <a href={link("/services", { q: stack })}>{stack}</a>
-        </Fact>
-      )}
-      {places.length > 0 && (
-        <Fact name="Addresses">
-          <span class="site-links">
-            {places.map((place) => (
-              <SiteLink key={place} place={place} />
-            ))}
-          </span>
-        </Fact>
-      )}
-      {ports.length > 0 && (
-        <Fact name="Ports">
-          {ports.map((port) => (
-            <Port key={port} port={port} />
-          ))}
-        </Fact>
-      )}
-      {nextRunMs !== undefined && (
-        <Fact name="Next run">
-          {formatMoment(nextRunMs)}, in {formatDuration(nextRunMs - shownAt.value)}
-        </Fact>
-      )}
-      <Fact name="Created">{formatMoment(createdMs)}</Fact>
-    </dl>
-  );
+interface HeaderProps {
+  readonly service: LiveService;
+  readonly state: ServiceState;
+  readonly slots: number;
 }
 
-function Fact({ name, children }: { readonly name: string; readonly children: unknown }) {
+function Header({ service, state, slots }: HeaderProps): JSX.Element {
+  const { name, stack, image, nextRunMs } = service;
   return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{children as JSX.Element}</dd>
-    </div>
-  );
-}
-
-const LOOPBACK = /^(localhost|127\..*|\[::1\])$/;
-
-/**
- * Links to a published port. `skep ui` serves the page on loopback, where the port is not
- * published, so the link then uses the address of a ready node.
- */
-function Port({ port }: { readonly port: string }): JSX.Element {
-  const node = nodes.all.value.find(({ state }) => state === "ready");
-  const host = LOOPBACK.test(location.hostname) ? node?.addr : location.hostname;
-  const { text, href } = portLink(port, host);
-  if (href === undefined) return <span>{text}</span>;
-  return (
-    <a href={href} target="_blank" rel="noreferrer">
-      {text}
-    </a>
+    <PageHeader
+      title={name}
+      parents={[["Services", "/services"], ...(stack ? [[stack, stackPath(stack)] as const] : [])]}
+      state={
+        <span class="row headline" data-service-state={state.tone}>
+          <Badge tone={state.tone}>{state.word}</Badge> {state.count}
+        </span>
+      }
+      summary={
+        <div class="links">
+          <code title={image}>{shortDigests(image)}</code>
+          <Addresses of={[service]} most={6} />
+          {nextRunMs !== undefined && (
+            <span>
+              Next run <Ago at={nextRunMs} from={shownAt.value} />
+            </span>
+          )}
+        </div>
+      }
+    >
+      <a class="button" href={link(`/logs/${name}`)}>
+        <Icon name="logs" /> Logs
+      </a>
+      {canAct.value && <Actions service={service} tasks={slots} />}
+    </PageHeader>
   );
 }

@@ -1,147 +1,158 @@
-/** Lists a service's tasks by slot. During an update, old and new tasks get separate columns. */
-import { useSignal } from "@preact/signals";
+/** Lists a service's tasks by slot. During an update, a slot shows its old task above its new one. */
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveTask } from "../../../shared/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { nodes, shownAt } from "../../cluster.ts";
 import { formatCount, formatDuration } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Card } from "../../parts/card.tsx";
+import { Empty } from "../../parts/empty.tsx";
+import { Table } from "../../parts/table.tsx";
 import { markOf } from "../../task-marks.ts";
+import { Ago, NodeLink, None, useFirst } from "../lists.tsx";
 import { failuresOf, type SlotRow } from "./slots.ts";
+import { failureText, taskWord } from "./task-words.ts";
 
 interface SlotsTableProps {
   readonly rows: readonly SlotRow[];
+  readonly isJob: boolean;
 }
 
-const FIRST_ROWS = 100;
+/** More rows would push the spec and the versions far down. */
+const FIRST_ROWS = 12;
 
-export function SlotsTable({ rows }: SlotsTableProps): JSX.Element {
-  const most = useSignal(FIRST_ROWS);
-  const onlyProblems = useSignal(false);
-  const problems = rows.filter(isProblem);
-  const chosen = onlyProblems.value ? problems : rows;
+export function SlotsTable({ rows, isJob }: SlotsTableProps): JSX.Element {
+  const [onlyFailing, setOnlyFailing] = useState(false);
+  const failing = rows.filter(isFailing);
+  const hasChoice = failing.length > 0 && failing.length < rows.length;
+  // A failing task must not hide behind "Show more".
+  const all =
+    rows.length > FIRST_ROWS ? [...failing, ...rows.filter((row) => !isFailing(row))] : rows;
+  const [shown, more] = useFirst(onlyFailing && hasChoice ? failing : all, "task", FIRST_ROWS);
   const hasFailures = rows.some((row) => failuresOf(row).length > 0);
-  const isMixed = rows.some(({ before }) => before !== undefined);
+  const choice = (
+    <label class="row">
+      <input type="checkbox" checked={onlyFailing} onChange={() => setOnlyFailing(!onlyFailing)} />
+      Show failing tasks only
+    </label>
+  );
   return (
-    <section class="stack" aria-label="Tasks">
-      <div class="row">
-        <h2 class="grow">{formatCount(rows.length, "task")}</h2>
-        {problems.length > 0 && (
-          <label class="row switch">
-            <input
-              type="checkbox"
-              checked={onlyProblems.value}
-              onChange={() => {
-                onlyProblems.value = !onlyProblems.value;
-              }}
-            />
-            Only the {problems.length} that {problems.length === 1 ? "does" : "do"} not run
-          </label>
-        )}
-      </div>
-      <div class="scroll">
-        <table class="slots">
-          <thead>
-            <tr>
-              <th scope="col">Task</th>
-              {isMixed && <th scope="col">Before</th>}
-              <th scope="col">{isMixed ? "Updated" : "State"}</th>
-              {hasFailures && <th scope="col">Failed earlier</th>}
-            </tr>
-          </thead>
-          <tbody>
-            {chosen.slice(0, most.value).map((row) => (
-              <Slot key={row.name} row={row} isMixed={isMixed} hasFailures={hasFailures} />
-            ))}
-          </tbody>
-        </table>
-      </div>
-      {chosen.length > most.value && (
-        <button
-          type="button"
-          onClick={() => {
-            most.value *= 4;
-          }}
+    <Card title="Tasks" aside={hasChoice && choice} flush>
+      {rows.length === 0 ? (
+        <Empty title={isJob ? "No task runs now" : "This service has no tasks"} />
+      ) : (
+        <Table
+          caption="Tasks"
+          class="listing slots"
+          columns={[
+            "Task",
+            "State",
+            ["Node", "wide-only"],
+            ["Version", "wide-only"],
+            ...(hasFailures ? [["Earlier failures", "wide-only"] as const] : []),
+            ["Links", "unnamed"],
+          ]}
         >
-          Show more of {formatCount(chosen.length, "task")}
-        </button>
+          {shown.map((row) => (
+            <Slot key={row.name} row={row} hasFailures={hasFailures} />
+          ))}
+        </Table>
       )}
-    </section>
+      {more}
+    </Card>
   );
 }
 
-function isProblem({ current, before }: SlotRow): boolean {
+function isFailing({ current, before }: SlotRow): boolean {
   const shown = current ?? before;
   return shown === undefined || !["running", "ended"].includes(markOf(shown));
 }
 
-interface SlotProps {
-  readonly row: SlotRow;
-  readonly isMixed: boolean;
-  readonly hasFailures: boolean;
-}
-
-function Slot({ row, isMixed, hasFailures }: SlotProps): JSX.Element {
+function Slot({ row, hasFailures }: { readonly row: SlotRow; readonly hasFailures: boolean }) {
   const { name, current, before } = row;
-  const failures = failuresOf(row);
+  const tasks = [before, current].flatMap((task) => task ?? []);
   return (
-    <tr>
-      <th scope="row">
-        <div class="row links">
-          <span class="grow">{name}</span>
-          <span class="pair">
-            <a href={link(`/logs/${name}`)} aria-label={`Logs of ${name}`}>
-              Logs
-            </a>
-            {canAct.value && (current ?? before)?.state === "running" && (
+    <>
+      {tasks.map((task, at) => (
+        <tr key={task.id} class={at < tasks.length - 1 ? "continued" : undefined}>
+          <th scope="row">{at === 0 ? name : <span class="unseen">{name}</span>}</th>
+          <td>
+            <State task={task} />
+          </td>
+          <td class="wide-only">
+            {task.node === "" ? (
+              <None />
+            ) : (
+              <NodeLink name={nodes.get(task.node)?.name ?? task.node} />
+            )}
+          </td>
+          <td class="wide-only nowrap">
+            {task.version}{" "}
+            {task === before && task.version !== current?.version && <span class="tag">old</span>}
+          </td>
+          {hasFailures && (
+            <td class="wide-only">{at === 0 && <Failures tasks={failuresOf(row)} />}</td>
+          )}
+          <td class="row-links">
+            {at === 0 && canAct.value && (current ?? before)?.state === "running" && (
               <a href={link(`/console/${name}`)} aria-label={`Console of ${name}`}>
                 Console
               </a>
             )}
-          </span>
-        </div>
-      </th>
-      {isMixed && <td>{before !== undefined && <Task task={before} withVersion />}</td>}
-      <td>{current !== undefined && <Task task={current} withVersion={isMixed} />}</td>
-      {hasFailures && <td>{failures.length > 0 && <Failures tasks={failures} />}</td>}
-    </tr>
+            {at === 0 && (
+              <a href={link(`/logs/${name}`)} aria-label={`Logs of ${name}`}>
+                Logs
+              </a>
+            )}
+          </td>
+        </tr>
+      ))}
+    </>
   );
 }
 
-interface TaskProps {
-  readonly task: LiveTask;
-  readonly withVersion?: boolean;
-}
-
-function Task({ task, withVersion = false }: TaskProps): JSX.Element {
-  const { state, unhealthy, sinceMs, message, exitCode, node, version, desired } = task;
-  const age = formatDuration(shownAt.value - sinceMs);
-  const isStopping = state === "running" && (desired === "shutdown" || desired === "remove");
+function State({ task }: { readonly task: LiveTask }): JSX.Element {
+  const [word, tone] = taskWord(task);
+  const age = formatDuration(shownAt.value - task.sinceMs);
+  // These states begin without a change of the task's time.
+  const hasAge = !["Out of touch", "Unhealthy", "Stopping"].includes(word);
+  const reason = failureText(task);
   return (
     <>
-      <i class={`mark ${markOf(task)}`} /> {withVersion && `version ${version}, `}
-      {task.outOfTouch && "was "}
-      {isStopping ? "stopping" : unhealthy ? "unhealthy" : state}{" "}
-      {isTerminal(state) ? `${age} ago` : `for ${age}`}
-      {node !== "" && ` on ${nodes.get(node)?.name ?? node}`}
-      {exitCode !== undefined && exitCode !== 0 && `, exit code ${exitCode}`}
-      {message !== undefined && <div class="muted small">{message}</div>}
+      <Badge tone={tone} plain>
+        {word}
+      </Badge>{" "}
+      {hasAge && (
+        <span class="muted nowrap">{isTerminal(task.state) ? `${age} ago` : `for ${age}`}</span>
+      )}
+      {reason !== "" && <div class="detail">{reason}</div>}
     </>
   );
 }
 
 function Failures({ tasks }: { readonly tasks: readonly LiveTask[] }): JSX.Element {
+  const [last, ...earlier] = tasks;
+  if (last === undefined) return <None />;
+  const line = (task: LiveTask): JSX.Element => (
+    <div key={task.id} class="text">
+      <span class="problem">{failureText(task) || taskWord(task)[0]}</span>{" "}
+      <a class="muted" href={link(`/logs/${task.id}`)}>
+        <Ago at={task.sinceMs} from={shownAt.value} />
+      </a>
+    </div>
+  );
   return (
-    <details>
-      <summary>{formatCount(tasks.length, "time")}</summary>
-      <ul class="failures">
-        {tasks.map((task) => (
-          <li key={task.id}>
-            <Task task={task} withVersion /> <a href={link(`/logs/${task.id}`)}>Logs</a>
-          </li>
-        ))}
-      </ul>
-    </details>
+    <>
+      {line(last)}
+      {earlier.length > 0 && (
+        <details>
+          <summary class="detail">{formatCount(earlier.length, "failure")} before that</summary>
+          {earlier.map(line)}
+        </details>
+      )}
+    </>
   );
 }

@@ -1,7 +1,9 @@
 /** Groups a service's tasks by slot, and separates outdated tasks from current ones. */
+import type { Instant } from "../../../shared/clock.ts";
 import { compareNames } from "../../../shared/compare-names.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
+import type { ServiceState } from "../../service-state.ts";
 
 export interface SlotRow {
   /** The slot's name: `web.1`, or `web.NODE` for a global service. */
@@ -68,4 +70,30 @@ export function updatedCount(rows: readonly SlotRow[]): number {
 
 export function failuresOf({ past }: SlotRow): readonly LiveTask[] {
   return past.filter(({ state }) => state === "failed" || state === "rejected");
+}
+
+/** A service that is well again shows its last failure for this long. */
+const RECENT_MS = 10 * 60_000;
+
+/** Returns the task that failed last, unless that is long over or a problem already has its log. */
+export function lastFailure(
+  tasks: readonly LiveTask[],
+  { tone, problems }: ServiceState,
+  now: Instant,
+): LiveTask | undefined {
+  if (problems.some(({ evidence }) => evidence.logLines?.length)) return undefined;
+  const [last] = tasks
+    .filter(({ state }) => state === "failed" || state === "rejected")
+    .sort((a, b) => b.sinceMs - a.sinceMs);
+  if (last === undefined) return undefined;
+  // A rejected task has no log, and a problem about it has said why it was rejected.
+  if (last.state === "rejected" && problems.length > 0) return undefined;
+  const isReplaced = tasks.some(
+    ({ slot, state, createdMs }) =>
+      slot === last.slot &&
+      createdMs > last.createdMs &&
+      (state === "running" || state === "complete"),
+  );
+  const stillMatters = !isReplaced && (tone === "critical" || tone === "warning");
+  return stillMatters || now - last.sinceMs < RECENT_MS ? last : undefined;
 }

@@ -1,20 +1,16 @@
 /** Shows the progress of a service's update, with buttons for the decisions that it allows. */
-import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { LiveService, LiveUpdate } from "../../../shared/live/protocol.ts";
 import { shownAt } from "../../cluster.ts";
-import { formatDuration } from "../../format.ts";
+import { formatDuration, shortDigests } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
+import { Icon } from "../../parts/icon.tsx";
+import { ActionButton } from "./action-button.tsx";
 import { ActionForm } from "./action-form.tsx";
+import { capitalized } from "./change-words.ts";
 import { actOn } from "./service-client.ts";
 import { type SlotRow, updatedCount } from "./slots.ts";
-import {
-  DECISIONS,
-  decisionsOf,
-  isUnderWay,
-  titleOf,
-  type UpdateDecision,
-} from "./update-state.ts";
+import { DECISIONS, decisionsOf, isUnderWay, titleOf } from "./update-state.ts";
 
 interface UpdatePanelProps {
   readonly service: LiveService;
@@ -24,54 +20,47 @@ interface UpdatePanelProps {
 
 export function UpdatePanel({ service, update, rows }: UpdatePanelProps): JSX.Element {
   const { state, startedMs, completedMs, message, canary } = update;
-  const open = useSignal<UpdateDecision | undefined>(undefined);
-  const close = (): void => {
-    open.value = undefined;
-  };
   const done = updatedCount(rows);
   const since = formatDuration(shownAt.value - (completedMs ?? startedMs));
-  const needsUser = canary === "waiting" || state === "paused" || state === "rollback_paused";
+  const isPaused = canary !== "waiting" && (state === "paused" || state === "rollback_paused");
+  const tone = isPaused ? "warning" : isUnderWay(update) ? "busy" : "idle";
+  // The message of a finished update only repeats its title, unless the update was taken back.
+  const reason = state === "completed" ? "" : shortDigests(message);
   return (
-    <section class={`panel stack update ${needsUser ? "needs-user" : ""}`} aria-label="Update">
-      <div class="row">
-        <h2>{titleOf(update)}</h2>
-        <span class="muted">
-          {isUnderWay(update) ? `for ${since}` : `${since} ago`}
-          {message !== "" && `: ${message}`}
-        </span>
+    <section class="card update" data-tone={tone} aria-label="Update">
+      <Icon name="deploy" tone={tone} />
+      <div class="grow">
+        <div class="row">
+          <h2>{titleOf(update)}</h2>
+          <span class="muted small">{isUnderWay(update) ? `for ${since}` : `${since} ago`}</span>
+        </div>
+        {reason !== "" && <p class="muted">{capitalized(reason)}</p>}
       </div>
       {isUnderWay(update) && (
-        <label class="row">
-          <progress max={rows.length} value={done} />
+        <label class="progress">
           {done} of {rows.length} tasks are updated
+          <progress max={rows.length} value={done} />
         </label>
       )}
-      {canAct.value && (
+      {canAct.value && isUnderWay(update) && (
         <div class="row">
-          {decisionsOf(update).map((decision) => (
-            <button
-              key={decision}
-              type="button"
-              class={decision === "promote" ? "primary" : ""}
-              aria-expanded={open.value === decision}
-              onClick={() => {
-                open.value = open.value === decision ? undefined : decision;
-              }}
-            >
-              {DECISIONS[decision].label}
-            </button>
-          ))}
+          {decisionsOf(update).map((decision) => {
+            const { label, explanation } = DECISIONS[decision];
+            return (
+              <ActionButton key={decision} label={label} isPrimary={decision === "promote"}>
+                {(close) => (
+                  <ActionForm
+                    title={`${label} the update`}
+                    explanation={explanation}
+                    submit={label}
+                    run={() => actOn(service.id, `${decision}-update`)}
+                    close={close}
+                  />
+                )}
+              </ActionButton>
+            );
+          })}
         </div>
-      )}
-      {open.value !== undefined && canAct.value && (
-        <ActionForm
-          key={open.value}
-          title={`${DECISIONS[open.value].label} the update`}
-          explanation={DECISIONS[open.value].explanation}
-          submit={DECISIONS[open.value].label}
-          run={() => actOn(service.id, `${open.value}-update`)}
-          close={close}
-        />
       )}
     </section>
   );

@@ -4,8 +4,12 @@ import type { NodeAnswer, WaitingTasks, WhyReport } from "../../../shared/domain
 import type { LiveService } from "../../../shared/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { formatCount } from "../../format.ts";
+import { Card } from "../../parts/card.tsx";
+import { Table } from "../../parts/table.tsx";
 import { markOf } from "../../task-marks.ts";
 import { useAnswer } from "../answer-client.ts";
+import { NodeLink } from "../lists.tsx";
+import { capitalized } from "./change-words.ts";
 import type { SlotRow } from "./slots.ts";
 
 interface WaitingProps {
@@ -25,8 +29,8 @@ export function Waiting({ service, rows }: WaitingProps): JSX.Element | null {
   );
   if (service.waitsFor === undefined && !asks) return null;
   return (
-    <section class="panel stack waits" aria-label="What tasks wait for">
-      {service.waitsFor !== undefined && <p>{service.waitsFor}</p>}
+    <Card title="What tasks wait for">
+      {service.waitsFor !== undefined && <p>{capitalized(service.waitsFor)}</p>}
       {problem !== undefined && <p class="problem">{problem}</p>}
       {asks && value === undefined && problem === undefined && (
         <p class="muted">Asking the managers what tasks wait for…</p>
@@ -34,36 +38,29 @@ export function Waiting({ service, rows }: WaitingProps): JSX.Element | null {
       {value?.Waiting.map((group) => (
         <Group key={`${group.Reason} ${group.Tasks[0]}`} group={group} />
       ))}
-    </section>
+    </Card>
   );
 }
+
+/** With more nodes than this, the list of nodes starts folded. */
+const FEW_NODES = 6;
 
 function Group({ group }: { readonly group: WaitingTasks }): JSX.Element {
   const { Tasks: names, Count: count, Reason: reason, Nodes: answers } = group;
   return (
-    <div>
-      <h2>
-        {count === 1 ? `${names[0]} waits` : `${formatCount(count, "task")} wait`}: {reason}
-      </h2>
+    <div class="waits">
+      <p>
+        <strong>{count === 1 ? `${names[0]} waits` : `${formatCount(count, "task")} wait`}:</strong>{" "}
+        {reason}
+      </p>
       {answers !== undefined && (
-        <details>
+        <details open={answers.length <= FEW_NODES}>
           <summary>Node by node</summary>
-          <table>
-            <thead>
-              <tr>
-                <th scope="col">Node</th>
-                <th scope="col">Why not there</th>
-                <th scope="col" class="number">
-                  Tasks
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              {answers.map((node) => (
-                <Answer key={node.ID} node={node} />
-              ))}
-            </tbody>
-          </table>
+          <Table caption="Nodes" columns={["Node", "Why not there", ["Tasks", "number"]]}>
+            {answers.map((node) => (
+              <Answer key={node.ID} node={node} />
+            ))}
+          </Table>
         </details>
       )}
     </div>
@@ -73,7 +70,9 @@ function Group({ group }: { readonly group: WaitingTasks }): JSX.Element {
 function Answer({ node }: { readonly node: NodeAnswer }): JSX.Element {
   return (
     <tr>
-      <td>{node.Node}</td>
+      <th scope="row">
+        <NodeLink name={node.Node} />
+      </th>
       <td>{node.Refusal ?? "has room"}</td>
       <td class="number">{node.Tasks}</td>
     </tr>

@@ -9,7 +9,7 @@ function route(Host: string, more: Partial<RouteReport> = {}): RouteReport {
   return { Host, Path: "/", Service: "Web", ServiceID: "s1", Problem: "", ...tasks, ...more };
 }
 
-test("puts routes with a problem first, and marks a failing renewal as waiting", () => {
+test("puts routes with a problem first, and marks a failing renewal as a warning", () => {
   const rows = siteRows(
     [
       route("a.test", { Path: "/api" }),
@@ -19,11 +19,11 @@ test("puts routes with a problem first, and marks a failing renewal as waiting",
     ],
     "",
   );
-  expect(rows.map(({ place, mark, problems }) => [place, mark, problems])).toEqual([
-    ["b.test", "failed", ["the service has no tasks"]],
-    ["c.com", "waiting", ["HTTP 429"]],
-    ["d.com", "failed", []],
-    ["a.test/api", "running", []],
+  expect(rows.map(({ place, state, problems }) => [place, state.tone, problems])).toEqual([
+    ["b.test", "critical", ["the service has no tasks"]],
+    ["d.com", "critical", []],
+    ["c.com", "warning", ["HTTP 429"]],
+    ["a.test/api", "good", []],
   ]);
 });
 
@@ -41,8 +41,8 @@ test("finds a route by its host, its path or its service", () => {
 test("says when a certificate ends, or that there is none", () => {
   const NotAfter = new Date(10 * DAY_MS).toISOString();
   const valid = { Source: "acme", State: "valid", NotAfter } as const;
-  expect(certificateText(valid, 3 * DAY_MS)).toBe("ends in 7 d");
-  expect(certificateText(valid, 12 * DAY_MS)).toBe("ended 2 d ago");
-  expect(certificateText({ Source: "acme", State: "waiting" }, 0)).toBe("on its way");
-  expect(certificateText({ Source: "acme", State: "failed" }, 0)).toBe("none");
+  expect(certificateText(valid, 3 * DAY_MS)).toBe("Expires in 7 d");
+  expect(certificateText(valid, 12 * DAY_MS)).toBe("Expired 2 d ago");
+  expect(certificateText({ Source: "acme", State: "waiting" }, 0)).toBe("On its way");
+  expect(certificateText({ Source: "acme", State: "failed" }, 0)).toBe("None");
 });

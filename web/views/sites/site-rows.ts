@@ -3,13 +3,14 @@ import type { Instant } from "../../../shared/clock.ts";
 import type { CertificateStatus } from "../../../shared/http/certificate-report.ts";
 import type { RouteReport } from "../../../shared/http/http-report.ts";
 import { formatDuration } from "../../format.ts";
-import type { Mark } from "../../task-marks.ts";
+import type { Tone } from "../../service-state.ts";
+import { byTrouble } from "../service/stated-services.ts";
 
 export interface SiteRow {
   readonly route: RouteReport;
   /** The host, with the path unless that is `/`. */
   readonly place: string;
-  readonly mark: Mark;
+  readonly state: { readonly word: string; readonly tone: Tone };
   readonly problems: readonly string[];
 }
 
@@ -21,23 +22,30 @@ export function siteRows(routes: readonly RouteReport[], search: string): readon
     .filter(({ place, route }) =>
       [place, route.Service].some((x) => x.toLowerCase().includes(text)),
     )
-    .sort((a, b) => Number(b.mark !== "running") - Number(a.mark !== "running"));
+    .sort((a, b) => byTrouble(a.state.tone, b.state.tone));
 }
 
 function rowOf(route: RouteReport): SiteRow {
   const { Host, Path, Problem, Certificate } = route;
   const problems = [Problem, Certificate?.Problem ?? ""].filter((problem) => problem !== "");
-  const state = Certificate?.State ?? "valid";
-  const isDown = Problem !== "" || state === "failed" || state === "expired";
-  const waits = state === "waiting" || problems.length > 0;
-  const mark = isDown ? "failed" : waits ? "waiting" : "running";
-  return { route, place: Path === "/" ? Host : Host + Path, mark, problems };
+  return { route, place: Path === "/" ? Host : Host + Path, state: stateOf(route), problems };
+}
+
+function stateOf({ Problem, Certificate, RedirectTo }: RouteReport): SiteRow["state"] {
+  if (Problem !== "") return { word: "Not answering", tone: "critical" };
+  if (Certificate?.State === "failed") return { word: "No certificate", tone: "critical" };
+  if (Certificate?.State === "expired") return { word: "Expired", tone: "critical" };
+  if (Certificate?.State === "waiting") return { word: "No certificate yet", tone: "warning" };
+  const word = RedirectTo === undefined ? "Serving" : "Redirecting";
+  return { word, tone: Certificate?.Problem ? "warning" : "good" };
 }
 
 export function certificateText(status: CertificateStatus, now: Instant): string {
-  if (status.NotAfter === undefined) return status.State === "failed" ? "none" : "on its way";
+  if (status.NotAfter === undefined) return status.State === "failed" ? "None" : "On its way";
   const leftMs = Date.parse(status.NotAfter) - now;
-  return leftMs > 0 ? `ends in ${formatDuration(leftMs)}` : `ended ${formatDuration(-leftMs)} ago`;
+  return leftMs > 0
+    ? `Expires in ${formatDuration(leftMs)}`
+    : `Expired ${formatDuration(-leftMs)} ago`;
 }
 
 export function issuerText({ Source, Secret, Issuer }: CertificateStatus): string {

@@ -1,0 +1,87 @@
+/** Lists services with their state, their addresses and what they use. */
+import type { JSX } from "preact";
+import type { LiveService } from "../../../shared/live/protocol.ts";
+import { services, shownAt, tasks, usageOf } from "../../cluster.ts";
+import { formatBytes, formatCores, shortDigests } from "../../format.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Table } from "../../parts/table.tsx";
+import { problems } from "../../problems.ts";
+import { Ago, None, ServiceLink, useFirst } from "../lists.tsx";
+import { Addresses } from "./addresses.tsx";
+import { capitalized, shortImage } from "./change-words.ts";
+import { type StatedService, withStates } from "./stated-services.ts";
+
+/** Redraws the caller once a second instead of on each change, because jumping rows can't be read. */
+export function statesOf(isWanted: (service: LiveService) => boolean): readonly StatedService[] {
+  shownAt.value;
+  services.ids.value;
+  return withStates(services.peekAll().filter(isWanted), tasks.peekAll(), problems.value);
+}
+
+export function ServiceTable({ rows }: { readonly rows: readonly StatedService[] }): JSX.Element {
+  const [shown, more] = useFirst(rows, "service");
+  return (
+    <>
+      <Table
+        caption="Services"
+        class="listing services"
+        columns={[
+          "Service",
+          "State",
+          "Replicas",
+          ["Addresses", "wide-only"],
+          ["CPU", "number wide-only"],
+          ["Memory", "number wide-only"],
+        ]}
+      >
+        {shown.map((row) => (
+          <Row key={row.service.id} {...row} />
+        ))}
+      </Table>
+      {more}
+    </>
+  );
+}
+
+function Row({ service, state }: StatedService): JSX.Element {
+  const { id, name, image, nextRunMs, waitsFor } = service;
+  const [cpu, bytes] = usageOf("services", id) ?? [];
+  const [problem] = state.problems;
+  const reason =
+    (problem?.services.length === 1 && problem.nodes.length === 0
+      ? problem.cause
+      : problem?.title) ?? waitsFor;
+  return (
+    <tr>
+      <th scope="row">
+        <ServiceLink name={name} />
+        <div class="detail mono">{shortImage(image)}</div>
+      </th>
+      <td>
+        <Badge tone={state.tone} plain>
+          {state.word}
+        </Badge>
+        {reason !== undefined && (
+          <div class="detail reason wide-only">
+            {shortDigests(problem ? reason : capitalized(reason))}
+          </div>
+        )}
+      </td>
+      <td class="nowrap">
+        {state.count ||
+          (nextRunMs === undefined ? (
+            <None />
+          ) : (
+            <span class="muted">
+              runs <Ago at={nextRunMs} from={shownAt.value} />
+            </span>
+          ))}
+      </td>
+      <td class="wide-only">
+        <Addresses of={[service]} most={2} otherwise={<None />} />
+      </td>
+      <td class="number nowrap wide-only">{cpu === undefined ? <None /> : formatCores(cpu)}</td>
+      <td class="number nowrap wide-only">{bytes === undefined ? <None /> : formatBytes(bytes)}</td>
+    </tr>
+  );
+}

@@ -1,0 +1,48 @@
+/** Says in ordinary words what a task does, and why it failed. */
+import type { TaskState } from "../../../shared/domain/task-state.ts";
+import type { LiveTask } from "../../../shared/live/protocol.ts";
+import { shortDigests } from "../../format.ts";
+import type { Tone } from "../../service-state.ts";
+import { type Mark, markOf } from "../../task-marks.ts";
+
+const WORDS: Readonly<Record<TaskState, string>> = {
+  new: "Waiting",
+  pending: "Waiting",
+  assigned: "Preparing",
+  accepted: "Preparing",
+  preparing: "Preparing",
+  ready: "About to start",
+  starting: "Starting",
+  running: "Running",
+  complete: "Completed",
+  shutdown: "Stopped",
+  failed: "Failed",
+  rejected: "Rejected",
+  remove: "Removed",
+  orphaned: "Lost",
+};
+
+const TONES: Readonly<Record<Mark, Tone>> = {
+  running: "good",
+  starting: "busy",
+  waiting: "warning",
+  failed: "critical",
+  ended: "idle",
+};
+
+export function taskWord(task: LiveTask): readonly [word: string, tone: Tone] {
+  const { state, unhealthy, outOfTouch } = task;
+  const mark = markOf(task);
+  const tone = state === "complete" ? "good" : TONES[mark];
+  if (outOfTouch) return ["Out of touch", tone];
+  if (state === "running" && mark === "ended") return ["Stopping", tone];
+  return [state === "running" && unhealthy ? "Unhealthy" : WORDS[state], tone];
+}
+
+/** Names the exit code once, although Swarm's message may have it too: "exit code 137, out of memory". */
+export function failureText({ message = "", exitCode }: LiveTask): string {
+  const rest = message.replace(/^task: non-zero exit \(\d+\)[:,]? ?/, "");
+  const hasCode = exitCode !== undefined && exitCode !== 0;
+  if (!hasCode || message.includes(`exit code ${exitCode}`)) return shortDigests(message);
+  return shortDigests([`exit code ${exitCode}`, rest].filter(Boolean).join(", "));
+}

@@ -1,0 +1,102 @@
+/** The form that rolls a stack back. It first has the leader say what the rollback would change. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type {
+  StackRemark,
+  StackRollback,
+  StackVersionReport,
+} from "../../../shared/domain/stack.ts";
+import { api } from "../../api-client.ts";
+import { formatCount, formatMoment } from "../../format.ts";
+import { useAnswer } from "../answer-client.ts";
+import { ActionForm } from "../service/action-form.tsx";
+import { Difference } from "./difference.tsx";
+
+interface RollBackProps {
+  readonly stack: string;
+  /** The stack's path in the API. */
+  readonly path: string;
+  /** The newest comes first. */
+  readonly versions: readonly StackVersionReport[];
+  readonly close: () => void;
+}
+
+const VERBS = { update: "updates", create: "creates", remove: "removes" } as const;
+const LIST = new Intl.ListFormat("en-GB");
+
+export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.Element {
+  // Until the user chooses, the leader does: it skips a version whose update has failed.
+  const [chosen, setChosen] = useState<number>();
+  const asked = `${path}/rollback${chosen === undefined ? "" : `?to=${chosen}`}`;
+  const { value: check, problem } = useAnswer<StackRollback>(asked, versions[0]?.Version);
+  const to = chosen ?? check?.To;
+  const { Refusals = [], Warnings = [], Difference: difference = [] } = check ?? {};
+  const plan = check && Refusals.length === 0 ? planOf(check) : "";
+  const run = async (): Promise<readonly string[]> => {
+    const done = await api<StackRollback>("POST", `${path}/rollback`, { body: { To: to } });
+    return done.Warnings.map(remarkText).filter((text) => !Warnings.map(remarkText).includes(text));
+  };
+  return (
+    <ActionForm
+      title={`Roll ${stack} back`}
+      explanation={
+        plan &&
+        `${plan} Volumes keep their data. The rollback becomes a new version, so you can undo it.`
+      }
+      submit={to === undefined ? "Roll back" : `Roll back to version ${to}`}
+      disabled={plan === ""}
+      run={run}
+      close={close}
+    >
+      <label>
+        To
+        <select
+          value={to ?? ""}
+          onChange={({ currentTarget }) => setChosen(Number(currentTarget.value))}
+        >
+          {versions.slice(1).map(({ Version, CreatedAt, Client }) => (
+            <option key={Version} value={Version}>
+              version {Version}, of {formatMoment(Date.parse(CreatedAt))}
+              {Client && ` by ${Client}`}
+            </option>
+          ))}
+        </select>
+      </label>
+      {check === undefined && (
+        <p role="status">{problem ?? "Asking the managers what would change…"}</p>
+      )}
+      {check && Refusals.length === 0 && plan === "" && (
+        <p>The stack already runs what that version has.</p>
+      )}
+      {plan !== "" && difference.length > 0 && (
+        <Difference title="What will change" services={difference} />
+      )}
+      {Refusals.length > 0 && <strong>The managers would refuse this rollback:</strong>}
+      {[...Refusals, ...Warnings].map((remark) => (
+        <p
+          key={remarkText(remark)}
+          class="note"
+          data-tone={Refusals.includes(remark) ? "critical" : "warning"}
+        >
+          {remarkText(remark)}
+        </p>
+      ))}
+    </ActionForm>
+  );
+}
+
+function remarkText({ Name, Message }: StackRemark): string {
+  return `${Name}: ${Message}`;
+}
+
+/** Says "This updates 2 services and removes 1 service." Empty if nothing would change. */
+function planOf({ Changes }: StackRollback): string {
+  const parts = Object.entries(VERBS).flatMap(([action, verb]) => {
+    const kinds = Changes.filter(({ Action }) => Action === action).map(({ Kind }) => Kind);
+    const counts = [...new Set(kinds)].map((kind) =>
+      formatCount(kinds.filter((one) => one === kind).length, kind),
+    );
+    return counts.length === 0 ? [] : `${verb} ${LIST.format(counts)}`;
+  });
+  return parts.length === 0 ? "" : `This ${LIST.format(parts)}.`;
+}

@@ -1,0 +1,91 @@
+/** Shows one stack: its problems, its services, its versions and its volumes. */
+import type { JSX } from "preact";
+import type { StackVersionReport } from "../../../shared/domain/stack.ts";
+import { link, moment } from "../../address-client.ts";
+import { shownAt } from "../../cluster.ts";
+import { formatCount } from "../../format.ts";
+import { canAct } from "../../live-client.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Card } from "../../parts/card.tsx";
+import { Icon } from "../../parts/icon.tsx";
+import { PageHeader } from "../../parts/page-header.tsx";
+import { ProblemCards } from "../../parts/problem-card.tsx";
+import { useAnswer } from "../answer-client.ts";
+import { Ago, Unanswered } from "../lists.tsx";
+import { ActionButton } from "../service/action-button.tsx";
+import { Addresses } from "../service/addresses.tsx";
+import { ServiceTable } from "../service/service-table.tsx";
+import { VolumesOf } from "../volumes/volume-table.tsx";
+import { RollBack } from "./rollback.tsx";
+import type { StackRow } from "./stack-rows.ts";
+import { Versions } from "./versions.tsx";
+
+/** A deploy that changes no service's spec is noticed after this time. */
+const REFRESH_MS = 15_000;
+
+export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element {
+  const { name, state, count, problems } = stack;
+  const services = stack.services.map(({ service }) => service);
+  const path = `/skep/v1/stacks/${encodeURIComponent(name)}`;
+  const specs = services
+    .map(({ id, version }) => `${id} ${version}`)
+    .sort()
+    .join();
+  const { value, problem } = useAnswer<readonly StackVersionReport[]>(
+    `${path}/history`,
+    specs,
+    REFRESH_MS,
+  );
+  const at = moment.value;
+  const versions = value?.filter(
+    ({ CreatedAt }) => at === undefined || Date.parse(CreatedAt) <= at,
+  );
+  const [current] = versions ?? [];
+  return (
+    <div class="view">
+      <PageHeader
+        title={name}
+        parents={[["Stacks", "/stacks"]]}
+        state={
+          <span class="row headline">
+            <Badge tone={state.tone}>{state.word}</Badge> {count}
+          </span>
+        }
+        summary={
+          <div class="links">
+            {current !== undefined && (
+              <span>
+                Version {current.Version}, <Ago at={current.CreatedAt} from={shownAt.value} />
+                {current.Client !== "" && ` by ${current.Client}`}
+              </span>
+            )}
+            <Addresses of={services} most={4} />
+          </div>
+        }
+      >
+        <a class="button" href={link(`/logs/stack:${encodeURIComponent(name)}`)}>
+          <Icon name="logs" /> Logs
+        </a>
+        {canAct.value && versions !== undefined && versions.length > 1 && (
+          <ActionButton label="Roll back">
+            {(close) => <RollBack stack={name} path={path} versions={versions} close={close} />}
+          </ActionButton>
+        )}
+      </PageHeader>
+      <ProblemCards problems={problems} />
+      <Card title="Services" aside={formatCount(services.length, "service")} flush>
+        <ServiceTable rows={stack.services} />
+      </Card>
+      {versions === undefined ? (
+        <Card title="Versions" flush>
+          <Unanswered what="The versions" problem={problem} />
+        </Card>
+      ) : (
+        versions.length > 0 && (
+          <Versions stack={name} path={path} versions={versions} specs={specs} />
+        )
+      )}
+      {at === undefined && <VolumesOf services={services} />}
+    </div>
+  );
+}

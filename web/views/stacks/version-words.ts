@@ -1,0 +1,30 @@
+/** Words a stack's versions and the lines in which two values differ. */
+import type { SettingChange } from "../../../shared/domain/settings-report.ts";
+import type { StackVersionReport } from "../../../shared/domain/stack.ts";
+import { changeWords } from "../service/change-words.ts";
+import { withinStack } from "./stack-rows.ts";
+
+const MOST_CHANGES = 3;
+
+/** Sums a version up in one line: "web: image, environment; new service db". */
+export function changesText(stack: string, { Changes }: StackVersionReport): string {
+  const texts = Changes.slice(0, MOST_CHANGES).map((change) => {
+    const [, service, fields] = /^(\S+): (.*)$/.exec(change) ?? [];
+    if (service === undefined || fields === undefined)
+      return change.replace(/\S+$/, (name) => withinStack(stack, name));
+    return `${withinStack(stack, service)}: ${changeWords(fields).replace(/ \S+ → [^\s,]+/g, "")}`;
+  });
+  const more = Changes.length - texts.length;
+  return [...texts, ...(more > 0 ? [`${more} more`] : [])].join("; ");
+}
+
+/** Leaves out the lines that both values have, unless only their order has changed. */
+export function changedLines({
+  From,
+  To,
+}: SettingChange): readonly [removed: readonly string[], added: readonly string[]] {
+  const [before, after] = [From?.split("\n") ?? [], To?.split("\n") ?? []];
+  const removed = before.filter((line) => !after.includes(line));
+  const added = after.filter((line) => !before.includes(line));
+  return removed.length + added.length === 0 ? [before, after] : [removed, added];
+}

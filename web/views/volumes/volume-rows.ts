@@ -1,0 +1,91 @@
+/** Decides what the page says about a volume and about a move. */
+import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import type { MoveReport } from "../../../shared/volumes/move-report.ts";
+import type { Tone } from "../../service-state.ts";
+import { capitalized } from "../service/change-words.ts";
+import { byTrouble } from "../service/stated-services.ts";
+
+export interface VolumeRow {
+  readonly volume: VolumeReport;
+  readonly state: { readonly word: string; readonly tone: Tone };
+  /** Whole sentences about what is wrong. */
+  readonly notes: readonly string[];
+  /** The newest size that a backup or a move has found. */
+  readonly size?: {
+    readonly bytes: number;
+    readonly source: "backup" | "move";
+    readonly at: string;
+  };
+}
+
+const TONES: ReadonlyMap<string, Tone> = new Map([
+  ["ready", "good"],
+  ["new", "idle"],
+  ["no home yet", "idle"],
+  ["not local", "idle"],
+  ["node drained", "warning"],
+  ["node paused", "warning"],
+]);
+
+/** The volumes in trouble come first. */
+export function volumeRows(
+  volumes: readonly VolumeReport[],
+  moves: readonly MoveReport[] = [],
+): readonly VolumeRow[] {
+  return volumes
+    .map((volume): VolumeRow => {
+      const notes = notesOf(volume);
+      const size = sizeOf(volume, moves);
+      return { volume, state: stateOf(volume, notes.length > 0), notes, ...(size && { size }) };
+    })
+    .sort((a, b) => byTrouble(a.state.tone, b.state.tone));
+}
+
+function stateOf({ State, Backup }: VolumeReport, hasNotes: boolean): VolumeRow["state"] {
+  const moving = /^((?:moving to|restoring on) .*) \(\w+\)$/.exec(State)?.[1];
+  if (moving !== undefined) return { word: capitalized(moving), tone: "busy" };
+  const tone = TONES.get(State) ?? "critical";
+  if (State === "ready" && Backup?.Error) return { word: "Backup failed", tone: "warning" };
+  return { word: capitalized(State), tone: hasNotes && tone !== "critical" ? "warning" : tone };
+}
+
+function notesOf({ Warning, StaysBecause, Move, Backup }: VolumeReport): readonly string[] {
+  return [
+    Warning,
+    StaysBecause ?? (Move?.Error && `The volume did not get to ${Move.To}: ${Move.Error}`),
+    Backup?.Error && `The last backup failed: ${Backup.Error}`,
+    Backup?.Warning && `The last backup succeeded, but ${Backup.Warning}`,
+  ].flatMap((text) => text || []);
+}
+
+function sizeOf({ Name, Backup }: VolumeReport, moves: readonly MoveReport[]): VolumeRow["size"] {
+  // A move of several volumes knows only their sum.
+  const move = moves.findLast(({ Volumes, Bytes }) => Volumes.join() === Name && Bytes > 0);
+  const last = Backup?.Last;
+  if (last && (move === undefined || Date.parse(last.Time) >= Date.parse(move.CreatedAt)))
+    return { bytes: last.Bytes, source: "backup", at: last.Time };
+  return move && { bytes: move.Bytes, source: "move", at: move.CreatedAt };
+}
+
+export const STEPS: Readonly<Record<MoveStep, readonly [word: string, tone: Tone]>> = {
+  probing: ["Checking the nodes", "busy"],
+  copying: ["Copying", "busy"],
+  stopping: ["Stopping the tasks", "busy"],
+  finishing: ["Copying the rest", "busy"],
+  adopting: ["Switching over", "busy"],
+  starting: ["Starting the tasks", "busy"],
+  keeping: ["Done", "good"],
+  discarding: ["Done", "good"],
+  undoing: ["Undoing", "warning"],
+  failed: ["Given up", "warning"],
+  probed: ["Checked", "idle"],
+};
+
+export const CAUSES: Readonly<Record<MoveCause, string>> = {
+  command: "Asked for by a user",
+  restore: "Restore from a backup",
+  drain: "The node was drained",
+  constraint: "A constraint has changed",
+  rebalance: "Rebalancing",
+};
