@@ -15,6 +15,7 @@ import { registerHttp } from "./commands/http.ts";
 import { registerImages } from "./commands/image.ts";
 import { registerNetwork } from "./commands/network.ts";
 import { registerNode } from "./commands/node.ts";
+import { registerNotify } from "./commands/notify.ts";
 import { registerObserve } from "./commands/observe.ts";
 import { registerPlan } from "./commands/plan.ts";
 import { registerPs } from "./commands/ps.ts";
@@ -65,6 +66,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     registerNetwork,
     registerVolume,
     registerHttp,
+    registerNotify,
     registerBackup,
     registerTaskLimit,
     registerMigrate,

@@ -15,6 +15,8 @@ import type { ClusterAction, ServiceAction } from "./api/action.ts";
 import type { EventAttributes, FeatureEvent } from "./api/event.ts";
 import type { Route } from "./api/route.ts";
 import type { GatewayPorts } from "./gateway/ports.ts";
+import type { ProblemSource } from "./problems/source.ts";
+import type { Consensus } from "./raft/consensus.ts";
 import type { DutyOptions } from "./store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "./store/types.ts";
 import type { UsageReader } from "./telemetry/recent-usage.ts";
@@ -58,6 +60,8 @@ export interface ManagerFeature {
   readonly duty?: (ports: DutyPorts, signal: AbortSignal) => void;
   /** Like `duty`, but never in a plan. It may talk to nodes and to servers outside the cluster. */
   readonly actingDuty?: (ports: ActingPorts, signal: AbortSignal) => void;
+  /** Runs on every manager until it stops, also without a quorum. It never runs in a plan. */
+  readonly standingDuty?: (ports: StandingPorts, signal: AbortSignal) => void;
   /** Any manager answers these routes. A route that writes asks the leader for an action. */
   readonly routes?: readonly Route[];
   /** Returns what the feature adds to an answer of `skep why`. Any manager calls it. */
@@ -136,6 +140,14 @@ export interface DutyPorts extends DutyOptions {
 export interface ActingPorts extends DutyPorts {
   readonly topics: LeaderTopics;
   readonly views: DutyViews;
+}
+
+export interface StandingPorts extends DutyOptions {
+  readonly consensus: Consensus;
+  readonly rng: Rng;
+  readonly views: DutyViews;
+  readonly problems: ProblemSource;
+  readonly stateDir: string;
 }
 
 export interface FeatureMetrics {

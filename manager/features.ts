@@ -13,6 +13,7 @@ import { DEVICES } from "./devices/feature.ts";
 import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { HTTP } from "./http/feature.ts";
 import { MIGRATION } from "./migration/feature.ts";
+import { NOTIFY } from "./notify/feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
 import { slowStartWarnings } from "./orchestrator/slow-start.ts";
 import { PROBLEMS } from "./problems/feature.ts";
@@ -52,6 +53,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   AUTOSCALE,
   PROBLEMS,
   MIGRATION,
+  NOTIFY,
 ];
 
 export const SERVICE_LABELS: readonly Label[] = labelsOf(FEATURES);

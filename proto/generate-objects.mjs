@@ -184,6 +184,8 @@ function writeImports(fields) {
     [/Id$/, "../../ids.ts"],
     [/Spec$/, "../spec.ts"],
     [{ test: (name) => numbered.includes(name) }, "../task-state.ts"],
+    [/^(ProblemKind|Severity)$/, "../../problems/problem.ts"],
+    [/^(MessageFormat|News)$/, "../../notify/message.ts"],
     [/./, "../objects.ts"],
   ];
   const homeOf = (name) => homes.find(([pattern]) => pattern.test(name))[1];

@@ -9,6 +9,7 @@ import type {
   HostCertificate,
   Network,
   Node,
+  Receiver,
   Secret,
   Service,
   SpecRevision,
@@ -35,6 +36,7 @@ export interface Tables {
   readonly volumeBackup: VolumeBackup;
   readonly stackVersion: StackVersion;
   readonly hostCertificate: HostCertificate;
+  readonly receiver: Receiver;
 }
 
 export type TableName = keyof Tables;
@@ -63,6 +65,7 @@ export interface Indexes {
   readonly volumeBackup: never;
   readonly stackVersion: "stack";
   readonly hostCertificate: never;
+  readonly receiver: never;
 }
 
 export interface ReadTx {

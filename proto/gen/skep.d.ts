@@ -3724,6 +3724,380 @@ export namespace skep {
             type $Shape = skep.v1.Cluster.$Properties;
         }
 
+        interface IReceiver extends skep.v1.Receiver.$Properties {
+        }
+
+        class Receiver {
+
+            constructor(properties?: skep.v1.Receiver.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            name: string;
+
+            url: string;
+
+            format: string;
+
+            secret: string;
+
+            caPem: Uint8Array;
+
+            severity: string;
+
+            wantsDeploys: boolean;
+
+            wantsLogs: boolean;
+
+            outbox?: (skep.v1.Outbox.$Properties|null);
+
+            static create(properties: skep.v1.Receiver.$Shape): skep.v1.Receiver & skep.v1.Receiver.$Shape;
+            static create(properties?: skep.v1.Receiver.$Properties): skep.v1.Receiver;
+
+            static encode(message: skep.v1.Receiver.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Receiver & skep.v1.Receiver.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Receiver {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                name?: (string|null);
+
+                url?: (string|null);
+
+                format?: (string|null);
+
+                secret?: (string|null);
+
+                caPem?: (Uint8Array|null);
+
+                severity?: (string|null);
+
+                wantsDeploys?: (boolean|null);
+
+                wantsLogs?: (boolean|null);
+
+                outbox?: (skep.v1.Outbox.$Properties|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Receiver.$Properties;
+        }
+
+        interface IOutbox extends skep.v1.Outbox.$Properties {
+        }
+
+        class Outbox {
+
+            constructor(properties?: skep.v1.Outbox.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            problems: skep.v1.TrackedProblem.$Properties[];
+
+            deploys: skep.v1.Deploy.$Properties[];
+
+            deploysIndex: number;
+
+            omitted: number;
+
+            pending?: (skep.v1.PendingMessage.$Properties|null);
+
+            spentUntilMs: number;
+
+            failures: number;
+
+            retryMs: number;
+
+            succeededMs: number;
+
+            failed?: (skep.v1.FailedAttempt.$Properties|null);
+
+            static create(properties: skep.v1.Outbox.$Shape): skep.v1.Outbox & skep.v1.Outbox.$Shape;
+            static create(properties?: skep.v1.Outbox.$Properties): skep.v1.Outbox;
+
+            static encode(message: skep.v1.Outbox.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Outbox & skep.v1.Outbox.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Outbox {
+
+            interface $Properties {
+
+                problems?: (skep.v1.TrackedProblem.$Properties[]|null);
+
+                deploys?: (skep.v1.Deploy.$Properties[]|null);
+
+                deploysIndex?: (number|null);
+
+                omitted?: (number|null);
+
+                pending?: (skep.v1.PendingMessage.$Properties|null);
+
+                spentUntilMs?: (number|null);
+
+                failures?: (number|null);
+
+                retryMs?: (number|null);
+
+                succeededMs?: (number|null);
+
+                failed?: (skep.v1.FailedAttempt.$Properties|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Outbox.$Properties;
+        }
+
+        interface ITrackedProblem extends skep.v1.TrackedProblem.$Properties {
+        }
+
+        class TrackedProblem {
+
+            constructor(properties?: skep.v1.TrackedProblem.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            kind: string;
+
+            severity: string;
+
+            title: string;
+
+            cause: string;
+
+            startedMs: number;
+
+            services: string[];
+
+            seenMs: number;
+
+            goneMs: number;
+
+            told: string;
+
+            times: number;
+
+            spells: number;
+
+            listedId: string;
+
+            likeness: string;
+
+            static create(properties: skep.v1.TrackedProblem.$Shape): skep.v1.TrackedProblem & skep.v1.TrackedProblem.$Shape;
+            static create(properties?: skep.v1.TrackedProblem.$Properties): skep.v1.TrackedProblem;
+
+            static encode(message: skep.v1.TrackedProblem.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TrackedProblem & skep.v1.TrackedProblem.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace TrackedProblem {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                kind?: (string|null);
+
+                severity?: (string|null);
+
+                title?: (string|null);
+
+                cause?: (string|null);
+
+                startedMs?: (number|null);
+
+                services?: (string[]|null);
+
+                seenMs?: (number|null);
+
+                goneMs?: (number|null);
+
+                told?: (string|null);
+
+                times?: (number|null);
+
+                spells?: (number|null);
+
+                listedId?: (string|null);
+
+                likeness?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.TrackedProblem.$Properties;
+        }
+
+        interface IDeploy extends skep.v1.Deploy.$Properties {
+        }
+
+        class Deploy {
+
+            constructor(properties?: skep.v1.Deploy.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            stack: string;
+
+            service: string;
+
+            version: number;
+
+            atMs: number;
+
+            cause: string;
+
+            by: string;
+
+            changed: string[];
+
+            static create(properties: skep.v1.Deploy.$Shape): skep.v1.Deploy & skep.v1.Deploy.$Shape;
+            static create(properties?: skep.v1.Deploy.$Properties): skep.v1.Deploy;
+
+            static encode(message: skep.v1.Deploy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Deploy & skep.v1.Deploy.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Deploy {
+
+            interface $Properties {
+
+                stack?: (string|null);
+
+                service?: (string|null);
+
+                version?: (number|null);
+
+                atMs?: (number|null);
+
+                cause?: (string|null);
+
+                by?: (string|null);
+
+                changed?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Deploy.$Properties;
+        }
+
+        interface IPendingMessage extends skep.v1.PendingMessage.$Properties {
+        }
+
+        class PendingMessage {
+
+            constructor(properties?: skep.v1.PendingMessage.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            createdMs: number;
+
+            newsJson: Uint8Array;
+
+            static create(properties: skep.v1.PendingMessage.$Shape): skep.v1.PendingMessage & skep.v1.PendingMessage.$Shape;
+            static create(properties?: skep.v1.PendingMessage.$Properties): skep.v1.PendingMessage;
+
+            static encode(message: skep.v1.PendingMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PendingMessage & skep.v1.PendingMessage.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace PendingMessage {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                createdMs?: (number|null);
+
+                newsJson?: (Uint8Array|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.PendingMessage.$Properties;
+        }
+
+        interface IFailedAttempt extends skep.v1.FailedAttempt.$Properties {
+        }
+
+        class FailedAttempt {
+
+            constructor(properties?: skep.v1.FailedAttempt.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            atMs: number;
+
+            reason: string;
+
+            static create(properties: skep.v1.FailedAttempt.$Shape): skep.v1.FailedAttempt & skep.v1.FailedAttempt.$Shape;
+            static create(properties?: skep.v1.FailedAttempt.$Properties): skep.v1.FailedAttempt;
+
+            static encode(message: skep.v1.FailedAttempt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FailedAttempt & skep.v1.FailedAttempt.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace FailedAttempt {
+
+            interface $Properties {
+
+                atMs?: (number|null);
+
+                reason?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.FailedAttempt.$Properties;
+        }
+
         interface IStoreObject extends skep.v1.StoreObject.$Properties {
         }
 
@@ -3761,9 +4135,11 @@ export namespace skep {
 
             hostCertificate?: (skep.v1.HostCertificate.$Properties|null);
 
+            receiver?: (skep.v1.Receiver.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
             static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
@@ -3809,9 +4185,11 @@ export namespace skep {
 
                 hostCertificate?: (skep.v1.HostCertificate.$Properties|null);
 
+                receiver?: (skep.v1.Receiver.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver");
 
                 $unknowns?: Uint8Array[];
             }
@@ -3831,10 +4209,11 @@ export namespace skep {
               volumeMove?: skep.v1.VolumeMove.$Shape|null;
               volumeBackup?: skep.v1.VolumeBackup.$Shape|null;
               hostCertificate?: skep.v1.HostCertificate.$Shape|null;
+              receiver?: skep.v1.Receiver.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape })
             );
         }
 

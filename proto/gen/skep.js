@@ -12767,6 +12767,1312 @@ export const skep = $root.skep = (() => {
             return Cluster;
         })();
 
+        v1.Receiver = (function() {
+
+            const Receiver = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Receiver.prototype.id = "";
+
+            Receiver.prototype.meta = null;
+
+            Receiver.prototype.name = "";
+
+            Receiver.prototype.url = "";
+
+            Receiver.prototype.format = "";
+
+            Receiver.prototype.secret = "";
+
+            Receiver.prototype.caPem = $util.newBuffer([]);
+
+            Receiver.prototype.severity = "";
+
+            Receiver.prototype.wantsDeploys = false;
+
+            Receiver.prototype.wantsLogs = false;
+
+            Receiver.prototype.outbox = null;
+
+            Receiver.create = function(properties) {
+                return new Receiver(properties);
+            };
+
+            Receiver.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.name);
+                if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.url);
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.format);
+                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.secret);
+                if (message.caPem != null && $Object.hasOwnProperty.call(message, "caPem") && message.caPem.length)
+                    writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.caPem);
+                if (message.severity != null && $Object.hasOwnProperty.call(message, "severity") && message.severity !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.severity);
+                if (message.wantsDeploys != null && $Object.hasOwnProperty.call(message, "wantsDeploys") && message.wantsDeploys !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.wantsDeploys);
+                if (message.wantsLogs != null && $Object.hasOwnProperty.call(message, "wantsLogs") && message.wantsLogs !== false)
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.wantsLogs);
+                if (message.outbox != null && $Object.hasOwnProperty.call(message, "outbox"))
+                    $root.skep.v1.Outbox.encode(message.outbox, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Receiver.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Receiver();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.url = value;
+                            else
+                                delete message.url;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.format = value;
+                            else
+                                delete message.format;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.secret = value;
+                            else
+                                delete message.secret;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.caPem = value;
+                            else
+                                delete message.caPem;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.severity = value;
+                            else
+                                delete message.severity;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.wantsDeploys = value;
+                            else
+                                delete message.wantsDeploys;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.wantsLogs = value;
+                            else
+                                delete message.wantsLogs;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.outbox = $root.skep.v1.Outbox.decode(reader, reader.size(), $undefined, _depth + 1, message.outbox);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Receiver.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.url != null && $Object.hasOwnProperty.call(message, "url"))
+                    if (!$util.isString(message.url))
+                        return "url: string expected";
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format"))
+                    if (!$util.isString(message.format))
+                        return "format: string expected";
+                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret"))
+                    if (!$util.isString(message.secret))
+                        return "secret: string expected";
+                if (message.caPem != null && $Object.hasOwnProperty.call(message, "caPem"))
+                    if (!(message.caPem && typeof message.caPem.length === "number" || $util.isString(message.caPem)))
+                        return "caPem: buffer expected";
+                if (message.severity != null && $Object.hasOwnProperty.call(message, "severity"))
+                    if (!$util.isString(message.severity))
+                        return "severity: string expected";
+                if (message.wantsDeploys != null && $Object.hasOwnProperty.call(message, "wantsDeploys"))
+                    if (typeof message.wantsDeploys !== "boolean")
+                        return "wantsDeploys: boolean expected";
+                if (message.wantsLogs != null && $Object.hasOwnProperty.call(message, "wantsLogs"))
+                    if (typeof message.wantsLogs !== "boolean")
+                        return "wantsLogs: boolean expected";
+                if (message.outbox != null && $Object.hasOwnProperty.call(message, "outbox")) {
+                    let error = $root.skep.v1.Outbox.verify(message.outbox, _depth + 1);
+                    if (error)
+                        return "outbox." + error;
+                }
+                return null;
+            };
+
+            Receiver.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.Receiver";
+            };
+
+            return Receiver;
+        })();
+
+        v1.Outbox = (function() {
+
+            const Outbox = function (properties) {
+                this.problems = [];
+                this.deploys = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Outbox.prototype.problems = $util.emptyArray;
+
+            Outbox.prototype.deploys = $util.emptyArray;
+
+            Outbox.prototype.deploysIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            Outbox.prototype.omitted = 0;
+
+            Outbox.prototype.pending = null;
+
+            Outbox.prototype.spentUntilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Outbox.prototype.failures = 0;
+
+            Outbox.prototype.retryMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Outbox.prototype.succeededMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Outbox.prototype.failed = null;
+
+            Outbox.create = function(properties) {
+                return new Outbox(properties);
+            };
+
+            Outbox.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.problems != null && message.problems.length)
+                    for (let i = 0; i < message.problems.length; ++i)
+                        $root.skep.v1.TrackedProblem.encode(message.problems[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.deploys != null && message.deploys.length)
+                    for (let i = 0; i < message.deploys.length; ++i)
+                        $root.skep.v1.Deploy.encode(message.deploys[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.deploysIndex != null && $Object.hasOwnProperty.call(message, "deploysIndex") && (typeof message.deploysIndex === "object" ? message.deploysIndex.low || message.deploysIndex.high : message.deploysIndex !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.deploysIndex);
+                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted") && message.omitted !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.omitted);
+                if (message.pending != null && $Object.hasOwnProperty.call(message, "pending"))
+                    $root.skep.v1.PendingMessage.encode(message.pending, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.spentUntilMs != null && $Object.hasOwnProperty.call(message, "spentUntilMs") && (typeof message.spentUntilMs === "object" ? message.spentUntilMs.low || message.spentUntilMs.high : message.spentUntilMs !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).int64(message.spentUntilMs);
+                if (message.failures != null && $Object.hasOwnProperty.call(message, "failures") && message.failures !== 0)
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.failures);
+                if (message.retryMs != null && $Object.hasOwnProperty.call(message, "retryMs") && (typeof message.retryMs === "object" ? message.retryMs.low || message.retryMs.high : message.retryMs !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).int64(message.retryMs);
+                if (message.succeededMs != null && $Object.hasOwnProperty.call(message, "succeededMs") && (typeof message.succeededMs === "object" ? message.succeededMs.low || message.succeededMs.high : message.succeededMs !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).int64(message.succeededMs);
+                if (message.failed != null && $Object.hasOwnProperty.call(message, "failed"))
+                    $root.skep.v1.FailedAttempt.encode(message.failed, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Outbox.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Outbox();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.problems && message.problems.length))
+                                message.problems = [];
+                            message.problems.push($root.skep.v1.TrackedProblem.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.deploys && message.deploys.length))
+                                message.deploys = [];
+                            message.deploys.push($root.skep.v1.Deploy.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.deploysIndex = value;
+                            else
+                                delete message.deploysIndex;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.omitted = value;
+                            else
+                                delete message.omitted;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.pending = $root.skep.v1.PendingMessage.decode(reader, reader.size(), $undefined, _depth + 1, message.pending);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.spentUntilMs = value;
+                            else
+                                delete message.spentUntilMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.failures = value;
+                            else
+                                delete message.failures;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.retryMs = value;
+                            else
+                                delete message.retryMs;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.succeededMs = value;
+                            else
+                                delete message.succeededMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.failed = $root.skep.v1.FailedAttempt.decode(reader, reader.size(), $undefined, _depth + 1, message.failed);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Outbox.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.problems != null && $Object.hasOwnProperty.call(message, "problems")) {
+                    if (!$Array.isArray(message.problems))
+                        return "problems: array expected";
+                    for (let i = 0; i < message.problems.length; ++i) {
+                        let error = $root.skep.v1.TrackedProblem.verify(message.problems[i], _depth + 1);
+                        if (error)
+                            return "problems." + error;
+                    }
+                }
+                if (message.deploys != null && $Object.hasOwnProperty.call(message, "deploys")) {
+                    if (!$Array.isArray(message.deploys))
+                        return "deploys: array expected";
+                    for (let i = 0; i < message.deploys.length; ++i) {
+                        let error = $root.skep.v1.Deploy.verify(message.deploys[i], _depth + 1);
+                        if (error)
+                            return "deploys." + error;
+                    }
+                }
+                if (message.deploysIndex != null && $Object.hasOwnProperty.call(message, "deploysIndex"))
+                    if (!$util.isInteger(message.deploysIndex) && !(message.deploysIndex && $util.isInteger(message.deploysIndex.low) && $util.isInteger(message.deploysIndex.high)))
+                        return "deploysIndex: integer|Long expected";
+                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted"))
+                    if (!$util.isInteger(message.omitted))
+                        return "omitted: integer expected";
+                if (message.pending != null && $Object.hasOwnProperty.call(message, "pending")) {
+                    let error = $root.skep.v1.PendingMessage.verify(message.pending, _depth + 1);
+                    if (error)
+                        return "pending." + error;
+                }
+                if (message.spentUntilMs != null && $Object.hasOwnProperty.call(message, "spentUntilMs"))
+                    if (!$util.isInteger(message.spentUntilMs) && !(message.spentUntilMs && $util.isInteger(message.spentUntilMs.low) && $util.isInteger(message.spentUntilMs.high)))
+                        return "spentUntilMs: integer|Long expected";
+                if (message.failures != null && $Object.hasOwnProperty.call(message, "failures"))
+                    if (!$util.isInteger(message.failures))
+                        return "failures: integer expected";
+                if (message.retryMs != null && $Object.hasOwnProperty.call(message, "retryMs"))
+                    if (!$util.isInteger(message.retryMs) && !(message.retryMs && $util.isInteger(message.retryMs.low) && $util.isInteger(message.retryMs.high)))
+                        return "retryMs: integer|Long expected";
+                if (message.succeededMs != null && $Object.hasOwnProperty.call(message, "succeededMs"))
+                    if (!$util.isInteger(message.succeededMs) && !(message.succeededMs && $util.isInteger(message.succeededMs.low) && $util.isInteger(message.succeededMs.high)))
+                        return "succeededMs: integer|Long expected";
+                if (message.failed != null && $Object.hasOwnProperty.call(message, "failed")) {
+                    let error = $root.skep.v1.FailedAttempt.verify(message.failed, _depth + 1);
+                    if (error)
+                        return "failed." + error;
+                }
+                return null;
+            };
+
+            Outbox.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.Outbox";
+            };
+
+            return Outbox;
+        })();
+
+        v1.TrackedProblem = (function() {
+
+            const TrackedProblem = function (properties) {
+                this.services = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TrackedProblem.prototype.id = "";
+
+            TrackedProblem.prototype.kind = "";
+
+            TrackedProblem.prototype.severity = "";
+
+            TrackedProblem.prototype.title = "";
+
+            TrackedProblem.prototype.cause = "";
+
+            TrackedProblem.prototype.startedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            TrackedProblem.prototype.services = $util.emptyArray;
+
+            TrackedProblem.prototype.seenMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            TrackedProblem.prototype.goneMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            TrackedProblem.prototype.told = "";
+
+            TrackedProblem.prototype.times = 0;
+
+            TrackedProblem.prototype.spells = 0;
+
+            TrackedProblem.prototype.listedId = "";
+
+            TrackedProblem.prototype.likeness = "";
+
+            TrackedProblem.create = function(properties) {
+                return new TrackedProblem(properties);
+            };
+
+            TrackedProblem.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.kind);
+                if (message.severity != null && $Object.hasOwnProperty.call(message, "severity") && message.severity !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.severity);
+                if (message.title != null && $Object.hasOwnProperty.call(message, "title") && message.title !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.title);
+                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause") && message.cause !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.cause);
+                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs") && (typeof message.startedMs === "object" ? message.startedMs.low || message.startedMs.high : message.startedMs !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).int64(message.startedMs);
+                if (message.services != null && message.services.length)
+                    for (let i = 0; i < message.services.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.services[i]);
+                if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs") && (typeof message.seenMs === "object" ? message.seenMs.low || message.seenMs.high : message.seenMs !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).int64(message.seenMs);
+                if (message.goneMs != null && $Object.hasOwnProperty.call(message, "goneMs") && (typeof message.goneMs === "object" ? message.goneMs.low || message.goneMs.high : message.goneMs !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).int64(message.goneMs);
+                if (message.told != null && $Object.hasOwnProperty.call(message, "told") && message.told !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.told);
+                if (message.times != null && $Object.hasOwnProperty.call(message, "times") && message.times !== 0)
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.times);
+                if (message.spells != null && $Object.hasOwnProperty.call(message, "spells") && message.spells !== 0)
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.spells);
+                if (message.listedId != null && $Object.hasOwnProperty.call(message, "listedId") && message.listedId !== "")
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.listedId);
+                if (message.likeness != null && $Object.hasOwnProperty.call(message, "likeness") && message.likeness !== "")
+                    writer.uint32(/* id 14, wireType 2 =*/114).string(message.likeness);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TrackedProblem.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.TrackedProblem();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.severity = value;
+                            else
+                                delete message.severity;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.title = value;
+                            else
+                                delete message.title;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.startedMs = value;
+                            else
+                                delete message.startedMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.services && message.services.length))
+                                message.services = [];
+                            message.services.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.seenMs = value;
+                            else
+                                delete message.seenMs;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.goneMs = value;
+                            else
+                                delete message.goneMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.told = value;
+                            else
+                                delete message.told;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.times = value;
+                            else
+                                delete message.times;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.spells = value;
+                            else
+                                delete message.spells;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.listedId = value;
+                            else
+                                delete message.listedId;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.likeness = value;
+                            else
+                                delete message.likeness;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            TrackedProblem.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
+                    if (!$util.isString(message.kind))
+                        return "kind: string expected";
+                if (message.severity != null && $Object.hasOwnProperty.call(message, "severity"))
+                    if (!$util.isString(message.severity))
+                        return "severity: string expected";
+                if (message.title != null && $Object.hasOwnProperty.call(message, "title"))
+                    if (!$util.isString(message.title))
+                        return "title: string expected";
+                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
+                    if (!$util.isString(message.cause))
+                        return "cause: string expected";
+                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
+                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
+                        return "startedMs: integer|Long expected";
+                if (message.services != null && $Object.hasOwnProperty.call(message, "services")) {
+                    if (!$Array.isArray(message.services))
+                        return "services: array expected";
+                    for (let i = 0; i < message.services.length; ++i)
+                        if (!$util.isString(message.services[i]))
+                            return "services: string[] expected";
+                }
+                if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs"))
+                    if (!$util.isInteger(message.seenMs) && !(message.seenMs && $util.isInteger(message.seenMs.low) && $util.isInteger(message.seenMs.high)))
+                        return "seenMs: integer|Long expected";
+                if (message.goneMs != null && $Object.hasOwnProperty.call(message, "goneMs"))
+                    if (!$util.isInteger(message.goneMs) && !(message.goneMs && $util.isInteger(message.goneMs.low) && $util.isInteger(message.goneMs.high)))
+                        return "goneMs: integer|Long expected";
+                if (message.told != null && $Object.hasOwnProperty.call(message, "told"))
+                    if (!$util.isString(message.told))
+                        return "told: string expected";
+                if (message.times != null && $Object.hasOwnProperty.call(message, "times"))
+                    if (!$util.isInteger(message.times))
+                        return "times: integer expected";
+                if (message.spells != null && $Object.hasOwnProperty.call(message, "spells"))
+                    if (!$util.isInteger(message.spells))
+                        return "spells: integer expected";
+                if (message.listedId != null && $Object.hasOwnProperty.call(message, "listedId"))
+                    if (!$util.isString(message.listedId))
+                        return "listedId: string expected";
+                if (message.likeness != null && $Object.hasOwnProperty.call(message, "likeness"))
+                    if (!$util.isString(message.likeness))
+                        return "likeness: string expected";
+                return null;
+            };
+
+            TrackedProblem.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.TrackedProblem";
+            };
+
+            return TrackedProblem;
+        })();
+
+        v1.Deploy = (function() {
+
+            const Deploy = function (properties) {
+                this.changed = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Deploy.prototype.stack = "";
+
+            Deploy.prototype.service = "";
+
+            Deploy.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            Deploy.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Deploy.prototype.cause = "";
+
+            Deploy.prototype.by = "";
+
+            Deploy.prototype.changed = $util.emptyArray;
+
+            Deploy.create = function(properties) {
+                return new Deploy(properties);
+            };
+
+            Deploy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.stack);
+                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.service);
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.version);
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).int64(message.atMs);
+                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause") && message.cause !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.cause);
+                if (message.by != null && $Object.hasOwnProperty.call(message, "by") && message.by !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.by);
+                if (message.changed != null && message.changed.length)
+                    for (let i = 0; i < message.changed.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.changed[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Deploy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Deploy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.by = value;
+                            else
+                                delete message.by;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.changed && message.changed.length))
+                                message.changed = [];
+                            message.changed.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Deploy.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack"))
+                    if (!$util.isString(message.stack))
+                        return "stack: string expected";
+                if (message.service != null && $Object.hasOwnProperty.call(message, "service"))
+                    if (!$util.isString(message.service))
+                        return "service: string expected";
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
+                    if (!$util.isInteger(message.version) && !(message.version && $util.isInteger(message.version.low) && $util.isInteger(message.version.high)))
+                        return "version: integer|Long expected";
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
+                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
+                        return "atMs: integer|Long expected";
+                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
+                    if (!$util.isString(message.cause))
+                        return "cause: string expected";
+                if (message.by != null && $Object.hasOwnProperty.call(message, "by"))
+                    if (!$util.isString(message.by))
+                        return "by: string expected";
+                if (message.changed != null && $Object.hasOwnProperty.call(message, "changed")) {
+                    if (!$Array.isArray(message.changed))
+                        return "changed: array expected";
+                    for (let i = 0; i < message.changed.length; ++i)
+                        if (!$util.isString(message.changed[i]))
+                            return "changed: string[] expected";
+                }
+                return null;
+            };
+
+            Deploy.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.Deploy";
+            };
+
+            return Deploy;
+        })();
+
+        v1.PendingMessage = (function() {
+
+            const PendingMessage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PendingMessage.prototype.id = "";
+
+            PendingMessage.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            PendingMessage.prototype.newsJson = $util.newBuffer([]);
+
+            PendingMessage.create = function(properties) {
+                return new PendingMessage(properties);
+            };
+
+            PendingMessage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs") && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.createdMs);
+                if (message.newsJson != null && $Object.hasOwnProperty.call(message, "newsJson") && message.newsJson.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.newsJson);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PendingMessage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PendingMessage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.createdMs = value;
+                            else
+                                delete message.createdMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.newsJson = value;
+                            else
+                                delete message.newsJson;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            PendingMessage.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs"))
+                    if (!$util.isInteger(message.createdMs) && !(message.createdMs && $util.isInteger(message.createdMs.low) && $util.isInteger(message.createdMs.high)))
+                        return "createdMs: integer|Long expected";
+                if (message.newsJson != null && $Object.hasOwnProperty.call(message, "newsJson"))
+                    if (!(message.newsJson && typeof message.newsJson.length === "number" || $util.isString(message.newsJson)))
+                        return "newsJson: buffer expected";
+                return null;
+            };
+
+            PendingMessage.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.PendingMessage";
+            };
+
+            return PendingMessage;
+        })();
+
+        v1.FailedAttempt = (function() {
+
+            const FailedAttempt = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FailedAttempt.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            FailedAttempt.prototype.reason = "";
+
+            FailedAttempt.create = function(properties) {
+                return new FailedAttempt(properties);
+            };
+
+            FailedAttempt.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int64(message.atMs);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reason);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FailedAttempt.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FailedAttempt();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            FailedAttempt.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
+                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
+                        return "atMs: integer|Long expected";
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
+                    if (!$util.isString(message.reason))
+                        return "reason: string expected";
+                return null;
+            };
+
+            FailedAttempt.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.FailedAttempt";
+            };
+
+            return FailedAttempt;
+        })();
+
         v1.StoreObject = (function() {
 
             const StoreObject = function (properties) {
@@ -12804,13 +14110,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.hostCertificate = null;
 
+            StoreObject.prototype.receiver = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -12853,6 +14161,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.VolumeBackup.encode(message.volumeBackup, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                 if (message.hostCertificate != null && $Object.hasOwnProperty.call(message, "hostCertificate"))
                     $root.skep.v1.HostCertificate.encode(message.hostCertificate, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.receiver != null && $Object.hasOwnProperty.call(message, "receiver"))
+                    $root.skep.v1.Receiver.encode(message.receiver, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -12984,6 +14294,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hostCertificate = $root.skep.v1.HostCertificate.decode(reader, reader.size(), $undefined, _depth + 1, message.hostCertificate);
                             message.object = "hostCertificate";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.receiver = $root.skep.v1.Receiver.decode(reader, reader.size(), $undefined, _depth + 1, message.receiver);
+                            message.object = "receiver";
                             continue;
                         }
                     case 40: {
@@ -13156,6 +14473,16 @@ export const skep = $root.skep = (() => {
                         let error = $root.skep.v1.HostCertificate.verify(message.hostCertificate, _depth + 1);
                         if (error)
                             return "hostCertificate." + error;
+                    }
+                }
+                if (message.receiver != null && $Object.hasOwnProperty.call(message, "receiver")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.Receiver.verify(message.receiver, _depth + 1);
+                        if (error)
+                            return "receiver." + error;
                     }
                 }
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))

@@ -237,6 +237,14 @@ groups:
           summary: "The certificate of {{ $labels.instance }} expires within a day."
           description: Renewal is overdue because the node could not reach the managers.
 
+      - alert: SkepNotificationsFail
+        expr: max by (receiver) (skep_notifications_failed_attempts) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Notifications don't reach the receiver {{ $labels.receiver }}."
+          description: "They have failed for 15 minutes; `skep notify test {{ $labels.receiver }}` says why."
+
       - alert: SkepMemoryNearLimit
         expr: >-
           container_memory_working_set_bytes / (container_spec_memory_limit_bytes > 0) > 0.95

@@ -4,6 +4,8 @@ import type { Instant } from "../../clock.ts";
 import type { NodeId, ServiceId, TaskId, NetworkId, ClusterId, SecretId, ConfigId, SpecRevisionId, VolumeId } from "../../ids.ts";
 import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpec, ConfigSpec, EndpointSpec } from "../spec.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
+import type { Severity, ProblemKind } from "../../problems/problem.ts";
+import type { MessageFormat, News } from "../../notify/message.ts";
 import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
@@ -815,6 +817,60 @@ export function decodeHostCertificate(wire: skep.v1.HostCertificate.$Properties)
   if (wire.issued) value.issued = decodeIssuedCertificate(wire.issued);
   if (wire.order) value.order = decodeAcmeOrder(wire.order);
   if (wire.failure) value.failure = decodeAcmeFailure(wire.failure);
+  return value;
+}
+
+/** A webhook that `skep notify add` has named. */
+export interface Receiver {
+  readonly id: string;
+  readonly meta: Meta;
+  readonly name: string;
+  /** never shown */
+  readonly url: string;
+  readonly format: MessageFormat;
+  /** signs the messages of the format json; shown once */
+  readonly secret?: string;
+  /** the roots of a private CA */
+  readonly caPem?: string;
+  /** the least that it gets */
+  readonly severity: Severity;
+  readonly wantsDeploys: boolean;
+  /** log lines and the output of health checks */
+  readonly wantsLogs: boolean;
+  readonly outbox: Outbox;
+}
+
+export function encodeReceiver(value: Receiver): skep.v1.Receiver.$Properties {
+  const wire: skep.v1.Receiver.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    name: value.name,
+    url: value.url,
+    format: value.format,
+    severity: value.severity,
+    wantsDeploys: value.wantsDeploys,
+    wantsLogs: value.wantsLogs,
+    outbox: encodeOutbox(value.outbox),
+  };
+  if (value.secret !== undefined) wire.secret = value.secret;
+  if (value.caPem !== undefined) wire.caPem = utf8Bytes(value.caPem);
+  return wire;
+}
+
+export function decodeReceiver(wire: skep.v1.Receiver.$Properties): Receiver {
+  const value: Draft<Receiver> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    name: wire.name ?? "",
+    url: wire.url ?? "",
+    format: (wire.format || "json") as MessageFormat,
+    severity: (wire.severity || "warning") as Severity,
+    wantsDeploys: wire.wantsDeploys ?? false,
+    wantsLogs: wire.wantsLogs ?? false,
+    outbox: decodeOutbox(wire.outbox ?? {}),
+  };
+  if (wire.secret) value.secret = wire.secret;
+  if (wire.caPem?.length) value.caPem = utf8Text(wire.caPem);
   return value;
 }
 
@@ -1980,6 +2036,60 @@ export function decodeAcmeUse(wire: skep.v1.AcmeUse.$Properties): AcmeUse {
   return value;
 }
 
+/** What a receiver has been told, and what it is yet to be told. */
+export interface Outbox {
+  readonly problems: readonly TrackedProblem[];
+  /** oldest first */
+  readonly deploys: readonly Deploy[];
+  /** deploys up to this Raft index are told, or in that list */
+  readonly deploysIndex: number;
+  /** the problems and deploys that had no room */
+  readonly omitted: number;
+  /** stored before its first attempt */
+  readonly pending?: PendingMessage;
+  /** when the rate limit will be fully recovered */
+  readonly spentUntilMs: Instant;
+  /** failed attempts in a row */
+  readonly failures: number;
+  /** no attempt starts before this time */
+  readonly retryMs: Instant;
+  readonly succeededMs?: Instant;
+  /** the last one */
+  readonly failed?: FailedAttempt;
+}
+
+export function encodeOutbox(value: Outbox): skep.v1.Outbox.$Properties {
+  const wire: skep.v1.Outbox.$Properties = {
+    deploysIndex: value.deploysIndex,
+    omitted: value.omitted,
+    spentUntilMs: value.spentUntilMs,
+    failures: value.failures,
+    retryMs: value.retryMs,
+  };
+  if (value.problems.length > 0) wire.problems = value.problems.map(encodeTrackedProblem);
+  if (value.deploys.length > 0) wire.deploys = value.deploys.map(encodeDeploy);
+  if (value.pending !== undefined) wire.pending = encodePendingMessage(value.pending);
+  if (value.succeededMs !== undefined) wire.succeededMs = value.succeededMs;
+  if (value.failed !== undefined) wire.failed = encodeFailedAttempt(value.failed);
+  return wire;
+}
+
+export function decodeOutbox(wire: skep.v1.Outbox.$Properties): Outbox {
+  const value: Draft<Outbox> = {
+    problems: decodeList(wire.problems, decodeTrackedProblem),
+    deploys: decodeList(wire.deploys, decodeDeploy),
+    deploysIndex: wire.deploysIndex ?? 0,
+    omitted: wire.omitted ?? 0,
+    spentUntilMs: wire.spentUntilMs ?? 0,
+    failures: wire.failures ?? 0,
+    retryMs: wire.retryMs ?? 0,
+  };
+  if (wire.pending) value.pending = decodePendingMessage(wire.pending);
+  if (wire.succeededMs) value.succeededMs = wire.succeededMs;
+  if (wire.failed) value.failed = decodeFailedAttempt(wire.failed);
+  return value;
+}
+
 export interface LogOptions {
   readonly stdout: boolean;
   readonly stderr: boolean;
@@ -2295,6 +2405,155 @@ export function decodeMoveSnapshot(wire: skep.v1.MoveSnapshot.$Properties): Move
     takenMs: wire.takenMs ?? 0,
     secrets: decodeBackupSecrets(wire.secrets ?? {}),
     bytes: wire.bytes ?? 0,
+  };
+  return value;
+}
+
+export interface TrackedProblem {
+  /** in messages: that of the first occurrence since the last end that was told */
+  readonly id: string;
+  readonly kind: ProblemKind;
+  readonly severity: Severity;
+  readonly title: string;
+  readonly cause: string;
+  readonly startedMs: Instant;
+  /** the ids of the first few */
+  readonly services: readonly string[];
+  /** when it entered the list, or became worse */
+  readonly seenMs: Instant;
+  /** when it left the list */
+  readonly goneMs?: Instant;
+  /** the severity that the receiver believes it has */
+  readonly told?: Severity;
+  /** its occurrences whose end is not told yet */
+  readonly times: number;
+  /** all its recent occurrences */
+  readonly spells: number;
+  /** of its last occurrence */
+  readonly listedId: string;
+  /** a digest that its next occurrence will share */
+  readonly likeness: string;
+}
+
+export function encodeTrackedProblem(value: TrackedProblem): skep.v1.TrackedProblem.$Properties {
+  const wire: skep.v1.TrackedProblem.$Properties = {
+    id: value.id,
+    kind: value.kind,
+    severity: value.severity,
+    title: value.title,
+    cause: value.cause,
+    startedMs: value.startedMs,
+    seenMs: value.seenMs,
+    times: value.times,
+    spells: value.spells,
+    listedId: value.listedId,
+    likeness: value.likeness,
+  };
+  if (value.services.length > 0) wire.services = value.services.slice();
+  if (value.goneMs !== undefined) wire.goneMs = value.goneMs;
+  if (value.told !== undefined) wire.told = value.told;
+  return wire;
+}
+
+export function decodeTrackedProblem(wire: skep.v1.TrackedProblem.$Properties): TrackedProblem {
+  const value: Draft<TrackedProblem> = {
+    id: wire.id ?? "",
+    kind: (wire.kind || "quorum") as ProblemKind,
+    severity: (wire.severity || "warning") as Severity,
+    title: wire.title ?? "",
+    cause: wire.cause ?? "",
+    startedMs: wire.startedMs ?? 0,
+    services: decodeList(wire.services),
+    seenMs: wire.seenMs ?? 0,
+    times: wire.times ?? 0,
+    spells: wire.spells ?? 0,
+    listedId: wire.listedId ?? "",
+    likeness: wire.likeness ?? "",
+  };
+  if (wire.goneMs) value.goneMs = wire.goneMs;
+  if (wire.told) value.told = (wire.told) as Severity;
+  return value;
+}
+
+/** A new version of a stack, or of a single service. */
+export interface Deploy {
+  readonly stack?: string;
+  readonly service?: string;
+  readonly version: number;
+  readonly atMs: Instant;
+  readonly cause: string;
+  readonly by?: string;
+  readonly changed: readonly string[];
+}
+
+export function encodeDeploy(value: Deploy): skep.v1.Deploy.$Properties {
+  const wire: skep.v1.Deploy.$Properties = {
+    version: value.version,
+    atMs: value.atMs,
+    cause: value.cause,
+  };
+  if (value.stack !== undefined) wire.stack = value.stack;
+  if (value.service !== undefined) wire.service = value.service;
+  if (value.by !== undefined) wire.by = value.by;
+  if (value.changed.length > 0) wire.changed = value.changed.slice();
+  return wire;
+}
+
+export function decodeDeploy(wire: skep.v1.Deploy.$Properties): Deploy {
+  const value: Draft<Deploy> = {
+    version: wire.version ?? 0,
+    atMs: wire.atMs ?? 0,
+    cause: wire.cause ?? "",
+    changed: decodeList(wire.changed),
+  };
+  if (wire.stack) value.stack = wire.stack;
+  if (wire.service) value.service = wire.service;
+  if (wire.by) value.by = wire.by;
+  return value;
+}
+
+export interface PendingMessage {
+  readonly id: string;
+  readonly createdMs: Instant;
+  readonly news: News;
+}
+
+export function encodePendingMessage(value: PendingMessage): skep.v1.PendingMessage.$Properties {
+  const wire: skep.v1.PendingMessage.$Properties = {
+    id: value.id,
+    createdMs: value.createdMs,
+    newsJson: jsonBytes(value.news),
+  };
+  return wire;
+}
+
+export function decodePendingMessage(wire: skep.v1.PendingMessage.$Properties): PendingMessage {
+  const value: Draft<PendingMessage> = {
+    id: wire.id ?? "",
+    createdMs: wire.createdMs ?? 0,
+    news: parseJsonBytes<News>(wire.newsJson, "news"),
+  };
+  return value;
+}
+
+export interface FailedAttempt {
+  readonly atMs: Instant;
+  /** holds no part of the URL */
+  readonly reason: string;
+}
+
+export function encodeFailedAttempt(value: FailedAttempt): skep.v1.FailedAttempt.$Properties {
+  const wire: skep.v1.FailedAttempt.$Properties = {
+    atMs: value.atMs,
+    reason: value.reason,
+  };
+  return wire;
+}
+
+export function decodeFailedAttempt(wire: skep.v1.FailedAttempt.$Properties): FailedAttempt {
+  const value: Draft<FailedAttempt> = {
+    atMs: wire.atMs ?? 0,
+    reason: wire.reason ?? "",
   };
   return value;
 }

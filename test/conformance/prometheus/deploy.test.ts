@@ -16,6 +16,8 @@ import {
 import { recordOf, withIssued } from "../../../manager/certificates/records.ts";
 import { FEATURES } from "../../../manager/features.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
+import { ATTEMPT_COUNTS, AttemptCounts } from "../../../manager/notify/metrics.ts";
+import { emptyOutbox } from "../../../manager/notify/outbox.ts";
 import { Histogram } from "../../../manager/raft/histogram.ts";
 import type { RaftDetails } from "../../../manager/raft/options.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
@@ -117,6 +119,8 @@ async function managerText(): Promise<string> {
     tx.create("task", task("t1", "web", { state: "running", nodeId: "n1" }));
     addSite(tx);
     addBackup(tx);
+    tx.create("receiver", { id: "r1", name: "ops", outbox: emptyOutbox(0) });
+    views.publish(ATTEMPT_COUNTS, new AttemptCounts(), never);
     views.publish(SCALED_SERVICES, new Map([["app" as ServiceId, addScaled(tx)]]), never);
   });
   metrics.onCall("/skep.v1.Control/Create", 0, 1);
