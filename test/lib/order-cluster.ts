@@ -118,7 +118,13 @@ export class OrderCluster {
   #put(tx: WriteTx, spec: ServiceSpec, rollback: "" | "previous" = ""): void {
     const [stored] = tx.by("service", "name", spec.Name ?? "");
     if (stored === undefined) {
-      createService(tx, newId<ServiceId>(this.#rng), spec, NO_BYTES, this.context);
+      createService(
+        tx,
+        newId<ServiceId>(this.#rng),
+        spec,
+        { registryAuth: NO_BYTES },
+        this.context,
+      );
       return;
     }
     const { id, meta } = stored;
