@@ -19,6 +19,20 @@ test("the map has no name, and a stray percent sign is kept", () => {
 });
 
 test("an undefined or empty parameter is left out", () => {
-  const address = withParams(parseAddress("/", "?q=a&at=5"), { q: "", at: undefined, node: "n1" });
-  expect(formatAddress(address)).toBe("/?node=n1");
+  const address = withParams(parseAddress("/nodes", "?q=a&at=5"), {
+    q: "",
+    at: undefined,
+    node: "n1",
+  });
+  expect(formatAddress(address)).toBe("/nodes?node=n1");
+});
+
+test.each([
+  ["", "/"],
+  ["?at=5", "/"],
+  ["?q=stack:shop", "/nodes"],
+  ["?task=t1", "/nodes"],
+  ["?node=n1&at=5", "/nodes"],
+])("/%s shows %s", (search, path) => {
+  expect(parseAddress("/", search).path).toBe(path);
 });

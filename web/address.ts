@@ -12,8 +12,13 @@ export interface ViewRoute {
   readonly name: string;
 }
 
+/** `/` with one of these parameters is another address of the map, which users have bookmarked. */
+const MAP_PARAMS = ["q", "task", "node"];
+
 export function parseAddress(path: string, search: string): Address {
-  return { path, params: Object.fromEntries(new URLSearchParams(search)) };
+  const params = Object.fromEntries(new URLSearchParams(search));
+  const isMap = path === "/" && MAP_PARAMS.some((name) => name in params);
+  return { path: isMap ? "/nodes" : path, params };
 }
 
 export function formatAddress({ path, params }: Address): string {

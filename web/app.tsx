@@ -8,9 +8,10 @@ import { LoginForm } from "./login.tsx";
 import { Notices } from "./notices.tsx";
 import { Empty } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
-import { clusterName, problems } from "./problems.ts";
+import { clusterName, isStale, problems } from "./problems.ts";
 import { type Destination, SideBar } from "./side-bar.tsx";
 import { MapView } from "./views/map.tsx";
+import { OverviewView } from "./views/overview.tsx";
 import { TimelineStrip } from "./views/timeline-strip.tsx";
 
 /** The properties of every view. `name` is the rest of the path, or "" if there is none. */
@@ -29,7 +30,7 @@ interface View {
 }
 
 const VIEWS: Readonly<Record<string, View>> = {
-  "": { title: "Overview", icon: "overview", load: async () => MapView },
+  "": { title: "Overview", icon: "overview", load: async () => OverviewView },
   nodes: { title: "Nodes", icon: "node", load: async () => MapView },
   stacks: {
     title: "Stacks",
@@ -80,6 +81,12 @@ const VIEWS: Readonly<Record<string, View>> = {
   },
 };
 
+/** The map is part of the first load, but the view of one node is not. */
+const NODE: View = {
+  title: "Nodes",
+  load: async () => (await import("./views/node.tsx")).NodeView,
+};
+
 const DESTINATIONS: readonly Destination[] = Object.entries(VIEWS).flatMap(
   ([view, { icon, ...rest }]) => (icon === undefined ? [] : { ...rest, view, icon }),
 );
@@ -87,15 +94,17 @@ const DESTINATIONS: readonly Destination[] = Object.entries(VIEWS).flatMap(
 export function App(): JSX.Element {
   if (session.value === undefined) return <LoginForm />;
   const { view, name } = routeOf(address.value);
+  const listed = Object.hasOwn(VIEWS, view) ? VIEWS[view] : undefined;
+  const shown = view === "nodes" && name !== "" ? NODE : listed;
   return (
-    <div class={moment.value === undefined ? "app" : "app past"}>
+    <div class={`app ${moment.value === undefined ? "" : "past"} ${isStale.value ? "stale" : ""}`}>
       <a class="skip" href="#view">
         Skip to the view
       </a>
-      <SideBar destinations={DESTINATIONS} current={VIEWS[view]?.title} />
+      <SideBar destinations={DESTINATIONS} current={shown?.title} />
       <Notices />
       <main id="view" tabIndex={-1}>
-        <Shown key={view} view={VIEWS[view]} name={name} />
+        <Shown key={shown} view={shown} name={name} />
       </main>
       <TimelineStrip />
     </div>
@@ -113,6 +122,8 @@ function Shown({ view, name }: { readonly view: View | undefined; readonly name:
   }, [name, view, cluster, count]);
   useEffect(() => {
     document.getElementById("view")?.scrollTo(0, 0);
+  }, [view, name]);
+  useEffect(() => {
     view?.load().then(
       (loaded) => setLoaded(() => loaded),
       (error: unknown) => setProblem(String(error)),

@@ -18,7 +18,7 @@ import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";
 import { onItsNode } from "./task-marks.ts";
 
-export const nodes: LiveTable<LiveNode> = new LiveTable();
+export const nodes: LiveTable<LiveNode> = new LiveTable(["name"]);
 export const services: LiveTable<LiveService> = new LiveTable(["name"]);
 export const tasks: LiveTable<LiveTask> = new LiveTable(["node", "service"]);
 
@@ -59,6 +59,11 @@ export function usageOf(kind: Measured, id: string): Usage | undefined {
 
 export function serviceNamed(name: string): LiveService | undefined {
   return services.with("name", name)[0];
+}
+
+/** Returns the path of a node's view. It has the id if another node has the same name. */
+export function nodePath({ id, name }: LiveNode): string {
+  return `/nodes/${nodes.idsWith("name", name).length > 1 ? id : encodeURIComponent(name)}`;
 }
 
 /** Names a task as `skep why` does: `web.1`, or `web.HOSTNAME` for a global service. */

@@ -1,5 +1,12 @@
 import { expect, test } from "vitest";
-import { formatBytes, formatCores, formatCount, formatDuration } from "./format.ts";
+import {
+  formatBytes,
+  formatChanges,
+  formatCores,
+  formatCount,
+  formatDuration,
+  shortDigests,
+} from "./format.ts";
 
 test.each([
   [-5, "0 s"],
@@ -35,4 +42,19 @@ test.each([
 test("counts", () => {
   expect(formatCount(1, "task")).toBe("1 task");
   expect(formatCount(20_000, "task")).toBe("20,000 tasks");
+});
+
+test("cuts every digest in a text to 12 digits", () => {
+  const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
+  expect(shortDigests(`a@${digest} → ${digest}.`)).toBe(
+    "a@sha256:0123456789ab → sha256:0123456789ab.",
+  );
+});
+
+test.each([
+  [["Image Shop:1 → Shop:2", "Env", "image content"], "image Shop:1 → Shop:2, environment"],
+  [["image content"], "image content"],
+  [["StopGracePeriod", "Replicas 1 → 3"], "stop grace period, replicas 1 → 3"],
+])("words the changes %j", (changed, text) => {
+  expect(formatChanges(changed)).toBe(text);
 });

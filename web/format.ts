@@ -66,3 +66,31 @@ export function formatWhen(at: Instant, now: Instant): string {
 export function shortDigests(text: string): string {
   return text.replace(/(sha256:[0-9a-f]{12})[0-9a-f]{52}/g, "$1");
 }
+
+/** Formats a part of a whole like "37%". The part is undefined if it was not measured. */
+export function formatShare(part: number | undefined, whole: number): string {
+  return part === undefined || whole === 0 ? "–" : `${Math.round((100 * part) / whole)}%`;
+}
+
+const FIELDS: ReadonlyMap<string, string> = new Map([
+  ["Env", "environment"],
+  ["Args", "arguments"],
+  ["Dir", "working directory"],
+  ["Healthcheck", "health check"],
+  ["ForceUpdate", "forced restart"],
+  ["EndpointSpec", "ports"],
+  ["UpdateConfig", "update rules"],
+  ["RollbackConfig", "rollback rules"],
+  ["DNSConfig", "DNS"],
+  ["TTY", "terminal"],
+]);
+
+/** Turns the changed fields of a spec into words: "image a:1 → a:2, environment, stop signal". */
+export function formatChanges(changed: readonly string[]): string {
+  const inWords = (field: string): string =>
+    FIELDS.get(field) ?? field.replace(/([a-z])([A-Z])/g, "$1 $2").toLowerCase();
+  // A new tag always brings new content, so only the same tag's new content is worth a word.
+  const hasNewTag = changed.some((change) => /^image \S+ →/i.test(change));
+  const told = changed.filter((change) => !(hasNewTag && change === "image content"));
+  return shortDigests(told.map((change) => change.replace(/^\w+/, inWords)).join(", "));
+}

@@ -5,7 +5,8 @@ import { stepToEvent } from "./views/timeline/timeline-client.ts";
 
 /** Pressing "g" and then one of these keys opens the view. */
 export const VIEW_KEYS: Readonly<Record<string, readonly [path: string, name: string]>> = {
-  m: ["/", "map"],
+  o: ["/", "overview"],
+  m: ["/nodes", "map of the nodes"],
   k: ["/stacks", "stacks"],
   s: ["/services", "services"],
   h: ["/routes", "routes (HTTPS)"],

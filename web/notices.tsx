@@ -14,8 +14,8 @@ export function Notices(): JSX.Element {
       <Lost />
       {!hasLeader.value && moment.value === undefined && (
         <p class="notice" data-tone="critical">
-          <strong>The managers have no leader.</strong> Tasks go on running; nothing is scheduled
-          and no change is accepted until a majority of the managers reach each other.
+          <strong>The managers have no leader.</strong> This is the last known state. Tasks keep
+          running, but the cluster accepts no change.
         </p>
       )}
     </div>
@@ -36,9 +36,9 @@ function Past(): JSX.Element | null {
   return (
     <p class="notice" data-tone="busy">
       <strong>{formatMoment(at)}</strong>
-      {state.kind === "fetching" && " – loading…"}
-      {state.kind === "shown" && " – the cluster as it was then."}
-      {state.kind === "failed" && ` – ${state.reason}`}
+      {state.kind === "fetching" && "Loading…"}
+      {state.kind === "shown" && "This is the cluster as it was then."}
+      {state.kind === "failed" && state.reason}
       <button type="button" onClick={() => setParams({ at: undefined })}>
         Back to now
       </button>

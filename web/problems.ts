@@ -1,12 +1,26 @@
 /** The cluster's problems at the shown moment, as signals. The managers decide what a problem is. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import type { Problem } from "../shared/problems/problem.ts";
+import { type Problem, SEVERITIES } from "../shared/problems/problem.ts";
 import { moment } from "./address-client.ts";
-import { connection, hasLeader, problemList } from "./cluster.ts";
-import { type Verdict, verdictOf } from "./verdict.ts";
+import { connection, hasLeader, past, problemList } from "./cluster.ts";
+import { lastedAt, type Verdict, verdictOf } from "./verdict.ts";
+import { timeline, timelineProblems } from "./views/timeline/timeline-client.ts";
+import { isRecorded } from "./views/timeline/window.ts";
 
-const known: ReadonlySignal<readonly Problem[] | undefined> = computed(() =>
-  moment.value === undefined ? problemList.value?.problems : undefined,
+const known: ReadonlySignal<readonly Problem[] | undefined> = computed(() => {
+  const at = moment.value;
+  if (at === undefined) return problemList.value?.problems;
+  const record = timeline.value;
+  if (record === undefined || !isRecorded(record, at) || past.value.kind === "failed")
+    return undefined;
+  return timelineProblems.value
+    .filter((problem) => lastedAt(problem, at))
+    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+});
+
+/** True if the page should show the present, but can show only the last known state. */
+export const isStale: ReadonlySignal<boolean> = computed(
+  () => moment.value === undefined && (connection.value.kind === "lost" || !hasLeader.value),
 );
 
 /** The critical problems come first. */
@@ -15,6 +29,11 @@ export const problems: ReadonlySignal<readonly Problem[]> = computed(() => known
 export const verdict: ReadonlySignal<Verdict> = computed(() => {
   if (moment.value !== undefined) return verdictOf(known.value, true);
   const { kind } = connection.value;
+  // A manager that has just started, or has just been elected, may not have found them all yet.
+  const isChecking =
+    problemList.value === undefined || (problemList.value.settling && problems.value.length === 0);
+  if (kind === "open" && isChecking && hasLeader.value)
+    return { kind: "unknown", text: "Checking…" };
   if (kind === "open") return verdictOf(known.value, hasLeader.value);
   return { kind: "unknown", text: kind === "lost" ? "No connection" : "Connecting…" };
 });

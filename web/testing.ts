@@ -1,5 +1,6 @@
 /** Builds objects of the live state for tests. A test gives only the fields that matter to it. */
 import type { LiveNode, LiveService, LiveTask } from "../shared/live/protocol.ts";
+import type { Problem } from "../shared/problems/problem.ts";
 
 export function liveNode(fields: Partial<LiveNode> = {}): LiveNode {
   return {
@@ -48,6 +49,23 @@ export function liveTask(fields: Partial<LiveTask> = {}): LiveTask {
     desired: "running",
     sinceMs: 0,
     createdMs: 0,
+    ...fields,
+  };
+}
+
+export function liveProblem(fields: Partial<Problem> = {}): Problem {
+  return {
+    id: "p1",
+    kind: "crash-loop",
+    severity: "critical",
+    title: "web keeps crashing",
+    cause: "Its process exits with code 3.",
+    startedMs: 0,
+    evidence: {},
+    consequences: [],
+    next: { text: "Read its log." },
+    services: [],
+    nodes: [],
     ...fields,
   };
 }

@@ -18,7 +18,7 @@ export const VERDICT_TONES: Readonly<Record<Verdict["kind"], Tone>> = {
 };
 
 /** Returns the worst severity, or undefined if there are no problems. */
-export function severityOf(problems: readonly Problem[]): Severity | undefined {
+function severityOf(problems: readonly Problem[]): Severity | undefined {
   if (problems.length === 0) return undefined;
   return problems.some(({ severity }) => severity === "critical") ? "critical" : "warning";
 }
@@ -42,8 +42,11 @@ const NODE_KINDS: readonly ProblemKind[] = ["lost-node", "quorum", "disk", "mixe
 /** Returns the path of the view that tells more about the problem. */
 export function pathOf({ kind, services, nodes }: Problem): string | undefined {
   if (kind === "certificate" || kind === "edge") return "/sites";
-  const [view, subjects] = NODE_KINDS.includes(kind) ? ["nodes", nodes] : ["services", services];
+  // Two nodes may have one name.
+  const [view, subjects] = NODE_KINDS.includes(kind)
+    ? ["nodes", nodes.map(({ id }) => id)]
+    : ["services", services.map(({ name }) => name)];
   const [first] = subjects;
   if (first === undefined) return undefined;
-  return subjects.length === 1 ? `/${view}/${encodeURIComponent(first.name)}` : `/${view}`;
+  return subjects.length === 1 ? `/${view}/${encodeURIComponent(first)}` : `/${view}`;
 }

@@ -93,7 +93,7 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
   test("shows how a killed worker's tasks move, live and replayed", async () => {
     const tasksOn = (name: string) =>
       page.locator("li.node", { hasText: name }).getByText(/^app\.\d$/);
-    await page.goto(origin);
+    await page.goto(`${origin}/nodes`);
     await tasksOn("worker-2").waitFor();
     const before = Date.now();
     await cluster.named("worker-2").crash();
@@ -101,7 +101,7 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     const elsewhere = async () =>
       (await tasksOn("manager-1").count()) + (await tasksOn("worker-1").count());
     await expect.poll(elsewhere).toBe(3);
-    await page.goto(`${origin}/?at=${before}`);
+    await page.goto(`${origin}/nodes?at=${before}`);
     await page.getByText("the cluster as it was then").waitFor();
     await tasksOn("worker-2").waitFor();
   });

@@ -26,7 +26,7 @@ describe.skipIf(unavailable("chromium"))("the map", () => {
     browser = await openBrowser();
     const context = await browser.newContext();
     page = await context.newPage();
-    await page.goto(address);
+    await page.goto(address.replace("/#", "/nodes#"));
     await page.locator("[data-task]").first().waitFor();
   });
   afterAll(async () => {

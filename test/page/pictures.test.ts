@@ -27,10 +27,10 @@ describe.skipIf(unavailable("chromium"))("docs/page.md shows the view", () => {
   });
 
   test.each([
-    ["map", "/", "text=worker-9"],
+    ["map", "/nodes", "text=worker-9"],
     ["service", "/services/shop_api", "text=Promote"],
     ["sites", "/sites", "text=to the canary"],
-    ["timeline", "/timeline", "text=was updated to"],
+    ["timeline", "/timeline", "text=is updated"],
     ["logs", "/logs/shop_web", ".log-rows .log-row"],
     ["console", "/console/shop_web.1", ".xterm-rows span"],
     ["usage", "/usage?by=services", "text=shop_web"],

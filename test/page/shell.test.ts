@@ -5,7 +5,7 @@ import { unavailable } from "../lib/machine.ts";
 import { openBrowser, seriousProblems } from "../lib/page/browser.ts";
 import { FakePage } from "../lib/page/fake-cluster-server.ts";
 
-const VIEWS = ["/", "/services", "/timeline", "/logs", "/usage"];
+const VIEWS = ["/", "/nodes", "/services", "/timeline", "/logs", "/usage"];
 
 describe.skipIf(unavailable("chromium"))("the page", () => {
   const server = new FakePage({ nodes: 5, tasks: 40 });
@@ -21,7 +21,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await page.getByRole("navigation").waitFor();
   });
   beforeEach(async () => {
-    await page.goto(server.origin);
+    await page.goto(`${server.origin}/nodes`);
     await page.locator("[data-task]").first().waitFor();
   });
   afterAll(async () => {
@@ -91,6 +91,6 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     expect(await seriousProblems(page)).toEqual([]);
     await page.getByLabel("Token").fill("let-me-in");
     await page.keyboard.press("Enter");
-    await page.locator("[data-task]").first().waitFor();
+    await page.getByRole("region", { name: "Stacks" }).waitFor();
   });
 });

@@ -9,7 +9,14 @@ import type {
 } from "../../shared/problems/problem.ts";
 import { link } from "../address-client.ts";
 import { shownAt } from "../cluster.ts";
-import { formatCount, formatDuration, formatMoment, formatWhen, shortDigests } from "../format.ts";
+import {
+  formatChanges,
+  formatCount,
+  formatDuration,
+  formatMoment,
+  formatWhen,
+  shortDigests,
+} from "../format.ts";
 import { pathOf } from "../verdict.ts";
 import { Command } from "./command.tsx";
 import { Icon } from "./icon.tsx";
@@ -47,7 +54,7 @@ interface ProblemProps {
 }
 
 function ProblemCard({ problem, size }: ProblemProps): JSX.Element {
-  const { kind, severity, cause, next } = problem;
+  const { kind, severity, cause, evidence, next } = problem;
   const title = shortDigests(problem.title);
   const path = pathOf(problem);
   return (
@@ -59,6 +66,7 @@ function ProblemCard({ problem, size }: ProblemProps): JSX.Element {
           <Since problem={problem} />
         </header>
         <p class="problem-cause">{shortDigests(cause)}</p>
+        {evidence.deploy !== undefined && <Deploy deploy={evidence.deploy} />}
         <div class="problem-next">
           <p>
             <strong>Next step:</strong> {next.text}
@@ -84,10 +92,10 @@ function Since({ problem }: { readonly problem: Problem }): JSX.Element {
 
 function EvidenceColumn({ problem, size }: ProblemProps): JSX.Element | null {
   const { evidence, consequences, services } = problem;
-  const { healthOutput, logLines = [], deploy } = evidence;
+  const { healthOutput, logLines = [] } = evidence;
   const tags = tagsOf(evidence);
   const hasOutput = logLines.length > 0 || Boolean(healthOutput);
-  if (!hasOutput && tags.length + consequences.length === 0 && deploy === undefined) return null;
+  if (!hasOutput && tags.length + consequences.length === 0) return null;
   const service = services[0]?.name;
   return (
     <div class="problem-evidence">
@@ -105,7 +113,6 @@ function EvidenceColumn({ problem, size }: ProblemProps): JSX.Element | null {
       )}
       {healthOutput && <Output lines={[`Health check: ${healthOutput.trim()}`]} />}
       {logLines.length > 0 && <Output lines={logLines.slice(-LOG_LINES[size])} />}
-      {deploy !== undefined && <Deploy deploy={deploy} />}
       {consequences.length > 0 && <Consequences all={consequences} most={CONSEQUENCES[size]} />}
     </div>
   );
@@ -133,10 +140,10 @@ function Output({ lines }: { readonly lines: readonly string[] }): JSX.Element {
 function Deploy({ deploy }: { readonly deploy: RecentDeploy }): JSX.Element {
   const { version, atMs, by, changed } = deploy;
   return (
-    <p class="muted">
-      <Icon name="deploy" /> Began after version {version} ({formatWhen(atMs, shownAt.peek())}
+    <p class="muted small">
+      It began after the deploy of version {version} ({formatWhen(atMs, shownAt.peek())}
       {by !== undefined && `, by ${by}`}){changed.length > 0 && ": "}
-      {shortDigests(changed.join(", "))}
+      {formatChanges(changed)}
     </p>
   );
 }

@@ -6,6 +6,8 @@ import type { LiveTask } from "../../shared/live/protocol.ts";
 import { link } from "../address-client.ts";
 import { connection, nodes, taskName } from "../cluster.ts";
 import { canAct } from "../live-client.ts";
+import { Empty } from "../parts/empty.tsx";
+import { PageHeader } from "../parts/page-header.tsx";
 import type { Ending, TerminalProps } from "./console/terminal.tsx";
 import { logSource } from "./logs/log-source.ts";
 
@@ -34,7 +36,11 @@ function Console({ name }: ConsoleProps): JSX.Element {
   const opened = useSignal(0);
   const Terminal = useTerminal();
   if (!canAct.value && task === undefined)
-    return <p class="empty">A console needs a login as operator, and the present.</p>;
+    return (
+      <Empty icon="console" title="No console here">
+        A console needs an operator's login, and does not work in the past.
+      </Empty>
+    );
   if (found === undefined) return <NoTask name={name} />;
   const open = (): void => {
     ending.value = undefined;
@@ -82,40 +88,45 @@ function Controls({ task, command, readsAloud, hasEnded, open }: ControlsProps):
     open();
   };
   return (
-    <form class="row" onSubmit={submit}>
-      <h1>{taskName(task)}</h1>
-      <span class="muted grow">on {nodes.get(task.node)?.name ?? task.node}</span>
-      <label>
-        Command{" "}
-        <input
-          class="mono"
-          list="shells"
-          size={12}
-          spellcheck={false}
-          value={command.value}
-          onChange={({ currentTarget }) => {
-            command.value = currentTarget.value;
-          }}
-        />
-      </label>
-      <datalist id="shells">
-        {SHELLS.map((shell) => (
-          <option key={shell} value={shell} />
-        ))}
-      </datalist>
-      <label class="row switch">
-        <input
-          type="checkbox"
-          checked={readsAloud.value}
-          onChange={() => {
-            readsAloud.value = !readsAloud.value;
-          }}
-        />
-        Screen reader
-      </label>
-      <button type="submit">{hasEnded ? "Connect again" : "Start again"}</button>
-      <a href={link(`/logs/${taskName(task)}`)}>Logs</a>
-    </form>
+    <PageHeader
+      title={taskName(task)}
+      summary={`A terminal on ${nodes.get(task.node)?.name ?? task.node}`}
+    >
+      <form class="row" onSubmit={submit}>
+        <label class="row switch">
+          Command{" "}
+          <input
+            class="mono"
+            list="shells"
+            size={12}
+            spellcheck={false}
+            value={command.value}
+            onChange={({ currentTarget }) => {
+              command.value = currentTarget.value;
+            }}
+          />
+        </label>
+        <datalist id="shells">
+          {SHELLS.map((shell) => (
+            <option key={shell} value={shell} />
+          ))}
+        </datalist>
+        <label class="row switch">
+          <input
+            type="checkbox"
+            checked={readsAloud.value}
+            onChange={() => {
+              readsAloud.value = !readsAloud.value;
+            }}
+          />
+          Screen reader
+        </label>
+        <button type="submit">{hasEnded ? "Connect again" : "Start again"}</button>
+        <a class="button" href={link(`/logs/${taskName(task)}`)}>
+          Logs
+        </a>
+      </form>
+    </PageHeader>
   );
 }
 
@@ -133,9 +144,9 @@ function End({ ending }: { readonly ending: Ending }): JSX.Element {
 function NoTask({ name }: { readonly name: string }): JSX.Element {
   if (connection.value.kind === "loading") return <p class="empty">Loading…</p>;
   return (
-    <p class="empty">
-      No task {name} runs. <a href={link(`/logs/${name}`)}>Its logs</a>
-    </p>
+    <Empty icon="console" title={`No task ${name} runs`}>
+      <a href={link(`/logs/${name}`)}>Show its logs</a>
+    </Empty>
   );
 }
 

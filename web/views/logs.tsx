@@ -1,8 +1,13 @@
 /** The logs view shows the log of all tasks of a service, or of one task. */
 import type { JSX } from "preact";
 import { compareNames } from "../../shared/compare-names.ts";
+import { groupBy } from "../../shared/group-by.ts";
 import { link, moment, query } from "../address-client.ts";
 import { connection, services } from "../cluster.ts";
+import { Card } from "../parts/card.tsx";
+import { Empty } from "../parts/empty.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { PageHeader } from "../parts/page-header.tsx";
 import { Search } from "../search.tsx";
 import { logSource } from "./logs/log-source.ts";
 import { LogView } from "./logs/log-view.tsx";
@@ -14,29 +19,48 @@ export function LogsView({ name }: { readonly name: string }): JSX.Element {
     return <LogView key={name} name={name} source={source} until={moment.value} />;
   if (connection.value.kind === "loading") return <p class="empty">Loading…</p>;
   return (
-    <p class="empty">
-      There is no service or task {name}. <a href={link("/logs")}>Choose one</a>
-    </p>
+    <Empty icon="logs" title={`There is no service or task ${name}`}>
+      <a href={link("/logs")}>Choose one</a>
+    </Empty>
   );
 }
 
 function Choice(): JSX.Element {
   const found = services.all.value
-    .map((service) => service.name)
-    .filter((name) => name.includes(query.value))
-    .sort(compareNames);
+    .filter(({ name }) => name.toLowerCase().includes(query.value.toLowerCase()))
+    .sort((a, b) => compareNames(a.name, b.name));
   return (
-    <div class="stack">
-      <h1>Logs</h1>
-      <Search label="Find a service" />
-      {found.length === 0 && <p class="muted">No service has this name.</p>}
-      <ul class="log-choice">
-        {found.map((name) => (
-          <li key={name}>
-            <a href={link(`/logs/${name}`)}>{name}</a>
-          </li>
+    <div class="view">
+      <PageHeader title="Logs" summary="Choose a service to follow the output of all its tasks.">
+        <Search label="Find a service" />
+      </PageHeader>
+      {found.length === 0 && (
+        <Empty
+          icon="logs"
+          title={query.value === "" ? "No services yet" : "No service has this name"}
+        />
+      )}
+      <div class="log-choice">
+        {[...groupBy(found, ({ stack }) => stack ?? "")].map(([stack, own]) => (
+          <Card
+            key={stack}
+            title={stack || "Without a stack"}
+            aside={stack !== "" && <a href={link(`/logs/stack:${stack}`)}>All together</a>}
+            flush
+          >
+            <ul class="entries">
+              {own.map(({ name }) => (
+                <li key={name}>
+                  <a class="entry-head" href={link(`/logs/${name}`)}>
+                    <Icon name="logs" tone="idle" />
+                    {name}
+                  </a>
+                </li>
+              ))}
+            </ul>
+          </Card>
         ))}
-      </ul>
+      </div>
     </div>
   );
 }

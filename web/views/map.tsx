@@ -1,18 +1,20 @@
 /** The map view shows each node with its tasks, marked by their state. */
 import { useSignalEffect } from "@preact/signals";
 import type { JSX } from "preact";
-import { link, moment, query, setParams } from "../address-client.ts";
-import { connection, nodes, services } from "../cluster.ts";
+import { query, setParams } from "../address-client.ts";
+import { nodes } from "../cluster.ts";
+import { formatCount } from "../format.ts";
+import { PageHeader } from "../parts/page-header.tsx";
 import { Search } from "../search.tsx";
 import { MARKS } from "../task-marks.ts";
 import { Details } from "./map/details.tsx";
 import { MapFilter, termOf, withTerm } from "./map/filter.ts";
-import { filter, overview, stacks } from "./map/map-signals.ts";
+import { counts, filter, stacks } from "./map/map-signals.ts";
 import { NodeGrid } from "./map/node-grid.tsx";
+import { NoCluster } from "./no-cluster.tsx";
 
 /** The filter applies once typing has paused this long, because filtering all tasks is slow. */
 const TYPING_MS = 120;
-const MOST_CONCERNS = 6;
 
 export function MapView(): JSX.Element {
   useSignalEffect(() => {
@@ -22,39 +24,22 @@ export function MapView(): JSX.Element {
     }, TYPING_MS);
     return () => clearTimeout(timer);
   });
-  if (nodes.ids.value.length === 0) return <Nothing />;
+  if (nodes.ids.value.length === 0) return <NoCluster />;
   return (
     <div class="map">
       <div class="stack">
-        <h1 class="unseen">Map</h1>
-        <div class="row">
+        <PageHeader
+          title="Nodes"
+          summary={`${formatCount(nodes.ids.value.length, "node")}, and the tasks on each`}
+        >
           <Search label="Filter tasks and nodes" placeholder="web, stack:shop, label:disk=ssd" />
           <Stacks />
-          <Counts />
-        </div>
-        <Concerns />
+        </PageHeader>
+        <Counts />
         <NodeGrid />
-        {services.ids.value.length === 0 && <FirstService />}
       </div>
       <Details />
     </div>
-  );
-}
-
-function Nothing(): JSX.Element {
-  const state = connection.value;
-  if (state.kind !== "lost") return <p class="empty">Loading the cluster…</p>;
-  return <p class="empty">The cluster has not answered yet: {state.reason}.</p>;
-}
-
-function FirstService(): JSX.Element {
-  if (moment.value !== undefined) return <p class="empty">There were no services yet.</p>;
-  return (
-    <p class="empty">
-      No services yet. Start one:
-      <br />
-      <code>docker service create --name web --replicas 3 --publish 8080:80 nginx</code>
-    </p>
   );
 }
 
@@ -93,30 +78,9 @@ function Counts(): JSX.Element {
           aria-pressed={mark === chosen}
           onClick={toggle(mark)}
         >
-          <i class={`mark ${mark}`} /> {overview.value.counts[mark].toLocaleString("en")} {mark}
+          <i class={`mark ${mark}`} /> {counts.value[mark].toLocaleString("en")} {mark}
         </button>
       ))}
     </fieldset>
-  );
-}
-
-function Concerns(): JSX.Element | null {
-  const { concerns } = overview.value;
-  if (concerns.length === 0) return null;
-  const more = concerns.length - MOST_CONCERNS;
-  return (
-    <section class="concerns" aria-label="Needs attention">
-      <ul>
-        {concerns.slice(0, MOST_CONCERNS).map(({ mark, subject, path, params, text }) => (
-          <li key={`${subject} ${text}`}>
-            <i class={`mark ${mark}`} />
-            <span class="text">
-              <a href={link(path, params)}>{subject}</a> {text}
-            </span>
-          </li>
-        ))}
-      </ul>
-      {more > 0 && <a href={link("/", { q: "is:problem" })}>and {more} more</a>}
-    </section>
   );
 }

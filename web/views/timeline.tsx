@@ -1,4 +1,4 @@
-/** The timeline view lists the cluster's events, newest first. */
+/** The timeline view shows how long each problem lasted, and lists the events, newest first. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX } from "preact";
 import {
@@ -6,45 +6,65 @@ import {
   type TimelineEvent,
   type TimelineKind,
 } from "../../shared/live/protocol.ts";
-import { formatAddress } from "../address.ts";
 import { here, moment, query } from "../address-client.ts";
-import { services } from "../cluster.ts";
 import { formatMoment } from "../format.ts";
+import { Card } from "../parts/card.tsx";
+import { Empty } from "../parts/empty.tsx";
+import { PageHeader } from "../parts/page-header.tsx";
+import { Table } from "../parts/table.tsx";
 import { Search } from "../search.tsx";
+import { detailsOf, EventText } from "./timeline/event-text.tsx";
 import { KIND_NAMES } from "./timeline/kinds.ts";
-import { shownWindow, timeline, timelineProblem } from "./timeline/timeline-client.ts";
+import { ProblemSpans } from "./timeline/problem-spans.tsx";
+import {
+  shownWindow,
+  timeline,
+  timelineProblem,
+  timelineProblems,
+} from "./timeline/timeline-client.ts";
 import { momentAfter } from "./timeline/window.ts";
 
 const hidden: Signal<ReadonlySet<TimelineKind>> = signal(new Set());
 
 export function TimelineView(): JSX.Element {
   const words = query.value.toLowerCase().split(/\s+/);
+  const matches = (text: string): boolean =>
+    words.every((word) => text.toLowerCase().includes(word));
   const events = (timeline.value?.events ?? []).filter(
-    ({ kind, text }) =>
-      !hidden.value.has(kind) && words.every((word) => text.toLowerCase().includes(word)),
+    (event) => !hidden.value.has(event.kind) && matches(`${event.text} ${detailsOf(event)}`),
+  );
+  const problems = timelineProblems.value.filter(({ title, cause }) =>
+    matches(`${title} ${cause}`),
   );
   return (
-    <div class="stack">
-      <div class="row">
-        <h1>The last {shownWindow.value.range}</h1>
-        <Search label="Filter events" />
-        <Kinds />
-      </div>
-      {events.length > 0 ? <Events events={events} /> : <Nothing />}
+    <div class="view">
+      <PageHeader
+        title={`The last ${shownWindow.value.range}`}
+        summary="Choose a time to see the cluster as it was. The strip below sets the period."
+      >
+        <Search label="Filter problems and events" />
+      </PageHeader>
+      {problems.length > 0 && <ProblemSpans problems={problems} />}
+      <Card title="Events" aside={<Kinds />} flush>
+        {events.length > 0 ? <Events events={events} /> : <Nothing />}
+      </Card>
     </div>
   );
 }
 
 function Nothing(): JSX.Element {
   if (timelineProblem.value !== undefined)
-    return <p class="empty problem">{timelineProblem.value}</p>;
+    return (
+      <Empty icon="critical" title="The timeline could not be loaded">
+        {timelineProblem.value}
+      </Empty>
+    );
   if (timeline.value === undefined) return <p class="empty">Loading the timeline…</p>;
+  if (timeline.value.events.length > 0) return <Empty title="No event matches." />;
   return (
-    <p class="empty">
-      {timeline.value.events.length > 0
-        ? "No event matches."
-        : "Nothing happened. Deploys, failures, elections and changes of health appear here."}
-    </p>
+    <Empty icon="timeline" title="Nothing happened">
+      Deploys, failures, elections and changes of health appear here.
+    </Empty>
   );
 }
 
@@ -74,58 +94,30 @@ function Kinds(): JSX.Element {
 function Events({ events }: { readonly events: readonly TimelineEvent[] }): JSX.Element {
   const at = moment.value ?? Number.POSITIVE_INFINITY;
   return (
-    <table class="events">
-      <caption class="unseen">Events, the newest first</caption>
-      <thead>
-        <tr>
-          <th scope="col">Time</th>
-          <th scope="col">Kind</th>
-          <th scope="col">What happened</th>
+    <Table
+      class="events"
+      caption="Events, the newest first"
+      columns={["Time", "Kind", "What happened"]}
+    >
+      {events.toReversed().map((event) => (
+        <tr key={event.id} class={momentAfter(event) > at ? "later" : undefined}>
+          <td>
+            <a
+              href={here({ at: String(momentAfter(event)) })}
+              aria-current={momentAfter(event) === at ? "time" : undefined}
+              title="Show the cluster at this moment"
+            >
+              {formatMoment(event.atMs)}
+            </a>
+          </td>
+          <td class="muted">
+            <i data-kind={event.kind} /> {KIND_NAMES[event.kind][0]}
+          </td>
+          <td>
+            <EventText event={event} linksToPast />
+          </td>
         </tr>
-      </thead>
-      <tbody>
-        {events.toReversed().map((event) => (
-          <tr key={event.id} class={momentAfter(event) > at ? "later" : undefined}>
-            <td>
-              <a
-                href={here({ at: String(momentAfter(event)) })}
-                aria-current={momentAfter(event) === at ? "time" : undefined}
-                title="Show the cluster at this moment"
-              >
-                {formatMoment(event.atMs)}
-              </a>
-            </td>
-            <td class="muted">
-              <i data-kind={event.kind} /> {KIND_NAMES[event.kind][0]}
-            </td>
-            <td class="text">
-              <Text event={event} />
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
-
-/** Shows an event's text. The service's name links to the service as it was after the event. */
-function Text({ event }: { readonly event: TimelineEvent }): JSX.Element {
-  const { text, service } = event;
-  const name = services.get(service ?? "")?.name;
-  const at = name === undefined ? -1 : text.indexOf(name);
-  if (name === undefined || at < 0) return <>{text}</>;
-  return (
-    <>
-      {text.slice(0, at)}
-      <a
-        href={formatAddress({
-          path: `/services/${name}`,
-          params: { at: String(momentAfter(event)) },
-        })}
-      >
-        {name}
-      </a>
-      {text.slice(at + name.length)}
-    </>
+      ))}
+    </Table>
   );
 }

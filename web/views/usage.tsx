@@ -2,6 +2,8 @@
 import type { JSX } from "preact";
 import { address, moment, query, setParams } from "../address-client.ts";
 import { nodes, services, shownAt, tasks, usageOf } from "../cluster.ts";
+import { Card } from "../parts/card.tsx";
+import { PageHeader } from "../parts/page-header.tsx";
 import { Search } from "../search.tsx";
 import { useAnswer } from "./answer-client.ts";
 import { UsageHistory } from "./usage/history.tsx";
@@ -20,11 +22,14 @@ export function UsageView(): JSX.Element {
   );
   const shown = kind ?? "nodes";
   return (
-    <div class="stack">
-      <h1>Usage</h1>
+    <div class="view">
+      <PageHeader
+        title="Usage"
+        summary="CPU and memory: what is used, what is reserved, and the limits."
+      />
       <UsageHistory />
       <div class="row">
-        <fieldset class="row plain" aria-label="Usage by">
+        <fieldset class="segments" aria-label="Usage by">
           {Object.entries(KINDS).map(([one, { title }]) => (
             <button
               key={one}
@@ -38,7 +43,9 @@ export function UsageView(): JSX.Element {
         </fieldset>
         <Search label={`Find ${shown}`} />
       </div>
-      {shown === "tasks" ? <Tasks /> : <Table kind={shown} rows={rowsOf(shown)} />}
+      <Card flush>
+        {shown === "tasks" ? <Tasks /> : <Table kind={shown} rows={rowsOf(shown)} />}
+      </Card>
     </div>
   );
 }
@@ -66,8 +73,8 @@ function Tasks(): JSX.Element {
   const changed = Math.floor(shownAt.value / REPORT_MS);
   const { value, problem } = useAnswer<readonly TopTask[]>(path, changed);
   if (moment.value !== undefined)
-    return <p class="muted">The managers keep the past usage of nodes and services only.</p>;
-  if (problem !== undefined) return <p class="problem">{problem}</p>;
-  if (value === undefined) return <p class="muted">Loading…</p>;
+    return <p class="empty">The managers keep the past usage of nodes and services only.</p>;
+  if (problem !== undefined) return <p class="empty problem">{problem}</p>;
+  if (value === undefined) return <p class="empty">Loading…</p>;
   return <Table kind="tasks" rows={taskRows(value, services.peekAll(), nodes.peekAll())} />;
 }

@@ -69,7 +69,7 @@ const browser = await openBrowser();
 try {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   const opened = performance.now();
-  await page.goto(address);
+  await page.goto(address.replace("/#", "/nodes#"));
   await page.locator("[data-task]").first().waitFor();
   console.log(`first tasks after ${((performance.now() - opened) / 1000).toFixed(2)} s`);
   const session = await page.context().newCDPSession(page);

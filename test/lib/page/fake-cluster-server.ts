@@ -16,9 +16,11 @@ import {
   type Timeline,
   type TimelineEvent,
 } from "../../../shared/live/protocol.ts";
+import type { Problem } from "../../../shared/problems/problem.ts";
 import { answerGet, fakeLogs, logLine } from "./fake-api.ts";
 import { FakeCluster, fakeHistory } from "./fake-cluster.ts";
 import { answerSkepGet } from "./fake-service-api.ts";
+import { solvedProblems, TROUBLES, type Trouble } from "./fake-troubles.ts";
 
 export interface FakePageOptions {
   readonly nodes: number;
@@ -26,6 +28,8 @@ export interface FakePageOptions {
   /** Tasks a second. */
   readonly changes?: number;
   readonly role?: "operator" | "read-only";
+  /** Leaves out the few failed tasks and nodes that a fake cluster begins with. */
+  readonly healthy?: boolean;
   readonly port?: number;
   readonly usageEveryMs?: number;
 }
@@ -67,6 +71,10 @@ export class FakePage {
   readonly #past: { readonly atMs: Instant; readonly state: LiveState }[] = [];
   readonly #options: FakePageOptions;
   #index = 1;
+  /** Those that have ended, too. */
+  #problems: readonly Problem[] = solvedProblems(Date.now());
+  /** If true, no page gets the live stream. */
+  refuses = false;
   /** What the manager says, for tests of a lost quorum. */
   hasLeader = true;
   /** Calls that change something; none does. */
@@ -118,6 +126,29 @@ export class FakePage {
     this.#send({ kind: "changes", index: ++this.#index, atMs, changes, events });
   }
 
+  /** Puts the cluster in trouble, and tells all open pages. */
+  stage(kind: Trouble): Problem {
+    const staged = TROUBLES[kind](this.cluster, Date.now());
+    const problem = { ...staged.problem, id: kind, kind };
+    this.#problems = [...this.#problems, problem];
+    if (kind === "quorum") this.hasLeader = false;
+    this.tell(staged.changes);
+    this.#tellProblems();
+    this.#tellUsage();
+    return problem;
+  }
+
+  /** Ends all problems. The objects stay as they are. */
+  solve(): void {
+    this.#problems = this.#problems.map((problem) => ({ endedMs: Date.now(), ...problem }));
+    this.#tellProblems();
+  }
+
+  #tellProblems(): void {
+    const problems = this.#problems.filter(({ endedMs }) => endedMs === undefined);
+    this.#send({ kind: "problems", cluster: "production", atMs: Date.now(), problems });
+  }
+
   /** Ends the connections, as a manager that stops does. */
   dropReaders(): void {
     for (const page of this.#readers) page.terminate();
@@ -133,7 +164,8 @@ export class FakePage {
 
   #accept(incoming: IncomingMessage, page: WebSocket): void {
     const { pathname, searchParams } = new URL(incoming.url ?? "/", this.origin);
-    if (pathname === "/stream/skep/v1/live") this.#follow(page);
+    if (this.refuses) page.close(4503, "the manager does not answer");
+    else if (pathname === "/stream/skep/v1/live") this.#follow(page);
     else if (pathname === "/console")
       openFakeConsole(page, this.cluster, searchParams.get("task") ?? "");
     else this.#sendLogs(page, pathname.slice("/stream".length), searchParams);
@@ -143,6 +175,7 @@ export class FakePage {
     this.#readers.add(page);
     page.on("close", () => this.#readers.delete(page));
     page.send(encode(this.#stateLine(Date.now(), this.cluster.state())));
+    this.#tellProblems();
     this.#tellUsage();
   }
 
@@ -250,6 +283,9 @@ export class FakePage {
       gaps: [[start ?? 0, end ?? 0]],
       counts,
       events: events.slice(-1000),
+      problems: this.#problems.filter(
+        ({ startedMs, endedMs = to }) => startedMs < to && endedMs > from,
+      ),
     };
   }
 }

@@ -17,6 +17,7 @@ export interface FakeClusterOptions {
   readonly tasks: number;
   readonly now: Instant;
   readonly seed?: number;
+  readonly healthy?: boolean;
 }
 
 const GIB = 1024 ** 3;
@@ -46,11 +47,13 @@ export class FakeCluster {
   readonly services = new Map<string, LiveService>();
   readonly tasks = new Map<string, LiveTask>();
   readonly #rng: Rng;
+  readonly #isHealthy: boolean;
   #lastId = 0;
   /** Of tasks, to choose one of them quickly. */
   #ids: string[] = [];
 
-  constructor({ nodes, tasks, now, seed = 1 }: FakeClusterOptions) {
+  constructor({ nodes, tasks, now, seed = 1, healthy = false }: FakeClusterOptions) {
+    this.#isHealthy = healthy;
     this.#rng = seededRng(seed);
     this.nodes = new Map(
       Array.from({ length: nodes }, (_, i) => this.#node(i)).map((node) => [node.id, node]),
@@ -140,7 +143,7 @@ export class FakeCluster {
 
   #node(i: number): LiveNode {
     const isManager = i < 3;
-    const isDown = i > 3 && i % 97 === 5;
+    const isDown = !this.#isHealthy && i > 3 && i % 97 === 5;
     return {
       id: this.#id("n"),
       name: isManager ? `manager-${i + 1}` : `worker-${i - 2}`,
@@ -172,7 +175,7 @@ export class FakeCluster {
       image,
       version: 3,
       // Its first task has the new version.
-      ...(i === 1 && { version: 4, update: canary(now) }),
+      ...(i === 1 && !this.#isHealthy && { version: 4, update: canary(now) }),
       ports: name === "web" ? ["*:8080->80/tcp"] : [],
       labels: { tier: name === "web" ? "front" : "back", ...(routes && { "skep.http": routes }) },
       reservedCpus: 0.25,
@@ -200,6 +203,7 @@ export class FakeCluster {
       sinceMs: now - age,
       createdMs: now - age - 2000,
     };
+    if (this.#isHealthy) return task;
     const since = { sinceMs: now - 3 * MINUTE, createdMs: now - 3 * MINUTE };
     // One service has no room for its last task, another one crashes.
     if (service.name === "shop_search" && slot === service.replicas)
@@ -228,7 +232,24 @@ export function fakeHistory(cluster: FakeCluster, now: Instant): readonly Timeli
     const about = { id: `e${i}`, atMs, ...(service && { service: service.id }) };
     const name = service?.name ?? "a service";
     const kind = rng.below(20);
-    if (kind < 8) return { ...about, kind: "deploy", text: `${name} was updated to version 3` };
+    if (kind < 8) {
+      const deploy = {
+        version: 3,
+        by: i % 3 === 0 ? "jane" : "ci",
+        changed: i % 2 === 0 ? ["Env"] : ["Healthcheck", "Resources"],
+      };
+      return { ...about, kind: "deploy", text: `${name} is updated`, deploy };
+    }
+    if (kind < 10) {
+      const text = `${name}.1 failed: exit code 1, and 8 more`;
+      return {
+        ...about,
+        kind: "failure",
+        text,
+        count: 9,
+        lastMs: Math.min(now, atMs + 5 * MINUTE),
+      };
+    }
     if (kind < 14) return { ...about, kind: "failure", text: `${name}.2 failed: exit code 1` };
     if (kind < 18) return { ...about, kind: "health", text: `${name}.1 is healthy again` };
     if (kind < 19) return { id: `e${i}`, atMs, kind: "node", text: "worker-3 is ready" };

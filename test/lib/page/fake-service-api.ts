@@ -14,7 +14,37 @@ export function answerSkepGet(
 ): Answer | undefined {
   if (path === "/skep/v1/live/usage") return { status: 200, body: usageChart(cluster, query) };
   if (path === "/skep/v1/http") return { status: 200, body: fakeSites(cluster) };
+  if (path === "/skep/v1/top" && query.get("by") === "node") {
+    const traffic = { NetworkRxBytes: 3400 * MIB, NetworkTxBytes: 910 * MIB };
+    return {
+      status: 200,
+      body: [...cluster.nodes.values()].map(({ name }) => ({ Name: name, ...traffic })),
+    };
+  }
   if (path === "/skep/v1/top") return { status: 200, body: topTasks(cluster) };
+  if (path === "/skep/v1/disks") {
+    const disk = {
+      use: "engine",
+      path: "/var/lib/docker",
+      usedBytes: 61_000 * MIB,
+      freeBytes: 141_000 * MIB,
+      inodesUsed: 4,
+    };
+    return {
+      status: 200,
+      body: { nodes: Object.fromEntries([...cluster.nodes.keys()].map((id) => [id, [disk]])) },
+    };
+  }
+  const node = cluster.nodes.get(/^\/nodes\/(\w+)$/.exec(path)?.[1] ?? "");
+  if (node !== undefined) {
+    const body = {
+      Version: { Index: 7 },
+      Spec: { Labels: node.labels, Role: node.role },
+      Description: { Hostname: node.name },
+      ...(node.role === "manager" && { ManagerStatus: { Addr: `${node.addr}:2377` } }),
+    };
+    return { status: 200, body };
+  }
   const name = /^\/skep\/v1\/why\/(.+)$/.exec(path)?.[1];
   if (name !== undefined) return { status: 200, body: whyReport(cluster, name) };
   const body = answerViewsGet(cluster, path, query);

@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { formatAddress } from "../../address.ts";
 import { link } from "../../address-client.ts";
 import { nodes, taskName, tasks } from "../../cluster.ts";
+import { Icon } from "../../parts/icon.tsx";
 import type { ShownLine } from "./log-stream.ts";
 
 interface LogDetailsProps {
@@ -31,7 +32,7 @@ export function LogDetails({ line, close }: LogDetailsProps): JSX.Element {
           Copy
         </button>
         <button type="button" class="quiet" aria-label="Close" onClick={close}>
-          ✕
+          <Icon name="close" />
         </button>
       </div>
       <pre>{readable(line.text)}</pre>

@@ -2,12 +2,17 @@
 import type { JSX } from "preact";
 import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
 import { address, here, link, setParams } from "../../address-client.ts";
-import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
-import { formatBytes, formatCount, formatDuration, formatMoment } from "../../format.ts";
-import { markOf } from "../../task-marks.ts";
+import { nodePath, nodes, services, taskName, tasks } from "../../cluster.ts";
+import { formatMoment, shortDigests } from "../../format.ts";
+import { nodeState } from "../../node-state.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Fact, Facts } from "../../parts/facts.tsx";
+import { Icon } from "../../parts/icon.tsx";
+import { problems } from "../../problems.ts";
+import { NodeActions } from "../node/node-actions.tsx";
+import { MachineFacts } from "../node/node-facts.tsx";
 import { isOutdated } from "../service/slots.ts";
-import { inOrder } from "./map-signals.ts";
-import { NodeActions } from "./node-actions.tsx";
+import { markOnMap, wordOnMap } from "./map-signals.ts";
 
 export function Details(): JSX.Element | null {
   const { task: taskId, node: nodeId } = address.value.params;
@@ -24,13 +29,13 @@ export function Details(): JSX.Element | null {
           aria-label="Close details"
           onClick={() => setParams({ task: undefined, node: undefined })}
         >
-          ✕
+          <Icon name="close" />
         </button>
       </div>
       {task !== undefined && <TaskDetails task={task} />}
       {node !== undefined && <NodeDetails node={node} />}
       {task === undefined && node === undefined && (
-        <p class="muted">The cluster no longer has it, or did not have it yet.</p>
+        <p class="muted">The cluster has no such task or node at this time.</p>
       )}
     </aside>
   );
@@ -43,16 +48,23 @@ function TaskDetails({ task }: { readonly task: LiveTask }): JSX.Element {
   return (
     <>
       <div class="row">
-        <a href={link(`/services/${service?.name ?? task.service}`)}>Service</a>
-        <a href={link(`/logs/${name}`)}>Logs</a>
-        {task.state === "running" && <a href={link(`/console/${name}`)}>Console</a>}
+        <a class="button" href={link(`/services/${service?.name ?? task.service}`)}>
+          Service
+        </a>
+        <a class="button" href={link(`/logs/${name}`)}>
+          Logs
+        </a>
+        {task.state === "running" && (
+          <a class="button" href={link(`/console/${name}`)}>
+            Console
+          </a>
+        )}
       </div>
-      <dl class="facts">
+      <Facts>
         <Fact name="State">
-          <i class={`mark ${markOf(task)}`} /> {task.unhealthy ? "unhealthy" : task.state} for{" "}
-          {formatDuration(shownAt.value - task.sinceMs)}
+          <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
         </Fact>
-        {task.message !== undefined && <Fact name="Message">{task.message}</Fact>}
+        {task.message !== undefined && <Fact name="Message">{shortDigests(task.message)}</Fact>}
         {task.exitCode !== undefined && <Fact name="Exit code">{task.exitCode}</Fact>}
         <Fact name="Node">
           {node === undefined ? (
@@ -61,77 +73,35 @@ function TaskDetails({ task }: { readonly task: LiveTask }): JSX.Element {
             <a href={here({ node: node.id, task: undefined })}>{node.name}</a>
           )}
         </Fact>
-        <Fact name="Image">{service?.image ?? "–"}</Fact>
+        <Fact name="Image">{shortDigests(service?.image ?? "–")}</Fact>
         <Fact name="Version">
           {task.version}
           {service !== undefined && isOutdated(service, task) && ", to be replaced"}
         </Fact>
         <Fact name="Created">{formatMoment(task.createdMs)}</Fact>
-        <Fact name="Id">
+        <Fact name="ID">
           <code>{task.id}</code>
         </Fact>
-      </dl>
+      </Facts>
     </>
   );
 }
 
 function NodeDetails({ node }: { readonly node: LiveNode }): JSX.Element {
-  const there = inOrder(tasks.with("node", node.id)).filter((task) => markOf(task) !== "ended");
-  const labels = Object.entries(node.labels);
+  const { tone, word } = nodeState(node, problems.value);
   return (
     <>
-      <NodeActions key={node.id} node={node} />
-      <dl class="facts">
-        <Fact name="State">
-          {node.state}, {node.availability}
-          {node.message !== undefined && `: ${node.message}`}
-        </Fact>
-        <Fact name="Role">
-          {node.role}
-          {node.reachability !== undefined && `, ${node.reachability}`}
-        </Fact>
-        <Fact name="Address">{node.addr}</Fact>
-        <Fact name="Size">
-          {formatCount(node.cpus, "core")}, {formatBytes(node.memoryBytes)}
-        </Fact>
-        <Fact name="Runs">
-          {node.engine}, Skep {node.skep}
-        </Fact>
-        {labels.length > 0 && (
-          <Fact name="Labels">{labels.map(([key, value]) => `${key}=${value}`).join(", ")}</Fact>
-        )}
-      </dl>
-      <table>
-        <caption class="unseen">Tasks on {node.name}</caption>
-        <thead>
-          <tr>
-            <th scope="col">Task</th>
-            <th scope="col">State</th>
-          </tr>
-        </thead>
-        <tbody>
-          {there.map((task) => (
-            <tr key={task.id}>
-              <td>
-                <a href={here({ task: task.id, node: undefined })}>{taskName(task)}</a>
-              </td>
-              <td>
-                <i class={`mark ${markOf(task)}`} /> {task.state}
-                {task.message !== undefined && <div class="muted small">{task.message}</div>}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <div class="row">
+        <Badge tone={tone}>{word}</Badge>
+        <span class="muted small">{node.message ?? node.addr}</span>
+      </div>
+      <MachineFacts node={node} />
+      <div class="row">
+        <a class="button" href={link(nodePath(node))}>
+          Open the node
+        </a>
+        <NodeActions key={node.id} node={node} />
+      </div>
     </>
-  );
-}
-
-function Fact({ name, children }: { readonly name: string; readonly children: unknown }) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{children as JSX.Element}</dd>
-    </div>
   );
 }

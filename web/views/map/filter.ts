@@ -7,6 +7,8 @@ export interface TaskSubject {
   readonly task: LiveTask;
   readonly name: string;
   readonly service: LiveService | undefined;
+  /** A task in a crash loop counts as failed, also while it runs. */
+  readonly isCrashing?: boolean;
 }
 
 interface Term {
@@ -68,21 +70,23 @@ function termMatchesNode({ key, value }: Term, node: LiveNode): boolean {
     case "label":
       return hasLabel(node.labels, value);
     case "is":
-      if (value === "absent" || value === "problem") return node.state !== "ready";
+      if (value === "absent" || value === "problem")
+        return node.state !== "ready" || node.reachability === "unreachable";
       return value === node.state || value === node.role || value === node.availability;
     default:
       return false;
   }
 }
 
-function termMatchesTask({ key, value }: Term, { task, name, service }: TaskSubject): boolean {
+function termMatchesTask({ key, value }: Term, subject: TaskSubject): boolean {
+  const { task, name, service, isCrashing } = subject;
   switch (key) {
     case "stack":
       return service?.stack?.toLowerCase() === value;
     case "label":
       return service !== undefined && hasLabel(service.labels, value);
     case "is":
-      return isMark(markOf(task), value);
+      return isMark(isCrashing ? "failed" : markOf(task), value);
     case "text":
       return name.toLowerCase().includes(value) || (service?.image.includes(value) ?? false);
     default:

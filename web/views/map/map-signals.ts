@@ -2,22 +2,53 @@
 import { computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Instant } from "../../../shared/clock.ts";
 import { compareNames } from "../../../shared/compare-names.ts";
+import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
-import { markOf } from "../../task-marks.ts";
+import { formatDuration } from "../../format.ts";
+import { nodeState } from "../../node-state.ts";
+import { problems } from "../../problems.ts";
+import { type Mark, markOf } from "../../task-marks.ts";
 import { MapFilter } from "./filter.ts";
-import { isOnMap, type Overview, overviewOf } from "./overview.ts";
+import { countMarks, crashingAmong, isOnMap, withoutReplaced } from "./on-map.ts";
 
 export const filter: Signal<MapFilter> = signal(new MapFilter(""));
 
-/** The overview changes only with `shownAt`, once a second, because flickering is unreadable. */
-export const overview: ReadonlySignal<Overview> = computed(() =>
-  overviewOf({
-    now: shownAt.value,
-    nodes: nodes.peekAll(),
-    services: services.peekAll(),
-    tasks: tasks.peekAll(),
-  }),
+/** A string, so that the nodes are drawn again only when the set of crashing tasks changes. */
+const crashingIds: ReadonlySignal<IdList> = computed(() =>
+  problems.value
+    .filter(({ kind }) => kind === "crash-loop")
+    .flatMap(({ services, startedMs }) =>
+      services.flatMap(({ id }) => crashingAmong(tasks.with("service", id), startedMs)),
+    )
+    .join(" "),
+);
+const crashing: ReadonlySignal<ReadonlySet<string>> = computed(
+  () => new Set(idsIn(crashingIds.value)),
+);
+
+export function isCrashing(id: string): boolean {
+  return crashing.value.has(id);
+}
+
+export function markOnMap(task: LiveTask): Mark {
+  return isCrashing(task.id) ? "failed" : markOf(task);
+}
+
+/** Returns a text like "running for 3 h" or "failed 2 min ago". */
+export function wordOnMap(task: LiveTask): string {
+  const { id, state, unhealthy, outOfTouch, sinceMs } = task;
+  if (outOfTouch) return "out of touch";
+  const age = formatDuration(shownAt.value - sinceMs);
+  if (isTerminal(state)) return `${state} ${age} ago`;
+  if (isCrashing(id))
+    return `crashing, restarted ${formatDuration(shownAt.value - task.createdMs)} ago`;
+  return unhealthy ? "unhealthy" : `${state} for ${age}`;
+}
+
+/** The counts change only with `shownAt`, once a second, because flickering is unreadable. */
+export const counts: ReadonlySignal<Readonly<Record<Mark, number>>> = computed(() =>
+  countMarks(tasks.peekAll(), crashing.value, shownAt.value),
 );
 
 /** Holds ids separated by spaces. Equal lists are equal strings, so they cause no redraw. */
@@ -50,7 +81,8 @@ export const nodeOrder: ReadonlySignal<IdList> = computed(() => {
   const sorted = [...nodes.all.value].sort((a, b) => compareNames(a.name, b.name));
   if (density.value !== "dense") return listOf(sorted);
   const troubled = troubledNodes.value;
-  const isFirst = ({ id, state }: LiveNode): boolean => state !== "ready" || troubled.has(id);
+  const isFirst = (node: LiveNode): boolean =>
+    nodeState(node, problems.value).isSilent || troubled.has(node.id);
   return listOf([...sorted.filter(isFirst), ...sorted.filter((node) => !isFirst(node))]);
 });
 
@@ -67,10 +99,15 @@ const troubledNodes: ReadonlySignal<ReadonlySet<string>> = computed(() => {
 /** Returns the tasks that the map shows on a node. For "", returns those that have no node yet. */
 export function shownTasks(node: string): IdList {
   const place = nodes.get(node);
-  const shown = tasks.with("node", node).filter((task) => {
-    if (!isOnMap(task, coarseNow.value)) return false;
+  const there = tasks.with("node", node).filter((task) => isOnMap(task, coarseNow.value));
+  const shown = withoutReplaced(there).filter((task) => {
     if (filter.value.isEmpty) return true;
-    const subject = { task, name: taskName(task), service: services.get(task.service) };
+    const subject = {
+      task,
+      name: taskName(task),
+      service: services.get(task.service),
+      isCrashing: isCrashing(task.id),
+    };
     return filter.value.matchesTask(subject, place);
   });
   return listOf(inOrder(shown));

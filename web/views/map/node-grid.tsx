@@ -3,9 +3,20 @@ import { type Signal, signal, useComputed } from "@preact/signals";
 import type { JSX, TargetedEvent } from "preact";
 import { setParams } from "../../address-client.ts";
 import { nodes, taskName, tasks, usageOf } from "../../cluster.ts";
+import { nodeState, roleOf } from "../../node-state.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Meter } from "../../parts/meter.tsx";
+import { problems } from "../../problems.ts";
 import { markOf } from "../../task-marks.ts";
-import { density, filter, type IdList, idsIn, nodeOrder, shownTasks } from "./map-signals.ts";
-import { Meter } from "./meter.tsx";
+import {
+  density,
+  filter,
+  type IdList,
+  idsIn,
+  isCrashing,
+  nodeOrder,
+  shownTasks,
+} from "./map-signals.ts";
 import { Peek, type Peeked } from "./peek.tsx";
 
 const peeked: Signal<Peeked | undefined> = signal(undefined);
@@ -38,40 +49,46 @@ export function NodeGrid(): JSX.Element {
   );
 }
 
-const AVAILABILITY = { active: "", pause: "paused", drain: "drained" } as const;
-
 function NodeCard({ id }: { readonly id: string }): JSX.Element | null {
-  const shown = useComputed(() => shownTasks(id)).value;
+  const list = useComputed(() => shownTasks(id));
+  const shown = list.value;
+  const crashing = useComputed(() => idsIn(list.value).filter(isCrashing).join(" ")).value;
   const node = nodes.get(id);
   if (node === undefined) return null;
   if (shown === "" && !filter.value.isEmpty && !filter.value.matchesNode(node)) return null;
-  const isReady = node.state === "ready";
-  const about = isReady ? AVAILABILITY[node.availability] : node.state;
+  const { word, tone, isSilent } = nodeState(node, problems.value);
+  const isRoomy = density.value === "roomy";
+  const about = tone === "good" ? node.reachability === "leader" && "Leader" : word;
   return (
     <li
-      class={`node ${isReady ? (about === "" ? "" : "idle") : "absent"}`}
+      class={isSilent ? "node absent" : "node"}
+      data-tone={tone}
       style={{ "--tasks": idsIn(shown).length }}
     >
       <button type="button" class="name" tabIndex={-1} data-node={id}>
         <span class="clip">{node.name}</span>
-        {node.reachability === "leader" && <small title="leads the managers">leader</small>}
-        {about !== "" && <small>{about}</small>}
+        {(isRoomy || about) && <small>{isRoomy ? roleOf(node) : about}</small>}
+        {isRoomy && (
+          <Badge tone={tone} plain>
+            {word}
+          </Badge>
+        )}
       </button>
-      <NodeMeters id={id} />
-      <Tasks ids={shown} />
+      <NodeMeters id={id} isSilent={isSilent} />
+      <Tasks ids={shown} crashing={crashing} />
     </li>
   );
 }
 
-function NodeMeters({ id }: { readonly id: string }): JSX.Element | null {
+function NodeMeters({ id, isSilent }: { readonly id: string; readonly isSilent: boolean }) {
   const node = nodes.get(id);
-  const [cpus, bytes] = usageOf("nodes", id) ?? [];
+  const [cpus, bytes] = (isSilent ? undefined : usageOf("nodes", id)) ?? [];
   if (node === undefined) return null;
   const labelled = density.value === "roomy";
   return (
     <div class={cpus === undefined && !labelled ? "meters unknown" : "meters"}>
-      <Meter kind="cpu" used={cpus} whole={node.cpus} labelled={labelled} />
-      <Meter kind="memory" used={bytes} whole={node.memoryBytes} labelled={labelled} />
+      <Meter used={cpus} whole={node.cpus} label={labelled ? "CPU" : undefined} />
+      <Meter used={bytes} whole={node.memoryBytes} label={labelled ? "Memory" : undefined} />
     </div>
   );
 }
@@ -81,28 +98,28 @@ function WaitingCard(): JSX.Element | null {
   if (shown === "") return null;
   return (
     <li class="node homeless" style={{ "--tasks": idsIn(shown).length }}>
-      <span class="name">No node yet</span>
+      <span class="name">Waiting for a node</span>
       <Tasks ids={shown} />
     </li>
   );
 }
 
-function Tasks({ ids }: { readonly ids: IdList }) {
+function Tasks({ ids, crashing = "" }: { readonly ids: IdList; readonly crashing?: IdList }) {
   return (
     <div class="tasks">
       {idsIn(ids).map((id) => (
-        <TaskMark key={id} id={id} />
+        <TaskMark key={id} id={id} crashes={idsIn(crashing).includes(id)} />
       ))}
     </div>
   );
 }
 
-function TaskMark({ id }: { readonly id: string }) {
+function TaskMark({ id, crashes }: { readonly id: string; readonly crashes: boolean }) {
   const task = tasks.get(id);
   if (task === undefined) return null;
   const name = taskName(task);
-  const label = `${name} ${task.unhealthy ? "unhealthy" : task.state}`;
-  const mark = `mark ${markOf(task)}`;
+  const label = `${name} ${crashes ? "crashing" : task.unhealthy ? "unhealthy" : task.state}`;
+  const mark = `mark ${crashes ? "failed" : markOf(task)}`;
   if (density.value !== "roomy")
     return <button type="button" class={mark} tabIndex={-1} data-task={id} aria-label={label} />;
   return (

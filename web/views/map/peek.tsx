@@ -1,9 +1,11 @@
 /** Shows a tooltip for the task or node that is under the pointer or has the focus. */
 import type { ReadonlySignal } from "@preact/signals";
 import type { JSX } from "preact";
-import { nodes, shownAt, taskName, tasks, usageOf } from "../../cluster.ts";
-import { formatBytes, formatCores, formatCount, formatDuration } from "../../format.ts";
-import { markOf } from "../../task-marks.ts";
+import { nodes, taskName, tasks, usageOf } from "../../cluster.ts";
+import { formatBytes, formatCores, formatCount, shortDigests } from "../../format.ts";
+import { nodeState, roleOf } from "../../node-state.ts";
+import { problems } from "../../problems.ts";
+import { markOnMap, wordOnMap } from "./map-signals.ts";
 
 export interface Peeked {
   readonly task: string | undefined;
@@ -31,15 +33,14 @@ export function Peek({
 function TaskPeek({ id }: { readonly id: string }): JSX.Element | null {
   const task = tasks.get(id);
   if (task === undefined) return null;
-  const { state, unhealthy, sinceMs, message, node } = task;
+  const { message, node } = task;
   return (
     <>
       <strong>{taskName(task)}</strong>
       <div>
-        <i class={`mark ${markOf(task)}`} /> {unhealthy ? "unhealthy" : state} for{" "}
-        {formatDuration(shownAt.value - sinceMs)}
+        <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
       </div>
-      {message !== undefined && <div>{message}</div>}
+      {message !== undefined && <div>{shortDigests(message)}</div>}
       <div class="muted">{nodes.get(node)?.name ?? "no node yet"}</div>
     </>
   );
@@ -53,8 +54,7 @@ function NodePeek({ id }: { readonly id: string }): JSX.Element | null {
     <>
       <strong>{node.name}</strong>
       <div>
-        {node.role}, {node.state}
-        {node.availability !== "active" && `, ${node.availability}`}
+        {roleOf(node)}, {nodeState(node, problems.value).word.toLowerCase()}
       </div>
       {node.message !== undefined && <div>{node.message}</div>}
       {cpus !== undefined && bytes !== undefined && (

@@ -1,20 +1,32 @@
-/** Draws a lane for each kind of event. Dragging over the lanes shows the cluster as it was. */
+/** Draws problems as bars and events as dots. Dragging over them shows the cluster as it was. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX, TargetedEvent, TargetedPointerEvent } from "preact";
 import type { Instant } from "../../../shared/clock.ts";
-import { TIMELINE_KINDS } from "../../../shared/live/protocol.ts";
+import { TIMELINE_KINDS, type Timeline, type TimelineKind } from "../../../shared/live/protocol.ts";
 import { moment, setParams } from "../../address-client.ts";
 import { now } from "../../cluster.ts";
 import { formatMoment } from "../../format.ts";
+import { lastedAt } from "../../verdict.ts";
 import { describeCounts } from "./kinds.ts";
-import { shownWindow, timeline } from "./timeline-client.ts";
-import { bucketOf, gapsIn, positionOf, type Window } from "./window.ts";
+import { shownWindow, timeline, timelineProblems } from "./timeline-client.ts";
+import {
+  bucketOf,
+  gapsIn,
+  isRecorded,
+  percent,
+  positionOf,
+  spanStyle,
+  type Window,
+} from "./window.ts";
 
-/** Heights of a lane and of a bar in it, in units of the drawing. */
-const LANE = 10;
-const BAR = 8;
-/** A bar reaches its full height at this many events. */
-const FULL = 32;
+/** The strip has a lane for problems, and below it these two for events. */
+const LANES: Readonly<Record<TimelineKind, number>> = {
+  failure: 0,
+  health: 0,
+  deploy: 1,
+  node: 1,
+  election: 1,
+};
 
 /** The moment under the pointer. */
 const pointed: Signal<Instant | undefined> = signal(undefined);
@@ -47,16 +59,20 @@ export function Lanes(): JSX.Element {
         pointed.value = undefined;
       }}
     >
-      <svg
-        viewBox={`0 0 ${window.buckets} ${TIMELINE_KINDS.length * LANE}`}
-        preserveAspectRatio="none"
-        aria-hidden="true"
-      >
+      <svg viewBox={`0 0 ${window.buckets} 2`} preserveAspectRatio="none" aria-hidden="true">
         {record !== undefined &&
-          TIMELINE_KINDS.map((kind, lane) => (
-            <path key={kind} data-kind={kind} d={bars(record.counts[kind], lane)} />
+          TIMELINE_KINDS.toReversed().map((kind) => (
+            <path key={kind} data-kind={kind} d={marks(record, kind, window)} />
           ))}
       </svg>
+      {timelineProblems.value.map(({ id, severity, startedMs, endedMs = window.toMs }) => (
+        <i
+          key={`${id} ${startedMs}`}
+          class="span"
+          data-tone={severity}
+          style={spanStyle(window, startedMs, endedMs)}
+        />
+      ))}
       {record !== undefined &&
         gapsIn(record, window).map(([start, end]) => (
           <div
@@ -84,24 +100,25 @@ function Pointed({ window }: { readonly window: Window }): JSX.Element | null {
   );
 }
 
-function bars(counts: readonly number[], lane: number): string {
-  const bottom = (lane + 1) * LANE;
-  return counts
-    .map((count, i) => {
-      if (count === 0) return "";
-      const height = BAR * Math.min(1, 0.6 + (0.4 * Math.log2(count)) / Math.log2(FULL));
-      return `M${i} ${bottom}v-${height.toFixed(1)}h1V${bottom}z`;
-    })
-    .join("");
+/** Draws a dot for each bucket with events, and a line for as long as an event kept repeating. */
+function marks({ counts, events }: Timeline, kind: TimelineKind, window: Window): string {
+  const y = LANES[kind] + 0.5;
+  const x = (at: Instant): number => positionOf(window, at) * window.buckets;
+  const dots = counts[kind].map((count, i) => (count === 0 ? "" : `M${i + 0.5} ${y}h0`));
+  const lines = events.map(({ kind: own, atMs, lastMs }) =>
+    own === kind && lastMs !== undefined ? `M${x(atMs)} ${y}H${x(lastMs)}` : "",
+  );
+  return [...dots, ...lines].join("");
 }
 
-/** Describes the events in the bucket that contains this moment. */
+/** Describes the problems at this moment, and the events in the bucket that contains it. */
 function describe(at: Instant): string {
   const record = timeline.value;
   if (record === undefined) return "";
-  const isMissing =
-    at < record.recordedFromMs || record.gaps.some(([from, to]) => from <= at && at < to);
-  if (isMissing) return "not recorded";
+  if (!isRecorded(record, at)) return "not recorded";
+  const [first, ...others] = timelineProblems.value.filter((problem) => lastedAt(problem, at));
+  if (first !== undefined)
+    return others.length === 0 ? first.title : `${first.title}, and ${others.length} more`;
   const bucket = bucketOf(shownWindow.value, at);
   return describeCounts((kind) => record.counts[kind][bucket] ?? 0);
 }
@@ -138,8 +155,4 @@ function onKey(event: TargetedEvent<HTMLElement, KeyboardEvent>): void {
   if (target === undefined) return;
   event.preventDefault();
   show(Math.round(Math.max(fromMs, target)));
-}
-
-function percent(share: number): string {
-  return `${(share * 100).toFixed(2)}%`;
 }

@@ -1,10 +1,18 @@
 /** Fetches the timeline of the shown hour, day or week, and adds live events to it. */
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Timeline } from "../../../shared/live/protocol.ts";
+import type { Problem } from "../../../shared/problems/problem.ts";
 import { moment, setParams } from "../../address-client.ts";
 import { api, session } from "../../api-client.ts";
-import { connection, now, recentEvents } from "../../cluster.ts";
-import { momentAfter, type Range, type Window, windowOf, withNewEvents } from "./window.ts";
+import { connection, now, problemList, recentEvents } from "../../cluster.ts";
+import {
+  momentAfter,
+  type Range,
+  type Window,
+  windowOf,
+  withLasting,
+  withNewEvents,
+} from "./window.ts";
 
 /** The range that the user chose last. The window is longer if the shown moment lies before it. */
 export const range: Signal<Range> = signal("hour");
@@ -28,12 +36,23 @@ export const timeline: ReadonlySignal<Timeline | undefined> = computed(() => {
   return withNewEvents(fetched.value.timeline, fetched.value.window, recentEvents.value);
 });
 
+/** The problems of the shown period, ended or not. */
+export const timelineProblems: ReadonlySignal<readonly Problem[]> = computed(() =>
+  withLasting(fetched.value?.timeline.problems ?? [], problemList.value),
+);
+
+/** Changes when a problem begins or ends, but not when its evidence does. */
+export const lastingIds: ReadonlySignal<string> = computed(() =>
+  (problemList.value?.problems ?? []).map(({ id }) => id).join(" "),
+);
+
 const isLost = computed(() => connection.value.kind === "lost");
 const hasClock = computed(() => now.value > 0);
 
 export function followTimeline(): void {
   effect(() => {
     const window = shownWindow.value;
+    lastingIds.value; // Only the timeline tells when a problem ended.
     // The effect reads `isLost`, so it fetches the timeline again when the connection is back.
     if (session.value === undefined || isLost.value || !hasClock.value) return;
     const until = new AbortController();

@@ -1,6 +1,15 @@
 import { expect, test } from "vitest";
 import type { Timeline, TimelineEvent } from "../../../shared/live/protocol.ts";
-import { bucketOf, gapsIn, positionOf, windowOf, withNewEvents } from "./window.ts";
+import { liveProblem } from "../../testing.ts";
+import {
+  bucketOf,
+  gapsIn,
+  positionOf,
+  spanStyle,
+  windowOf,
+  withLasting,
+  withNewEvents,
+} from "./window.ts";
 
 const HOUR = 3_600_000;
 const now = 1000 * HOUR + 12_345;
@@ -63,5 +72,26 @@ test("what was not recorded is a gap, as is the time before the record", () => {
   expect(gapsIn({ ...timeline, recordedFromMs: from, gaps }, hour)).toEqual([
     [0, 0.25],
     [0.5, 0.75],
+  ]);
+});
+
+test("a bar that began before the window starts at its edge", () => {
+  const window = { range: "hour", fromMs: 100, toMs: 200, buckets: 10 } as const;
+  expect(spanStyle(window, 0, 125)).toEqual({ right: "75.00%", width: "25.00%" });
+});
+
+test("the stream's list decides which fetched problems still last", () => {
+  const fetched = [
+    liveProblem({ id: "again", endedMs: 5 }),
+    liveProblem({ id: "healed" }),
+    liveProblem({ id: "lasts" }),
+  ];
+  const problems = [liveProblem({ id: "lasts" }), liveProblem({ id: "again" })];
+  const all = withLasting(fetched, { cluster: "default", atMs: 9, problems });
+  expect(all.map(({ id, endedMs }) => `${id} ${endedMs ?? "-"}`)).toEqual([
+    "again 5",
+    "healed 9",
+    "lasts -",
+    "again -",
   ]);
 });

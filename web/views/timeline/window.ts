@@ -1,6 +1,7 @@
 /** Computes the period that the timeline shows, and the events and gaps in that period. */
 import type { Instant } from "../../../shared/clock.ts";
 import type { Timeline, TimelineEvent, TimelineKind } from "../../../shared/live/protocol.ts";
+import type { Problem, ProblemList } from "../../../shared/problems/problem.ts";
 
 export const RANGES = ["hour", "day", "week"] as const;
 export type Range = (typeof RANGES)[number];
@@ -84,4 +85,36 @@ export function gapsIn(
   return [[0, recordedFromMs] as const, ...gaps]
     .map(([from, to]) => [positionOf(window, from), positionOf(window, to)] as const)
     .filter(([start, end]) => end > start);
+}
+
+export function isRecorded({ recordedFromMs, gaps }: Timeline, at: Instant): boolean {
+  return at >= recordedFromMs && !gaps.some(([from, to]) => from <= at && at < to);
+}
+
+export function percent(share: number): string {
+  return `${(share * 100).toFixed(2)}%`;
+}
+
+/** Returns the style that places a bar over a period. The bar ends at the window's edges. */
+export function spanStyle(
+  window: Window,
+  fromMs: Instant,
+  toMs: Instant,
+): { readonly right: string; readonly width: string } {
+  const end = positionOf(window, toMs);
+  return { right: percent(1 - end), width: percent(end - positionOf(window, fromMs)) };
+}
+
+/**
+ * Brings the fetched problems up to date with the stream's list. A fetched problem that is no
+ * longer in that list has ended, and the list's time stands in for its end until the next fetch.
+ */
+export function withLasting(
+  fetched: readonly Problem[],
+  list: ProblemList | undefined,
+): readonly Problem[] {
+  if (list === undefined) return fetched;
+  const lasting = new Set(list.problems.map(({ id }) => id));
+  const ended = fetched.filter(({ id, endedMs }) => endedMs !== undefined || !lasting.has(id));
+  return [...ended.map((problem) => ({ endedMs: list.atMs, ...problem })), ...list.problems];
 }

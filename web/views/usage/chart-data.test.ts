@@ -25,7 +25,7 @@ test("finds the line next to the pointer", () => {
 
 test("describes a line in words", () => {
   const inCores = (value: number): string => `${value} cores`;
-  expect(describeLine(chart.lines[0], "cpu", inCores)).toBe("last 3 cores, at most 3 cores");
-  expect(describeLine(chart.lines[1], "cpu", inCores)).toBe("nothing was measured");
-  expect(describeLine(undefined, "cpu", inCores)).toBe("nothing was measured");
+  expect(describeLine(chart.lines[0], "cpu", inCores)).toBe("Latest 3 cores, peak 3 cores");
+  expect(describeLine(chart.lines[1], "cpu", inCores)).toBe("Nothing was measured");
+  expect(describeLine(undefined, "cpu", inCores)).toBe("Nothing was measured");
 });

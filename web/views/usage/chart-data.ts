@@ -48,7 +48,7 @@ export function describeLine(
 ): string {
   const values = (line?.[quantity] ?? []).filter((value) => value !== null);
   const last = values.at(-1);
-  if (last === undefined) return "nothing was measured";
+  if (last === undefined) return "Nothing was measured";
   const highest = values.reduce((most, value) => Math.max(most, value), last);
-  return `last ${format(last)}, at most ${format(highest)}`;
+  return `Latest ${format(last)}, peak ${format(highest)}`;
 }

@@ -23,7 +23,7 @@ type Range = keyof typeof RANGES;
 const POINTS = 240;
 const QUANTITIES = { cpu: "CPU", memoryBytes: "Memory" } as const;
 const FORMATS = {
-  cpu: (value: number) => `${formatCores(value)} cores`,
+  cpu: (value: number) => `${formatCores(value)} ${formatCores(value) === "1" ? "core" : "cores"}`,
   memoryBytes: formatBytes,
 };
 
@@ -43,7 +43,7 @@ export function UsageHistory(): JSX.Element {
               checked={subject.isSplit}
               onChange={() => setParams({ each: subject.isSplit ? undefined : "1" })}
             />
-            Each {part}
+            A line for each {part}
           </label>
         )}
         <select
@@ -59,7 +59,7 @@ export function UsageHistory(): JSX.Element {
         </select>
         {subject.id !== "" && (
           <button type="button" onClick={() => setParams({ of: undefined })}>
-            Whole cluster
+            Show the whole cluster
           </button>
         )}
       </div>
@@ -67,6 +67,12 @@ export function UsageHistory(): JSX.Element {
       <Charts chart={answer.chart} />
     </section>
   );
+}
+
+/** Charts the last hour of one node. */
+export function NodeCharts({ id }: { readonly id: string }): JSX.Element {
+  const { chart, problem } = useChart({ kind: "node", id, isSplit: false, by: "node" }, HOUR);
+  return problem === undefined ? <Charts chart={chart} /> : <p class="problem">{problem}</p>;
 }
 
 function Charts({ chart }: { readonly chart: UsageChart | undefined }): JSX.Element {
@@ -81,7 +87,7 @@ function Charts({ chart }: { readonly chart: UsageChart | undefined }): JSX.Elem
       {(Object.keys(QUANTITIES) as Quantity[]).map((quantity) => (
         <figure key={quantity}>
           <figcaption>
-            {QUANTITIES[quantity]}{" "}
+            <strong>{QUANTITIES[quantity]}</strong>{" "}
             <span class="muted">
               {chart !== undefined && captionOf(chart, quantity, pointed[quantity].value)}
             </span>
@@ -112,7 +118,7 @@ function captionOf(
   const format = FORMATS[quantity];
   if (pointed !== undefined) return `${nameOf(pointed.id)}: ${format(pointed.value)}`;
   const [first] = chart.lines;
-  const name = chart.lines.length > 1 ? `highest: ${nameOf(first?.id ?? "")}, ` : "";
+  const name = chart.lines.length > 1 ? `${nameOf(first?.id ?? "")} uses the most. ` : "";
   return `${name}${describeLine(first, quantity, format)}`;
 }
 

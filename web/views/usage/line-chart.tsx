@@ -65,7 +65,12 @@ function optionsOf<Name extends string>(
   const { chart, quantity, names, format, choose, point } = props;
   const isLong = (chart.timesMs.at(-1) ?? 0) - (chart.timesMs[0] ?? 0) > LONG_MS;
   const colour = (name: string) => (): string => colourOf(name, at);
-  const axis = { stroke: colour("muted"), grid: { stroke: colour("grid"), width: 1 } };
+  const axis = {
+    stroke: colour("muted"),
+    font: `11px ${getComputedStyle(at).fontFamily}`,
+    ticks: { show: false },
+    grid: { stroke: colour("grid"), width: 1 },
+  };
   return {
     width: at.clientWidth,
     height: HEIGHT_PX,
@@ -75,12 +80,14 @@ function optionsOf<Name extends string>(
     axes: [
       {
         ...axis,
-        size: 32,
+        size: 28,
+        space: 72,
+        grid: { show: false },
         values: (_plot, splits) => splits.map((at) => formatTick(at * 1000, isLong)),
       },
       {
         ...axis,
-        size: 64,
+        size: 56,
         values: (_plot, splits) => splits.map((value) => format(value)),
         ...(quantity === "memoryBytes" && { incrs: POWERS }),
       },
@@ -90,6 +97,7 @@ function optionsOf<Name extends string>(
       ...names.map((label, index) => ({
         label,
         stroke: colour(`colour-${index % COLOURS}`),
+        ...(names.length === 1 && { fill: colour("area") }),
         width: 1.5,
         points: { show: false },
         value: (_plot: UPlot, value: number | null) => (value === null ? "–" : format(value)),

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { address, link, setParams } from "../../address-client.ts";
 import { formatBytes, formatCores } from "../../format.ts";
+import { Icon } from "../../parts/icon.tsx";
 import {
   type Amounts,
   type Column,
@@ -61,7 +62,7 @@ export function UsageTable({ kind, rows }: UsageTableProps): JSX.Element {
         </tbody>
       </table>
       {rows.length > MOST_ROWS && (
-        <p class="muted">
+        <p class="muted card-body">
           The first {MOST_ROWS} of {rows.length.toLocaleString("en")}
         </p>
       )}
@@ -94,7 +95,7 @@ function Head({ column, order, children }: HeadProps): JSX.Element {
 }
 
 function addressOf({ id, name }: UsageRow, kind: UsageKind): string {
-  if (kind === "nodes") return link("/", { node: id });
+  if (kind === "nodes") return link(`/nodes/${id}`);
   return link(kind === "services" ? `/services/${name}` : `/logs/${name}`);
 }
 
@@ -109,10 +110,10 @@ function Row({ row, kind }: { readonly row: UsageRow; readonly kind: UsageKind }
             type="button"
             class="quiet small"
             aria-label={`Usage of ${name} over time`}
-            title="Over time"
+            title="Show in the charts"
             onClick={() => setParams({ of: id })}
           >
-            ∿
+            <Icon name="usage" />
           </button>
         )}
       </th>
@@ -143,8 +144,8 @@ function Cells({ amounts, format }: CellsProps): JSX.Element {
       </td>
       <td class="number">{reserved === 0 ? "–" : format(reserved)}</td>
       <td class={isOver ? "number over" : "number"}>
-        {limit === undefined ? "none" : format(limit)}
-        {isOver && <div class="small">more than there is</div>}
+        {limit === undefined ? "No limit" : format(limit)}
+        {isOver && <div class="small">more than the node has</div>}
       </td>
     </>
   );

@@ -35,7 +35,7 @@ export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element 
           Let it take tasks again
         </button>
       )}
-      {node.availability === "active" && !isAsked.value && (
+      {node.availability !== "drain" && !isAsked.value && (
         <button
           type="button"
           onClick={() => {
@@ -47,7 +47,17 @@ export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element 
       )}
       {isAsked.value && (
         <button type="button" class="danger" onClick={() => void change("drain")}>
-          Move {formatCount(runningOn(node.id), "task")} to other nodes
+          Stop {formatCount(runningOn(node.id), "task")} here and drain
+        </button>
+      )}
+      {isAsked.value && (
+        <button
+          type="button"
+          onClick={() => {
+            isAsked.value = false;
+          }}
+        >
+          Cancel
         </button>
       )}
       {problem.value !== undefined && (

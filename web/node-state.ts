@@ -1,0 +1,34 @@
+/** Says in one word how a node is doing. */
+import type { LiveNode } from "../shared/live/protocol.ts";
+import type { Problem } from "../shared/problems/problem.ts";
+import type { Tone } from "./service-state.ts";
+
+export interface NodeState {
+  readonly word: string;
+  readonly tone: Tone;
+  /** True if the managers do not hear from the node, so that its usage and tasks are not known. */
+  readonly isSilent: boolean;
+}
+
+/**
+ * Without a quorum nobody can record that a node is down, so a dead manager's stored state stays
+ * "ready". Its reachability and the problems then tell the truth.
+ */
+export function nodeState(node: LiveNode, problems: readonly Problem[]): NodeState {
+  const own = problems.filter(({ nodes }) => nodes.some(({ id }) => id === node.id));
+  const isLost = own.some(({ kind }) => kind === "lost-node" || kind === "quorum");
+  if (node.state === "down") return { word: "Down", tone: "critical", isSilent: true };
+  if (node.reachability === "unreachable" || isLost)
+    return { word: "Unreachable", tone: "critical", isSilent: true };
+  if (node.state !== "ready") return { word: "Disconnected", tone: "warning", isSilent: true };
+  const disk = own.find(({ kind }) => kind === "disk");
+  if (disk !== undefined) return { word: "Low on disk", tone: disk.severity, isSilent: false };
+  if (node.availability === "active") return { word: "Ready", tone: "good", isSilent: false };
+  const word = node.availability === "drain" ? "Drained" : "Paused";
+  return { word, tone: "idle", isSilent: false };
+}
+
+export function roleOf({ role, reachability }: LiveNode): string {
+  if (reachability === "leader") return "Leader";
+  return role === "manager" ? "Manager" : "Worker";
+}

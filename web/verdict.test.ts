@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { liveProblem } from "./testing.ts";
+import { lastedAt, pathOf, verdictOf } from "./verdict.ts";
+
+const warning = liveProblem({ severity: "warning" });
+
+test.each([
+  ["ok", "All is well", [], true],
+  ["warning", "1 problem", [warning], true],
+  ["critical", "2 problems", [warning, liveProblem()], true],
+  ["unknown", "State unknown", undefined, true],
+  ["critical", "No leader", [], false],
+  ["critical", "No leader", [warning], false],
+  ["critical", "1 problem", [liveProblem()], false],
+] as const)("the verdict is %s: %s", (kind, text, problems, hasLeader) => {
+  expect(verdictOf(problems, hasLeader)).toEqual({ kind, text });
+});
+
+test("a problem lasts from its start until just before its end", () => {
+  const problem = liveProblem({ startedMs: 10, endedMs: 20 });
+  expect([9, 10, 19, 20].map((at) => lastedAt(problem, at))).toEqual([false, true, true, false]);
+  expect(lastedAt(liveProblem({ startedMs: 10 }), 1e12)).toBe(true);
+});
+
+test("a problem leads to the view of what it is about", () => {
+  const web = { id: "s1", name: "web" };
+  const about = { services: [web], nodes: [{ id: "n1", name: "box" }] };
+  expect(pathOf(liveProblem(about))).toBe("/services/web");
+  expect(pathOf(liveProblem({ ...about, kind: "lost-node" }))).toBe("/nodes/n1");
+  expect(pathOf(liveProblem({ services: [web, web] }))).toBe("/services");
+  expect(pathOf(liveProblem())).toBeUndefined();
+});

@@ -1,0 +1,60 @@
+/** Decides which tasks the map shows, and with which mark. */
+
+import type { Instant } from "../../../shared/clock.ts";
+import { isTerminal } from "../../../shared/domain/task-state.ts";
+import { groupBy } from "../../../shared/group-by.ts";
+import type { LiveTask } from "../../../shared/live/protocol.ts";
+import { MARKS, type Mark, markOf } from "../../task-marks.ts";
+
+/** A failed task stays on the map only this long, because another task replaces it. */
+const RECENT_MS = 10 * 60_000;
+
+export function isOnMap(task: LiveTask, now: Instant): boolean {
+  const mark = markOf(task);
+  if (mark === "failed" && task.state !== "running") return now - task.sinceMs < RECENT_MS;
+  return mark !== "ended";
+}
+
+/**
+ * Returns the ids of the tasks that replace a crashed one. They run for a moment, but the map must
+ * not call them healthy. The service's replicas that never crashed are not among them.
+ *
+ * @param own the tasks of a service that has been in a crash loop since `sinceMs`
+ */
+export function crashingAmong(own: readonly LiveTask[], sinceMs: Instant): readonly string[] {
+  const placeOf = ({ slot, node }: LiveTask): number | string => slot || node;
+  const failed = own.filter((task) => task.state === "failed" && task.sinceMs >= sinceMs);
+  const places = new Set(failed.map(placeOf));
+  return own
+    .filter((task) => !isTerminal(task.state) && markOf(task) !== "ended")
+    .filter((task) => (places.size === 0 ? task.createdMs >= sinceMs : places.has(placeOf(task))))
+    .map(({ id }) => id);
+}
+
+/** Returns the tasks of one node without the failed ones that a newer task there has replaced. */
+export function withoutReplaced(there: readonly LiveTask[]): readonly LiveTask[] {
+  const failed = there.filter(({ state }) => isTerminal(state));
+  if (failed.length === 0) return there;
+  const newest = new Map<string, Instant>();
+  const placeOf = ({ service, slot }: LiveTask): string => `${service}.${slot}`;
+  for (const task of there)
+    newest.set(placeOf(task), Math.max(task.createdMs, newest.get(placeOf(task)) ?? 0));
+  return there.filter(
+    (task) => !isTerminal(task.state) || task.createdMs === newest.get(placeOf(task)),
+  );
+}
+
+/** Counts the marks that the map shows without a filter. */
+export function countMarks(
+  tasks: readonly LiveTask[],
+  crashing: ReadonlySet<string>,
+  now: Instant,
+): Readonly<Record<Mark, number>> {
+  const counts = Object.fromEntries(MARKS.map((mark) => [mark, 0])) as Record<Mark, number>;
+  const onMap = tasks.filter((task) => isOnMap(task, now));
+  for (const there of groupBy(onMap, ({ node }) => node).values()) {
+    for (const task of withoutReplaced(there))
+      counts[crashing.has(task.id) ? "failed" : markOf(task)]++;
+  }
+  return counts;
+}

@@ -1,0 +1,88 @@
+/** Shows a node's disks and network. The live state has neither, so the page asks for them. */
+import type { JSX } from "preact";
+import type { LiveNode } from "../../../shared/live/protocol.ts";
+import { type DiskList, type NodeDisk, percentUsed } from "../../../shared/problems/disks-topic.ts";
+import { moment } from "../../address-client.ts";
+import { shownAt } from "../../cluster.ts";
+import { formatBytes } from "../../format.ts";
+import { Card } from "../../parts/card.tsx";
+import { Fact, Facts, Stat } from "../../parts/facts.tsx";
+import { Meter } from "../../parts/meter.tsx";
+import { type Answer, useAnswer } from "../answer-client.ts";
+
+interface NodeProps {
+  readonly node: LiveNode;
+}
+
+const POLL_MS = 10_000;
+
+/** The managers keep no past of these answers. */
+function usePresent<T>(path: string): Answer<T> {
+  return useAnswer<T>(
+    moment.value === undefined ? path : undefined,
+    Math.floor(shownAt.value / POLL_MS),
+  );
+}
+
+export function DiskStats({ node }: NodeProps): JSX.Element {
+  const { value, problem } = usePresent<DiskList>("/skep/v1/disks");
+  const disks = value?.nodes[node.id] ?? [];
+  if (disks.length === 0)
+    return (
+      <Stat name="Disk" value="–">
+        <span title={problem}>not known</span>
+      </Stat>
+    );
+  return (
+    <>
+      {disks.map((disk) => (
+        <Disk key={disk.use} disk={disk} />
+      ))}
+    </>
+  );
+}
+
+function Disk({ disk }: { readonly disk: NodeDisk }): JSX.Element {
+  const { use, path, usedBytes, freeBytes } = disk;
+  return (
+    <Stat name={use === "engine" ? "Disk" : "Disk of skepd"} value={`${percentUsed(disk)}%`}>
+      <span title={path}>
+        of {formatBytes(usedBytes + freeBytes)}, {formatBytes(freeBytes)} free
+      </span>
+      <Meter used={usedBytes} whole={usedBytes + freeBytes} />
+    </Stat>
+  );
+}
+
+interface ApiNode {
+  readonly Description: { readonly Hostname?: string };
+  readonly ManagerStatus?: { readonly Addr: string };
+}
+
+/** A node of `GET /skep/v1/top?by=node`. */
+interface Traffic {
+  readonly Name: string;
+  readonly NetworkRxBytes: number;
+  readonly NetworkTxBytes: number;
+}
+
+export function NetworkCard({ node }: NodeProps): JSX.Element {
+  const inspected = usePresent<ApiNode>(`/nodes/${node.id}`).value;
+  const top = usePresent<readonly Traffic[]>("/skep/v1/top?by=node");
+  const traffic = top.value?.find(({ Name }) => Name === inspected?.Description.Hostname);
+  return (
+    <Card title="Network">
+      <Facts>
+        <Fact name="Address">{node.addr || "Not known yet"}</Fact>
+        {inspected?.ManagerStatus && <Fact name="Manager at">{inspected.ManagerStatus.Addr}</Fact>}
+        {traffic && (
+          <Fact name="Tasks' traffic">
+            {formatBytes(traffic.NetworkRxBytes)} received, {formatBytes(traffic.NetworkTxBytes)}{" "}
+            sent since they started
+          </Fact>
+        )}
+        {top.problem !== undefined && <Fact name="Tasks' traffic">Not known: {top.problem}</Fact>}
+      </Facts>
+    </Card>
+  );
+}

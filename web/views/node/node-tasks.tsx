@@ -1,0 +1,57 @@
+/** Lists the tasks of a node, those in trouble first. */
+import type { JSX } from "preact";
+import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
+import { link } from "../../address-client.ts";
+import { services, shownAt, taskName, tasks } from "../../cluster.ts";
+import { shortDigests } from "../../format.ts";
+import { Empty } from "../../parts/empty.tsx";
+import { Table } from "../../parts/table.tsx";
+import { inOrder, markOnMap, wordOnMap } from "../map/map-signals.ts";
+import { isOnMap, withoutReplaced } from "../map/on-map.ts";
+import { isOutdated } from "../service/slots.ts";
+
+export function NodeTasks({ node }: { readonly node: LiveNode }): JSX.Element {
+  const there = tasks.with("node", node.id).filter((task) => isOnMap(task, shownAt.value));
+  const isWell = (task: LiveTask): number => Number(markOnMap(task) === "running");
+  const rows = inOrder(withoutReplaced(there)).toSorted((a, b) => isWell(a) - isWell(b));
+  if (rows.length === 0) return <Empty icon="service" title="No task runs on this node" />;
+  return (
+    <Table
+      caption={`Tasks on ${node.name}`}
+      columns={["Task", "State", ["Image", "wide-only"], ["Logs", "number"]]}
+    >
+      {rows.map((task) => (
+        <Row key={task.id} task={task} />
+      ))}
+    </Table>
+  );
+}
+
+function Row({ task }: { readonly task: LiveTask }): JSX.Element {
+  const name = taskName(task);
+  const service = services.get(task.service);
+  const isCurrent = service !== undefined && !isOutdated(service, task);
+  return (
+    <tr>
+      <th scope="row">
+        <a href={link(`/services/${service?.name ?? task.service}`)}>{name}</a>
+      </th>
+      <td>
+        <span class="nowrap">
+          <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
+        </span>
+        {task.message !== undefined && (
+          <div class="muted small event-text">{shortDigests(task.message)}</div>
+        )}
+      </td>
+      <td class="muted wide-only event-text">
+        {isCurrent ? service.image.replace(/@.*/, "") : `that of version ${task.version}`}
+      </td>
+      <td class="number">
+        <a href={link(`/logs/${name}`)} aria-label={`Logs of ${name}`}>
+          Logs
+        </a>
+      </td>
+    </tr>
+  );
+}

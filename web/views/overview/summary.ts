@@ -1,0 +1,116 @@
+/** Sums the cluster up for the overview: its stacks with their health, and its totals. */
+
+import { compareNames } from "../../../shared/compare-names.ts";
+import { groupBy } from "../../../shared/group-by.ts";
+import type {
+  LiveNode,
+  LiveService,
+  LiveTask,
+  TimelineEvent,
+} from "../../../shared/live/protocol.ts";
+import type { Problem } from "../../../shared/problems/problem.ts";
+import { type NodeState, nodeState } from "../../node-state.ts";
+import { type ServiceState, serviceState, type Tone } from "../../service-state.ts";
+import { markOf } from "../../task-marks.ts";
+
+export interface ServiceRow extends ServiceState {
+  readonly service: LiveService;
+}
+
+export interface StackRow {
+  /** "" for the services that belong to no stack. */
+  readonly name: string;
+  /** The worst come first. */
+  readonly services: readonly ServiceRow[];
+  readonly word: string;
+  readonly tone: Tone;
+}
+
+export interface NodeRow extends NodeState {
+  readonly node: LiveNode;
+  /** The number of tasks that run on it. */
+  readonly tasks: number;
+}
+
+export interface Summary {
+  /** In both lists, those in trouble come first. */
+  readonly stacks: readonly StackRow[];
+  readonly nodes: readonly NodeRow[];
+  readonly services: readonly ServiceRow[];
+}
+
+export interface ClusterView {
+  readonly nodes: readonly LiveNode[];
+  readonly services: readonly LiveService[];
+  readonly tasks: readonly LiveTask[];
+  readonly problems: readonly Problem[];
+}
+
+/** Only trouble changes the order, so that rows stay in their place during a deploy. */
+const RANKS: Readonly<Record<Tone, number>> = {
+  critical: 0,
+  warning: 1,
+  busy: 2,
+  good: 2,
+  idle: 2,
+};
+
+export const isTrouble = ({ tone }: { readonly tone: Tone }): boolean => RANKS[tone] < RANKS.good;
+
+function worstFirst<T extends { readonly tone: Tone }>(rows: T[], nameOf: (row: T) => string): T[] {
+  return rows.sort((a, b) => RANKS[a.tone] - RANKS[b.tone] || compareNames(nameOf(a), nameOf(b)));
+}
+
+export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Summary {
+  const own = groupBy(tasks, ({ service }) => service);
+  const rows = worstFirst(
+    services.map((service) => ({
+      service,
+      ...serviceState(service, own.get(service.id) ?? [], problems),
+    })),
+    ({ service }) => service.name,
+  );
+  const stacks = [...groupBy(rows, ({ service }) => service.stack ?? "")].map(stackRow);
+  const running = groupBy(
+    tasks.filter((task) => markOf(task) === "running"),
+    ({ node }) => node,
+  );
+  const nodeRows = nodes.map((node) => ({
+    node,
+    tasks: running.get(node.id)?.length ?? 0,
+    ...nodeState(node, problems),
+  }));
+  return {
+    services: rows,
+    // The services without a stack come last.
+    stacks: worstFirst(stacks, ({ name }) => name).sort(
+      (a, b) => RANKS[a.tone] - RANKS[b.tone] || Number(a.name === "") - Number(b.name === ""),
+    ),
+    nodes: worstFirst(nodeRows, ({ node }) => node.name),
+  };
+}
+
+/** A stack is as well as its worst service, and borrows that service's word. */
+function stackRow([name, services]: readonly [string, readonly ServiceRow[]]): StackRow {
+  const telling = services.find(isTrouble) ?? services.find(({ tone }) => tone === "busy");
+  if (telling !== undefined) return { name, services, word: telling.word, tone: telling.tone };
+  const runs = services.some(({ tone }) => tone === "good");
+  return { name, services, word: runs ? "Healthy" : "Idle", tone: runs ? "good" : "idle" };
+}
+
+/**
+ * Returns the last deploy of each service, the newest first. The event that brought a new spec says
+ * more than those that follow it, such as "finished its update".
+ *
+ * @param events the oldest first
+ */
+export function latestDeploys(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  const latest = new Map<string | undefined, TimelineEvent>();
+  for (const event of events) {
+    if (event.kind !== "deploy") continue;
+    const isMinor = event.deploy === undefined && !event.id.startsWith("removed-");
+    if (!isMinor || latest.get(event.service)?.deploy === undefined)
+      latest.set(event.service, event);
+  }
+  return [...latest.values()].sort((a, b) => b.atMs - a.atMs);
+}

@@ -1,0 +1,36 @@
+/** Fetches the last week's events and problems once, and adds what the page learns after that. */
+import { useMemo } from "preact/hooks";
+import type { Timeline, TimelineEvent } from "../../../shared/live/protocol.ts";
+import type { Problem } from "../../../shared/problems/problem.ts";
+import { connection, now, recentEvents } from "../../cluster.ts";
+import { useAnswer } from "../answer-client.ts";
+import { lastingIds } from "../timeline/timeline-client.ts";
+
+export interface Week {
+  /** The oldest first. */
+  readonly events: readonly TimelineEvent[];
+  readonly problems: readonly Problem[];
+  /** What to say instead of "none", while the answer is missing. */
+  readonly missing: string | undefined;
+}
+
+const DAY_MS = 86_400_000;
+
+export function useWeek(): Week {
+  const today = Math.floor(now.peek() / DAY_MS) * DAY_MS;
+  const path = `/skep/v1/live/timeline?from=${today - 7 * DAY_MS}&to=${today + DAY_MS}&buckets=1`;
+  // The stream tells neither when a problem ended, nor what happened while it was lost.
+  const { value, problem } = useAnswer<Timeline>(
+    path,
+    `${connection.value.kind} ${lastingIds.value}`,
+  );
+  const added = recentEvents.value;
+  return useMemo(
+    () => ({
+      events: [...(value?.events ?? []), ...added].sort((a, b) => a.atMs - b.atMs),
+      problems: value?.problems ?? [],
+      missing: problem ?? (value === undefined ? "Loading…" : undefined),
+    }),
+    [value, problem, added],
+  );
+}

@@ -1,0 +1,42 @@
+/** Shows what happened in an event, and for a deploy what it changed and who made it. */
+import type { JSX } from "preact";
+import type { TimelineEvent } from "../../../shared/live/protocol.ts";
+import { formatAddress } from "../../address.ts";
+import { services } from "../../cluster.ts";
+import { formatChanges, formatDuration, shortDigests } from "../../format.ts";
+import { momentAfter } from "./window.ts";
+
+interface EventTextProps {
+  readonly event: TimelineEvent;
+  /** Makes the service's name a link to the service as it was after the event. */
+  readonly linksToPast?: boolean;
+}
+
+export function EventText({ event, linksToPast }: EventTextProps): JSX.Element {
+  const text = shortDigests(event.text);
+  const name = services.get(event.service ?? "")?.name ?? "";
+  const isLinked = name !== "" && text.startsWith(name);
+  const params = linksToPast ? { at: String(momentAfter(event)) } : {};
+  const details = detailsOf(event);
+  return (
+    <div class="grow event-text">
+      {isLinked && (
+        <a class="entry-name" href={formatAddress({ path: `/services/${name}`, params })}>
+          {name}
+        </a>
+      )}
+      {isLinked ? text.slice(name.length) : text}
+      {details !== "" && <div class="muted small">{details}</div>}
+    </div>
+  );
+}
+
+export function detailsOf({ deploy, count, atMs, lastMs }: TimelineEvent): string {
+  if (deploy === undefined)
+    return lastMs === undefined || lastMs - atMs < 1000
+      ? ""
+      : `${count} times in ${formatDuration(lastMs - atMs)}`;
+  const { version, by, changed } = deploy;
+  const what = changed.length === 0 ? "" : `: ${formatChanges(changed)}`;
+  return `Version ${version}${by === undefined ? "" : ` by ${by}`}${what}`;
+}
