@@ -72,7 +72,9 @@ export async function startHostsRegistry(hosts: Hosts): Promise<HostsRegistry> {
   const args = configure(folder, address);
   await Promise.all(
     hosts.nodes.map(async (host) => {
-      await host.runOk("sh", "-c", 'docker-registry "$@" >/dev/null 2>&1 &', "sh", ...args);
+      // The program is this machine's, because a host with Docker 20.10 lacks it.
+      const [enter = "", ...words] = [...host.station.enter, "docker-registry", ...args];
+      spawn(enter, words, { stdio: "ignore" }).unref();
       await eventually("the registry answers", 20_000, async () => {
         return (await host.run("curl", "-s", `http://${address}/v2/`)).code === 0;
       });

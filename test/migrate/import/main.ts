@@ -11,7 +11,7 @@ import { eventually } from "../../lib/wait.ts";
 import { migrateCommand, startSwarmHosts } from "../swarm-hosts.ts";
 import { BINARY, FIXED_SUBNET, fillSwarm } from "./stack.ts";
 
-const WAIT_MS = 180_000;
+const WAIT_MS = 60_000;
 const engine = (process.argv[2] ?? "docker-28") as EngineName;
 const other = engine === "docker-20" ? "docker-28" : "docker-20";
 const hosts = await startSwarmHosts({ engines: [engine, other], autolock: true });

@@ -1,0 +1,28 @@
+# The virtual machine's first process. It starts an engine and skepd, runs the trial and powers off.
+export PATH=/mnt:/usr/sbin:/usr/bin HOME=/root
+mount -t cgroup2 none /sys/fs/cgroup
+mkdir -p /dev/shm && mount -t tmpfs none /dev/shm
+hostname debian
+modprobe -a overlay br_netfilter veth vxlan ip_vs ip_vs_rr xt_ipvs
+
+# The client is in a network namespace, as another machine would be.
+ip link set lo up
+ip netns add client
+ip link add eth0 type veth peer name eth0 netns client
+ip addr add 203.0.113.1/24 dev eth0
+ip link set eth0 up
+ip route add default via 203.0.113.100
+ip -n client addr add 203.0.113.100/24 dev eth0
+ip -n client link set eth0 up
+
+# dockerd gives its own containerd too little time on an emulated processor.
+containerd >/var/log/containerd.log 2>&1 &
+until [ -S /run/containerd/containerd.sock ]; do sleep 1; done
+dockerd --containerd /run/containerd/containerd.sock >/var/log/dockerd.log 2>&1 &
+until docker version >/dev/null 2>&1; do sleep 1; done
+node /mnt/skep/cli/bin/skepd.js --host unix:///run/skep/skep.sock --log-format text \
+  --raft-port 7950 --wireguard-port 7950 >/var/log/skepd.log 2>&1 &
+
+node /mnt/trial.mjs || tail -n 40 /var/log/dockerd.log /var/log/skepd.log
+echo o >/proc/sysrq-trigger
+sleep 60
