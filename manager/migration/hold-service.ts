@@ -26,7 +26,9 @@ export function holdService(document: unknown): ClusterAct {
     const spec = parseServiceSpec(Spec, labelsOf(context.features));
     const [stored] = tx.by("service", "name", nameKey(spec.Name ?? ""));
     const earlier = stored?.migration?.swarmId === swarmId ? stored.migration : undefined;
-    const migration: Migration = { places: [], ...earlier, swarmId, swarmDigest, stage: "held" };
+    const places = earlier?.places ?? [];
+    // The stored keys come first, because `isSame` sees their order.
+    const migration: Migration = { ...earlier, swarmId, swarmDigest, stage: "held", places };
     const hold: ManagerFeature = { admit: (_tx, { service }) => held(service, migration) };
     const write = { ...context, features: [...context.features, hold] };
     const asked = {

@@ -6,7 +6,7 @@ import { groupsOf } from "../swarm/groups.ts";
 import { obstaclesOf, type Remark } from "../swarm/obstacles.ts";
 import type { HiddenRead } from "../swarm/raft/raft-driver.ts";
 import { hostnameOf, type SwarmService, type SwarmSnapshot, stackOf } from "../swarm/snapshot.ts";
-import { secretDataOf, unreadLogins, unreadSecret } from "../swarm/unread.ts";
+import { readingWarnings, secretDataOf, unreadSecret } from "../swarm/unread.ts";
 import { cautionsOf } from "./cautions.ts";
 import { addressOf, type SideBySide, sideBySide } from "./side-by-side.ts";
 
@@ -53,7 +53,7 @@ export interface CheckReport {
 
 export function reportOf({ swarm, hidden, skepNodes, hostSubnets }: CheckFacts): CheckReport {
   const unread = swarm.secrets.filter((secret) => secretDataOf(hidden, secret) === undefined);
-  const obstacles = [...obstaclesOf(swarm), ...unread.map((one) => unreadSecret(hidden, one))];
+  const obstacles = [...obstaclesOf(swarm), ...unread.map(unreadSecret)];
   const stays = ({ Spec }: SwarmService): boolean =>
     obstacles.some(({ kind, name }) => kind === "service" && name === Spec.Name) ||
     (Spec.TaskTemplate?.ContainerSpec?.Secrets ?? []).some(({ SecretID }) =>
@@ -84,7 +84,7 @@ export function reportOf({ swarm, hidden, skepNodes, hostSubnets }: CheckFacts):
       }),
     })),
     obstacles,
-    cautions: [...unreadLogins(swarm, hidden), ...cautionsOf(swarm)],
+    cautions: [...readingWarnings(swarm, hidden), ...cautionsOf(swarm)],
     sideBySide: sideBySide(swarm, hostSubnets),
   };
 }

@@ -9,7 +9,7 @@ import type { Remark } from "../swarm/obstacles.ts";
 import { readSwarmAndFiles } from "../swarm/read-all-driver.ts";
 import { isLive, type SwarmNetwork, type SwarmSnapshot } from "../swarm/snapshot.ts";
 import type { Engine } from "../swarm/swarm-driver.ts";
-import { unreadLogins } from "../swarm/unread.ts";
+import { readingWarnings } from "../swarm/unread.ts";
 import type { Plan, Sides, SkepFile, SkepState, Step } from "./plan.ts";
 import { planFiles } from "./plan-files.ts";
 import { planNetworks } from "./plan-networks.ts";
@@ -35,7 +35,7 @@ export async function runImport(ports: ImportPorts): Promise<ImportResult> {
   const { swarm, hidden } = await readSwarmAndFiles(engine);
   requireSameMachines(swarm, nodes);
   const left: Remark[] = [];
-  const warnings = [...unreadLogins(swarm, hidden), ...(await lockWarnings(skep, swarm))];
+  const warnings = [...readingWarnings(swarm, hidden), ...(await lockWarnings(skep, swarm))];
   let changes = 0;
   const parts: readonly ((sides: Sides) => Plan)[] = [
     planRemovals,
@@ -52,9 +52,10 @@ export async function runImport(ports: ImportPorts): Promise<ImportResult> {
     const steps = plan.steps.filter((step, at) => !isRepeated(step, plan.steps.slice(0, at)));
     for (const step of steps) {
       const { kind, name, text } = step;
+      const before = await versionOf(skep, step);
       const outcome = await send(skep, step, signal);
       if ("refusal" in outcome) left.push({ kind, name, text: `was refused: ${outcome.refusal}` });
-      else if (text !== "") {
+      else if (before === undefined || before !== (await versionOf(skep, step))) {
         changes++;
         onChange({ kind, name, text });
         warnings.push(...outcome.warnings.map((one) => ({ kind, name, text: `says: ${one}` })));
@@ -62,6 +63,10 @@ export async function runImport(ports: ImportPorts): Promise<ImportResult> {
     }
   }
   return { changes, left, warnings };
+}
+
+async function versionOf(skep: ApiClient, { witness }: Step): Promise<number | undefined> {
+  return witness === undefined ? undefined : (await skep.call<ApiService>(witness)).Version.Index;
 }
 
 function isRepeated({ path, request }: Step, earlier: readonly Step[]): boolean {

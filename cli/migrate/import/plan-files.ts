@@ -42,7 +42,7 @@ function planFile(sides: Sides, source: Source): Partial<Plan> {
   const { kind, file, data } = source;
   const { skep } = sides;
   const ours = skep[`${kind}s`].find(({ Spec }) => Spec.Name === file.Spec.Name);
-  if (ours === undefined) return creation(sides, source);
+  if (ours === undefined) return creation(source);
   const from = ours.Spec.Labels?.[SOURCE_LABEL];
   const users = skep.services.filter((service) => uses(service, kind, file.Spec.Name));
   const hasMoved = skep.migrating.some(
@@ -70,12 +70,12 @@ function planFile(sides: Sides, source: Source): Partial<Plan> {
     path: `/${kind}s/${ours.ID}`,
     request: { method: "DELETE" },
   };
-  return joined([{ steps: [...freed, remove] }, creation(sides, source)]);
+  return joined([{ steps: [...freed, remove] }, creation(source)]);
 }
 
-function creation({ hidden }: Sides, source: Source): Partial<Plan> {
+function creation(source: Source): Partial<Plan> {
   const { kind, file, data } = source;
-  if (data === undefined) return { left: [unreadSecret(hidden, file)] };
+  if (data === undefined) return { left: [unreadSecret(file)] };
   const { Name, Templating } = file.Spec;
   const body = { Name, Labels: labelsOf(file), Data: data, Templating };
   const request = { method: "POST", body } as const;

@@ -35,16 +35,19 @@ function planService(sides: Sides, service: SwarmService, left: readonly Remark[
   const { spec, missing } = translate(sides, service, left);
   if (missing.length > 0) return { left: [about(`waits for ${missing.join(", ")}`)] };
   const RegistryAuth = hidden.logins.get(service.ID);
-  const holding = (text: string, Spec: ServiceSpec): Partial<Plan> => {
+  const holding = (text: string, Spec: ServiceSpec, witness?: string): Partial<Plan> => {
     const ids = { SwarmID: service.ID, SwarmDigest };
     const body: HeldService = { Spec, ...ids, ...(RegistryAuth && { RegistryAuth }) };
-    return { steps: [{ ...about(text), path: MIGRATING_PATH, request: { method: "POST", body } }] };
+    const request = { method: "POST", body } as const;
+    return {
+      steps: [{ ...about(text), path: MIGRATING_PATH, request, ...(witness && { witness }) }],
+    };
   };
   if (ours === undefined) return holding(`created${RegistryAuth ? " with its login" : ""}`, spec);
   if (!isCurrent) return holding("updated", spec);
   if (idsIn(ours.Spec) !== idsIn(spec)) return holding("updated for its nodes and ports", spec);
   // No API shows a login, so only the leader can tell whether it is new.
-  return RegistryAuth ? holding("", ours.Spec) : {};
+  return RegistryAuth ? holding("has a new login", ours.Spec, `/services/${ours.ID}`) : {};
 }
 
 /** These change while the Swarm's spec does not, as when a node joins Skep a second time. */

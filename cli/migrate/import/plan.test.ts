@@ -50,9 +50,9 @@ describe("a secret", () => {
   });
 
   test("that can't be read is asked for, and its service waits", () => {
-    const sides = sidesOf(swarm, {}, { problem: "permission denied" });
+    const sides = sidesOf(swarm);
     const { left } = planFiles(sides);
-    expect(texts(left)).toMatch(/permission denied.*`skep secret set key FILE`/);
+    expect(texts(left)).toMatch(/was not read.*`skep secret set key FILE`/);
     expect(planServices(sides, left)).toMatchObject({
       steps: [],
       left: [{ name: "db", text: "waits for secret key" }],

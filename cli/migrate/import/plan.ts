@@ -35,11 +35,13 @@ export interface Sides {
   readonly skep: SkepState;
 }
 
-/** One request to skepd. A step without a text changes nothing that a user could see. */
+/** One request to skepd. */
 export interface Step extends Remark {
   readonly path: string;
   /** The body may hold a secret, so nothing may print it. */
   readonly request: CallOptions;
+  /** Set if the step may change nothing. The version of the object at this path then tells. */
+  readonly witness?: string;
 }
 
 export interface Plan {

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { SKEP } from "../../lib/cluster.ts";
 import { commandPid } from "../../lib/command-pid.ts";
 import type { EngineName } from "../../lib/hosts/engines.ts";
@@ -95,13 +96,25 @@ async function probe(): Promise<void> {
 }
 
 async function followChanges(): Promise<void> {
+  const { ID, Version, Spec } = JSON.parse(await manager.engine("service", "inspect", "job"))[0];
+  await new ApiClient(targetFrom(manager.engineAddress)).call(`/services/${ID}/update`, {
+    method: "POST",
+    query: { version: Version.Index },
+    headers: { "X-Registry-Auth": btoa('{"username":"new"}') },
+    body: Spec,
+  });
   await manager.engine("service", "rm", "agent");
   await manager.engine("service", "update", "--detach", "--label-add", "a=b", "shop_db");
   await manager.engine("secret", "rm", "unused");
   writeFileSync(join(hosts.folder, "unused"), "new");
   await manager.engine("secret", "create", "unused", join(hosts.folder, "unused"));
   const said = await migrate(0, "import");
-  for (const line of ["service agent: removed", "service shop_db: updated", "unused: created"]) {
+  for (const line of [
+    "service agent: removed",
+    "service shop_db: updated",
+    "unused: created",
+    "job: has a new login",
+  ]) {
     assert.ok(said.includes(line), line);
   }
 }
