@@ -2,9 +2,8 @@
 import type { Instant } from "../../shared/clock.ts";
 import type { ErrorCode } from "../../shared/errors.ts";
 import type { DeployNote, LiveChanges } from "../../shared/live/protocol.ts";
-import type { ProblemList } from "../../shared/problems/problem.ts";
 import type { LiveUsageRequest } from "../control/requests.ts";
-import type { Ledger } from "../problems/ledger.ts";
+import type { KeptProblems } from "../problems/source.ts";
 import type { KeyChange, SealingKey } from "../raft/options.ts";
 import type { Election } from "./timeline-events.ts";
 
@@ -39,12 +38,6 @@ export interface ManagersSeen {
   readonly isBehind: boolean;
 }
 
-/** The list of problems as this manager shows it, and the leader's ledger behind it. */
-export interface KeptProblems {
-  readonly list: ProblemList;
-  readonly ledger: Ledger;
-}
-
 export type ToLive =
   /** Some objects of a whole state, which `whole` completes. */
   | { readonly kind: "part"; readonly changes: LiveChanges }
@@ -66,5 +59,5 @@ export type ToLive =
 export type FromLive =
   | { readonly kind: "ask-usage"; readonly seq: number; readonly request: LiveUsageRequest }
   /** Once after the thread's start. */
-  | { readonly kind: "stored-ledger"; readonly ledger: Ledger | undefined }
+  | { readonly kind: "kept-problems"; readonly kept: KeptProblems | undefined }
   | { readonly kind: "log"; readonly level: "info" | "warn"; readonly message: string };

@@ -20,8 +20,8 @@ import { join } from "node:path";
 import type { Clock, Instant, Timer } from "../../shared/clock.ts";
 import type { TimelineEvent } from "../../shared/live/protocol.ts";
 import type { Problem } from "../../shared/problems/problem.ts";
+import type { KeptProblems } from "../problems/source.ts";
 import type { Ciphers } from "../raft/log/cipher.ts";
-import type { KeptProblems } from "./feed-messages.ts";
 import {
   type DecodedFile,
   decodeFile,

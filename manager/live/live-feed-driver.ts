@@ -64,7 +64,7 @@ export class LiveFeed {
     this.#thread = new LiveThread(threadOptions, {
       ...{ clock, logger },
       onUsageAsked: (message) => void this.#answer(message),
-      onStoredLedger: (ledger) => this.#problems?.restore(ledger),
+      onKeptProblems: (kept) => this.#problems?.restore(kept),
       onRestart: () => {
         this.#sendState();
         this.#sendProblems();

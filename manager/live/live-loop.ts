@@ -6,10 +6,10 @@ import { type Clock, every, type Instant, type Timer } from "../../shared/clock.
 import { messageOf } from "../../shared/errors.ts";
 import { applyChanges, emptyMaps } from "../../shared/live/live-tables.ts";
 import type { LiveChanges, Timeline, TimelineEvent } from "../../shared/live/protocol.ts";
-import type { Ledger } from "../problems/ledger.ts";
+import type { KeptProblems } from "../problems/source.ts";
 import { ChangeGroup } from "./change-group.ts";
 import { countEvents, EventLog, REPEAT_MS } from "./event-log.ts";
-import type { KeptProblems, LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
+import type { LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
 import type { History } from "./history-driver.ts";
 import type { ChangesLine, StateLine } from "./history-segments.ts";
 import { LiveCluster } from "./live-cluster.ts";
@@ -43,7 +43,7 @@ export class LiveLoop {
   readonly stream: LiveStream;
   readonly usage: LiveUsageLoop;
   /** What this manager knew of the problems before its restart. */
-  readonly storedLedger: Ledger | undefined;
+  readonly keptProblems: KeptProblems | undefined;
   readonly #options: LiveLoopOptions;
   readonly #problems = new ProblemLog();
   #unsavedProblems: KeptProblems | undefined;
@@ -79,7 +79,7 @@ export class LiveLoop {
       const { ended = [], kept } = this.#history?.takeProblems() ?? {};
       for (const problem of ended) this.#problems.put(problem);
       this.#problems.follow(kept?.list.problems ?? [], [], 0);
-      this.storedLedger = kept?.ledger;
+      this.keptProblems = kept;
     } catch (error) {
       options.log("warn", `the cluster's history cannot be read: ${messageOf(error)}`);
     }

@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 import type { Clock, Timer } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
-import type { Ledger } from "../problems/ledger.ts";
+import type { KeptProblems } from "../problems/source.ts";
 import type { KeyChange } from "../raft/options.ts";
 import type { FromLive, LiveThreadOptions, ToLive } from "./feed-messages.ts";
 
@@ -16,7 +16,7 @@ export interface LiveThreadPorts {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onUsageAsked: (message: Extract<FromLive, { kind: "ask-usage" }>) => void;
-  readonly onStoredLedger: (ledger: Ledger | undefined) => void;
+  readonly onKeptProblems: (kept: KeptProblems | undefined) => void;
   /** A new thread knows nothing. */
   readonly onRestart: () => void;
 }
@@ -51,7 +51,7 @@ export class LiveThread {
   }
 
   start(): void {
-    const { logger, onUsageAsked, onStoredLedger } = this.#ports;
+    const { logger, onUsageAsked, onKeptProblems } = this.#ports;
     const program = packageFile("dist/manager/live/live-thread-main.js");
     let worker: Worker;
     try {
@@ -65,7 +65,7 @@ export class LiveThread {
     this.#worker = worker;
     worker.on("message", (message: FromLive) => {
       if (message.kind === "log") logger[message.level]({}, message.message);
-      else if (message.kind === "stored-ledger") onStoredLedger(message.ledger);
+      else if (message.kind === "kept-problems") onKeptProblems(message.kept);
       else onUsageAsked(message);
     });
     worker.on("error", (error) => this.#onFailure(error));

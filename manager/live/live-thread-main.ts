@@ -87,7 +87,7 @@ const loop = new LiveLoop({
         onEvent,
       )),
 });
-post({ kind: "stored-ledger", ledger: loop.storedLedger });
+post({ kind: "kept-problems", kept: loop.keptProblems });
 const pageFiles = new PageFiles(packageFile("dist/web/"));
 const server = createLiveServer({
   slots: new Slots(ANSWERS_AT_ONCE),

@@ -1,8 +1,8 @@
 /** Keeps this manager's last list of problems beside the history, so that a restart ends none. */
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { KeptProblems } from "../problems/source.ts";
 import type { Ciphers } from "../raft/log/cipher.ts";
-import type { KeptProblems } from "./feed-messages.ts";
 import { decodeFile, encodeFrame } from "./history-frames.ts";
 
 /** A ledger of another shape needs another name. */

@@ -1,15 +1,11 @@
 /** Finds volumes whose backups fail or don't run. */
 import type { VolumeBackup } from "../../shared/domain/objects.ts";
 import { groupBy } from "../../shared/group-by.ts";
-import { plainLine } from "../../shared/plain-text.ts";
 import { overdueMs } from "../volume-backups/due.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import { gistOf, hashOf, minuteOf, namesOf, reasonText, shellWord } from "./wording.ts";
+import { gistOf, hashOf, minuteOf, namesOf, printedIn, reasonText, shellWord } from "./wording.ts";
 
 const OVERDUE_MS = 3_600_000;
-const MAX_OUTPUT = 500;
-/** What follows is the output of a user's command, or of restic. */
-const OUTPUT = /^(.*?(?:skep\.backup\.command exited with -?\d+|\brestic)): (.*)$/s;
 
 export function backupFindings({ tx, now }: Scene): readonly Finding[] {
   const failing = [...tx.all("volumeBackup")].filter((record) => {
@@ -26,20 +22,20 @@ export function backupFindings({ tx, now }: Scene): readonly Finding[] {
   return [...groupBy(failing, gist)].map(([key, records]): Finding => {
     const first = records[0] as VolumeBackup;
     const error = errorOf(first);
-    const [, reason = error, output] = OUTPUT.exec(error) ?? [];
     const names = namesOf(records.map(({ id }) => id));
     const homes = new Set(records.flatMap(({ id }) => tx.get("volumeHome", id)?.nodeId ?? []));
-    const lines = output?.split("\n").map((line) => plainLine(line, MAX_OUTPUT));
-    const said = reason.endsWith("restic") ? "restic reports an error." : reasonText(reason);
     return {
       key: `failed-backup ${hashOf(key)}`,
       aliases: records.map(({ id }) => `backup ${id}`),
       kind: "failed-backup",
       severity: "warning",
       title: `The backup of ${names} ${error === "" ? "is overdue" : "has failed"}`,
-      cause: error === "" ? "No backup has run since it was due." : `The last try failed: ${said}`,
+      cause:
+        error === ""
+          ? "No backup has run since it was due."
+          : `The last try failed: ${reasonText(error)}`,
       startedMs: error === "" ? now - overdueMs(first, now) : (first.outcome?.endedMs ?? now),
-      evidence: lines === undefined ? {} : { logLines: lines.slice(-10) },
+      evidence: printedIn(error),
       consequences: records.map(({ id, last }) => ({
         text:
           last === undefined

@@ -1,4 +1,5 @@
 /** Finds services and jobs whose tasks fail: again and again, or for the last time. */
+import type { Task } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { participation } from "../orchestrator/global.ts";
 import { isJob, isPerNode, modeOf, restartRulesOf } from "../orchestrator/policy.ts";
@@ -44,17 +45,23 @@ export function slowRecoveryTrouble(scene: ServiceScene): Trouble | undefined {
   return undefined;
 }
 
-/** The restart policy allows no further task. */
-export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
-  const { tx, service, tally, word } = scene;
+/** Returns the failed tasks whose restart policy allows no replacement. */
+export function givenUpTasks({ tx, service, tally }: ServiceScene): readonly Task[] {
   const { condition, maxAttempts } = restartRulesOf(service.spec);
-  if (condition !== "none" && maxAttempts === 0) return undefined;
-  const mode = modeOf(service.spec);
-  const task = tally.endedOf(tx, service.id).find(({ status, jobIteration, nodeId }) => {
+  if (condition !== "none" && maxAttempts === 0) return [];
+  const isGlobal = isPerNode(modeOf(service.spec));
+  return tally.endedOf(tx, service.id).filter(({ status, jobIteration, nodeId }) => {
     const hasFailed = isTerminal(status.state) && status.err !== undefined;
-    const isLeftOut = isPerNode(mode) && participation(tx.get("node", nodeId), service) !== "full";
+    const isLeftOut = isGlobal && participation(tx.get("node", nodeId), service) === "none";
     return hasFailed && !isLeftOut && jobIteration === service.jobIteration;
   });
+}
+
+export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
+  const { service, word } = scene;
+  const { condition, maxAttempts } = restartRulesOf(service.spec);
+  const mode = modeOf(service.spec);
+  const [task] = givenUpTasks(scene);
   if (task === undefined) return undefined;
   const failure = failureOf(task, service.spec);
   const { sharedKey: _, ...cause } = causeOf(scene, failure);

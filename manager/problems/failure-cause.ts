@@ -5,7 +5,7 @@ import type { NextStep } from "../../shared/problems/problem.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { gistOf, reasonText, spanOf } from "./wording.ts";
+import { gistOf, printedIn, reasonText, spanOf } from "./wording.ts";
 
 export type FailureCause = Omit<Trouble, "sinceMs">;
 
@@ -20,7 +20,8 @@ export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
   const isOutOfMemory = OUT_OF_MEMORY.test(err);
   const hasRun = isOutOfMemory || state === "complete" || EXITED.test(err) || UNHEALTHY.test(err);
   if (!hasRun && failure.upMs === undefined) {
-    return { ...cannotStart(scene, failure), nodeId, specVersion, evidence: { task: taskId } };
+    const evidence = { task: taskId, ...printedIn(err) };
+    return { ...cannotStart(scene, failure), nodeId, specVersion, evidence };
   }
   // Skep stops an unhealthy task, so its exit code says nothing.
   const hasExited = exitCode !== undefined && !UNHEALTHY.test(err);

@@ -75,9 +75,8 @@ export const PROBLEMS: ManagerFeature = {
     },
   ],
   metrics: () => ({
-    families: (_tx, _isLeader, _now, views) => {
-      const list = views.read(PROBLEMS_VIEW)?.list();
-      return list === undefined ? [] : [problemsFamily(list.problems)];
-    },
+    families: (_tx, _isLeader, _now, views) => [
+      problemsFamily(views.read(PROBLEMS_VIEW)?.list().problems ?? []),
+    ],
   }),
 };

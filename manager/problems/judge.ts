@@ -1,7 +1,5 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
 import type { Instant } from "../../shared/clock.ts";
-import type { Node } from "../../shared/domain/objects.ts";
-import type { CertificateStatus } from "../../shared/http/certificate-report.ts";
 import { isEdge } from "../../shared/http/edge-nodes.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import type { NodeDisk } from "../../shared/problems/disks-topic.ts";
@@ -102,8 +100,10 @@ export class Judge {
     ];
     const { open, ended } = record(this.#ledger, findings, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
-    this.#witnesses = troubled
-      .filter(({ service }) => shown.has(service.id) || scene.keyOf(service.id) === undefined)
+    this.#witnesses = [
+      ...troubled.filter(({ service }) => shown.has(service.id)),
+      ...troubled.filter(({ service }) => scene.keyOf(service.id) === undefined),
+    ]
       .flatMap(({ trouble }) => trouble.witness ?? [])
       .slice(0, MAX_WITNESSES);
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
@@ -162,8 +162,8 @@ export class Judge {
     const last = this.#survey;
     if (last !== undefined && Math.abs(now - last.atMs) < SURVEY_MS) return last.findings;
     const scene = this.#sceneOf(tx, seen, this.#surveyPatience);
-    const nodes: readonly Node[] = [...tx.all("node")];
-    const sites: ReadonlyMap<string, CertificateStatus> = certificatesOf(tx, now, views);
+    const nodes = [...tx.all("node")];
+    const sites = certificatesOf(tx, now, views);
     const findings = [
       ...edgeFindings(scene, nodes.filter(isEdge), views.read(EDGE_REPORTS)),
       ...siteCertificateFindings(scene, sites),

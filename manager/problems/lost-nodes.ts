@@ -3,10 +3,10 @@ import { titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { groupBy } from "../../shared/group-by.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import type { Consequence, NextStep } from "../../shared/problems/problem.ts";
+import { HEARTBEAT_FAILURE } from "../dispatcher/liveness.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
@@ -24,13 +24,12 @@ export function lostNodeFindings(
   verdicts: readonly ServiceVerdict[],
   members: readonly RaftMember[],
 ): readonly Finding[] {
-  const harmed = groupBy(
-    verdicts.flatMap((verdict) => [...verdict.lostTo.keys()].map((id) => ({ id, verdict }))),
-    ({ id }) => id,
-  );
+  const harming = verdicts.filter(({ lostTo }) => lostTo.size > 0);
+  const isMissed = (node: Node): boolean =>
+    !isRetired(node) || node.manager !== undefined || harming.some(({ lostTo }) => lostTo.has(node.id));
   const lost = [...down]
     .flatMap((id) => scene.tx.get("node", id) ?? [])
-    .filter((node) => !isRetired(node) || node.manager !== undefined || harmed.has(node.id))
+    .filter(isMissed)
     .filter((node) => scene.hasLasted("lost-node", node.id, DOWN_MS))
     .sort((a, b) => downMs(a) - downMs(b) || (a.id < b.id ? -1 : 1));
   const groups: Node[][] = [];
@@ -40,10 +39,16 @@ export function lostNodeFindings(
     if (last !== undefined && downMs(node) - downMs(last) <= TOGETHER_MS) group?.push(node);
     else groups.push([node]);
   }
-  return groups.map((nodes) => {
-    const hit = nodes.flatMap(({ id }) => harmed.get(id) ?? []).map(({ verdict }) => verdict);
-    return findingOf(nodes, [...new Set(hit)], members);
-  });
+  const groupOf = new Map(groups.flatMap((nodes) => nodes.map(({ id }) => [id, nodes] as const)));
+  const harmed = new Map(groups.map((nodes) => [nodes, new Set<ServiceVerdict>()]));
+  for (const verdict of harming) {
+    for (const id of verdict.lostTo) {
+      harmed.get(groupOf.get(id) ?? [])?.add(verdict);
+      // Most often there is one group, and a service may have tasks on a thousand of its nodes.
+      if (groups.length === 1 && groupOf.has(id)) break;
+    }
+  }
+  return [...harmed].map(([nodes, hit]) => findingOf(nodes, [...hit], members));
 }
 
 /** An operator has drained the node or taken it out, and so expects it to be down. */
@@ -87,14 +92,13 @@ function findingOf(
 
 function causeOf(node: Node, them: string): string {
   const { message } = node.status;
-  if (absenceOf(node) !== "silent") return sentence(message);
-  if (message !== "" && !/heartbeat|connection|session/.test(message)) return sentence(message);
+  if (message !== "" && !message.startsWith(HEARTBEAT_FAILURE)) return sentence(message);
   return `The managers hear nothing from ${them}. The machine, its network or its skepd has failed.`;
 }
 
-function volumesOf({ lostTo }: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly string[] {
-  const homes = [...lostTo].flatMap(([id, awaited]) => (ids.has(id) ? awaited : []));
-  return [...new Set(homes.map(({ id }) => titleOf(id)))];
+function volumesOf({ homes }: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly string[] {
+  const lost = homes.filter(({ nodeId }) => ids.has(nodeId));
+  return [...new Set(lost.map(({ id }) => titleOf(id)))];
 }
 
 function consequenceOf(verdict: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly Consequence[] {

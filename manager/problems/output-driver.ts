@@ -6,7 +6,9 @@ import type { Logger } from "../../shared/logger.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import { plainLine, plainText } from "../../shared/plain-text.ts";
 import type { Problem } from "../../shared/problems/problem.ts";
+import { theCluster } from "../ca/issuance.ts";
 import type { LogBroker } from "../dispatcher/log-broker/log-broker-server.ts";
+import type { Change, ReadTx } from "../store/types.ts";
 import type { TelemetryStore } from "../telemetry/telemetry-store.ts";
 import type { TaskOutput } from "./service-findings.ts";
 
@@ -45,11 +47,22 @@ export class TaskOutputs {
   /** Forgets all other tasks. */
   want(taskIds: readonly TaskId[]): void {
     for (const id of this.known.keys()) if (!taskIds.includes(id)) this.known.delete(id);
-    for (const id of taskIds) {
-      if (this.known.has(id) || this.#fetching.has(id) || this.#fetching.size >= AT_ONCE) continue;
-      this.#fetching.add(id);
-      void this.#fetch(id).finally(() => this.#fetching.delete(id));
+    for (const id of taskIds) this.#ask(id);
+  }
+
+  /** Without a history of tasks, a failed task and its log are gone before the next pass. */
+  hurry(tx: ReadTx, changes: readonly Change[]): void {
+    for (const { table, before, after } of changes) {
+      if (table !== "task" || after?.status.state !== "failed") continue;
+      const limit = theCluster(tx)?.spec.Orchestration?.TaskHistoryRetentionLimit;
+      if (before?.status.state !== "failed" && (limit === 0 || limit === 1)) this.#ask(after.id);
     }
+  }
+
+  #ask(id: TaskId): void {
+    if (this.known.has(id) || this.#fetching.has(id) || this.#fetching.size >= AT_ONCE) return;
+    this.#fetching.add(id);
+    void this.#fetch(id).finally(() => this.#fetching.delete(id));
   }
 
   async #fetch(id: TaskId): Promise<void> {

@@ -1,6 +1,9 @@
 /** Measures how long conditions have held, by this manager's own observation. */
 import type { Instant } from "../../shared/clock.ts";
 
+/** Passes are never further apart, unless the clock was set ahead. */
+const MAX_STEP_MS = 10_000;
+
 export class Patience {
   #before = new Map<string, number>();
   #asked = new Map<string, number>();
@@ -9,7 +12,7 @@ export class Patience {
 
   /** Forgets the conditions that the last pass did not ask about. A clock set back adds no time. */
   beginPass(now: Instant): void {
-    this.#stepMs = Math.max(0, now - (this.#now ?? now));
+    this.#stepMs = Math.min(Math.max(0, now - (this.#now ?? now)), MAX_STEP_MS);
     this.#now = now;
     this.#before = this.#asked;
     this.#asked = new Map();

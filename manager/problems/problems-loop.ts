@@ -8,17 +8,17 @@ import { messageOf } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { NodeDisk } from "../../shared/problems/disks-topic.ts";
-import type { Problem, ProblemList } from "../../shared/problems/problem.ts";
+import { type Problem, type ProblemList, QUORUM_LOST } from "../../shared/problems/problem.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { Consensus } from "../raft/consensus.ts";
-import type { Store, Subscription } from "../store/types.ts";
+import type { Change, ReadTx, Store, Subscription } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
 import { Patience } from "./patience.ts";
 import { quorumLost } from "./quorum.ts";
-import type { LedgerCopy, ProblemKeeper } from "./source.ts";
+import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
 import { Validities } from "./validity-driver.ts";
 import { hashOf } from "./wording.ts";
 
@@ -103,10 +103,13 @@ export class ProblemsLoop implements ProblemKeeper {
     return { version, isSettled, ...(isNews && { ledger: this.#ledger }) };
   }
 
-  /** Takes the ledger that this manager had before its restart, unless it has a newer one. */
-  restore(ledger: Ledger | undefined): void {
+  /** Takes what this manager had before its restart, unless it has a newer ledger. */
+  restore(kept: KeptProblems | undefined): void {
     if (this.#hasLedger) return;
-    this.#take(ledger ?? EMPTY_LEDGER);
+    this.#take(kept?.ledger ?? EMPTY_LEDGER);
+    if (this.#ports.consensus.status().leader === undefined) {
+      this.#quorumLost ??= kept?.list.problems.find(({ id }) => id.startsWith(QUORUM_LOST));
+    }
     this.#tell();
   }
 
@@ -131,6 +134,7 @@ export class ProblemsLoop implements ProblemKeeper {
       this.#lastError = message;
       this.#stopJudging();
       this.#isSettled = false;
+      workMs = MAX_PAUSE_MS;
     }
     if (this.#signal.aborted) return;
     this.#tell();
@@ -203,12 +207,18 @@ export class ProblemsLoop implements ProblemKeeper {
   #startJudging(): Judging {
     const { store, logger } = this.#ports;
     const over = new AbortController();
+    const inherited = this.#ledger.open.map(({ problem }) => problem);
+    const outputs = new TaskOutputs(this.#ports, inherited, over.signal);
+    const apply = (tx: ReadTx, changes: readonly Change[]): void => {
+      for (const change of changes) judge.apply(tx, change);
+      outputs.hurry(tx, changes);
+    };
     const { initial: judge, subscription } = store.watch(
       (tx) => new Judge(tx, this.#ledger),
       ({ reset, changes }) => {
         try {
           if (reset) this.#stopJudging();
-          else store.view((tx) => changes.forEach((change) => void judge.apply(tx, change)));
+          else store.view((tx) => apply(tx, changes));
         } catch (error) {
           logger.error({ error: messageOf(error) }, "the list of problems missed a change");
           this.#stopJudging();
@@ -217,8 +227,7 @@ export class ProblemsLoop implements ProblemKeeper {
     );
     over.signal.addEventListener("abort", () => subscription.close());
     for (const [nodeId, disks] of this.disks) judge.noteDisks(nodeId, disks);
-    const inherited = this.#ledger.open.map(({ problem }) => problem);
-    return { judge, over, outputs: new TaskOutputs(this.#ports, inherited, over.signal) };
+    return { judge, over, outputs };
   }
 
   #stopJudging(): void {

@@ -3,7 +3,9 @@ import { wantedReplicas } from "../../shared/autoscale/range.ts";
 import type { Service, VolumeHome } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { isJob, modeOf } from "../orchestrator/policy.ts";
+import { homedVolumesOf } from "../volumes/policy.ts";
 import {
+  givenUpTasks,
   givenUpTrouble,
   isLoop,
   loopTrouble,
@@ -23,8 +25,9 @@ import {
 export interface ServiceVerdict {
   readonly service: Service;
   readonly trouble: Trouble | undefined;
-  /** The lost nodes that keep its tasks from running, each with the volumes that are awaited there. */
-  readonly lostTo: ReadonlyMap<NodeId, readonly VolumeHome[]>;
+  /** The lost nodes that keep its tasks from running, and the volumes that these tasks wait for. */
+  readonly lostTo: ReadonlySet<NodeId>;
+  readonly homes: readonly VolumeHome[];
   /** Like "shop_db runs 0 of 1 replicas". Undefined if no replica is missing. */
   readonly shortage: string | undefined;
   /** True if the service should run, and no task does so for long. */
@@ -34,23 +37,26 @@ export interface ServiceVerdict {
 /** Returns undefined if nothing can go wrong with the service before its next change. */
 export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
   const { service, tasks, tally } = scene;
-  const lostTo = new Map<NodeId, readonly VolumeHome[]>();
+  const backlog = tally.backlogOf(service.id);
+  const lostNodes = backlog.waiting.map((task) => lostNodeOf(scene, task));
   let waiting: Trouble | undefined;
-  for (const backlog of tally.backlogsOf(service.id)) {
-    const nodeId = lostNodeOf(scene, backlog);
-    if (nodeId === undefined) waiting ??= waitingTrouble(scene, backlog);
-    else
-      lostTo.set(nodeId, [...(lostTo.get(nodeId) ?? []), ...awaitedHomes(scene, backlog.oldest)]);
+  for (const [at, task] of backlog.waiting.entries()) {
+    if (lostNodes[at] === undefined) waiting ??= waitingTrouble(scene, task);
   }
   const ofTasks =
     service.schedule === undefined
       ? (loopTrouble(scene) ?? givenUpTrouble(scene) ?? waiting ?? slowRecoveryTrouble(scene))
-      : (scheduleTrouble(scene) ?? waiting);
+      : (scheduleTrouble(scene) ?? loopTrouble(scene) ?? waiting);
   const trouble =
     updateTrouble(scene, ofTasks) ?? ofTasks ?? stuckHoldTrouble(scene) ?? noTasksTrouble(scene);
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
   if (isWell && service.hold?.isStuck !== true && !lacksTasks(scene)) return undefined;
-  return { service, trouble, lostTo, ...shortageOf(scene) };
+  const awaited = lostNodes.filter((id) => id !== undefined);
+  const lostTo = awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
+  const hasHomes = lostTo.size > 0 && homedVolumesOf(service).length > 0;
+  const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
+  const homes = held.flatMap((task) => awaitedHomes(scene, task));
+  return { service, trouble, lostTo, homes, ...shortageOf(scene) };
 }
 
 /** A task in a crash loop does not count while it runs, or the severity would change with each. */
@@ -61,7 +67,10 @@ function shortageOf(scene: ServiceScene): Pick<ServiceVerdict, "shortage" | "isO
   const loops = [...tasks.streaks.values()].filter((streak) => isLoop(scene, streak));
   const doomed = loops.flatMap(({ slot }) => tasks.successors.get(slot) ?? []);
   const sound = tasks.running - doomed.filter((task) => tally.runs(task)).length;
-  const wanted = mode === "global" ? tasks.running + tasks.absent.size : wantedReplicas(service);
+  const wanted =
+    mode === "global"
+      ? tasks.running + tasks.absent.size + givenUpTasks(scene).length
+      : wantedReplicas(service);
   if (sound >= wanted) return { shortage: undefined, isOut: false };
   const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
     ? `${name} keeps ${sound} of ${wanted} replicas running`

@@ -21,13 +21,17 @@ import {
   withFailure,
 } from "./streak.ts";
 
-/** Tasks that should run and don't, for one reason. */
+/** The tasks that should run and don't. */
 export interface Backlog {
-  readonly oldest: Task;
-  readonly count: number;
-  /** True if the tasks are on a node that is down. */
-  readonly isStranded: boolean;
+  /** The nodes that are down and have some of them. */
+  readonly lostNodes: ReadonlySet<NodeId>;
+  readonly stranded: readonly Task[];
+  /** Of the others, the oldest task for each state and reason. The oldest comes first. */
+  readonly waiting: readonly Task[];
 }
+
+/** A pass counts this many tasks again, which takes some 30 ms. More nodes wait for the next. */
+const RECOUNTS_A_PASS = 10_000;
 
 export class ServiceTasks {
   /** Counts the wanted tasks that run, on nodes that are not down. */
@@ -39,7 +43,7 @@ export class ServiceTasks {
   readonly successors: Map<string, Task> = new Map();
   lastFailure: Failure | undefined;
   /** These two are computed on demand, and a change of a task drops them. */
-  backlogs: readonly Backlog[] | undefined;
+  backlog: Backlog | undefined;
   ended: readonly Task[] | undefined;
 }
 
@@ -54,12 +58,15 @@ export class TaskTally {
   readonly down: Map<NodeId, ReadonlySet<ServiceId>> = new Map();
   /** The checks look at these services only, and delete those that are well. */
   readonly suspects: Set<ServiceId> = new Set();
+  /** The nodes whose agents restart, or have not yet found a new leader. */
+  readonly returning: Set<NodeId> = new Set();
   readonly #changedNodes = new Set<NodeId>();
 
   /** @param inherited the streaks that the last leader knew, by service */
   constructor(tx: ReadTx, inherited: Readonly<Record<string, readonly Streak[]>>) {
     tx.each("node", (node) => {
-      if (node.status.state === "down") this.down.set(node.id, servicesOn(tx, node.id));
+      if (node.status.state === "down") this.down.set(node.id, servicesOf(tx.by("task", "node", node.id)));
+      else if (node.status.state !== "ready") this.returning.add(node.id);
     });
     tx.each("service", ({ id }) => this.suspects.add(id));
     const failing = new Set(Object.keys(inherited) as ServiceId[]);
@@ -89,29 +96,41 @@ export class TaskTally {
 
   /** Counts the tasks of the nodes again that went down or came back. Call it before the checks. */
   followNodes(tx: ReadTx): void {
+    let recounts = 0;
     for (const id of this.#changedNodes) {
-      const isDown = tx.get("node", id)?.status.state === "down";
+      if (recounts >= RECOUNTS_A_PASS) return;
+      this.#changedNodes.delete(id);
+      const state = tx.get("node", id)?.status.state;
+      if (state === "unknown" || state === "disconnected") this.returning.add(id);
+      else this.returning.delete(id);
+      const isDown = state === "down";
       if (isDown === this.down.has(id)) continue;
       const tasks = tx.by("task", "node", id);
+      recounts += tasks.length;
       for (const task of tasks) this.#count(task, -1);
-      if (isDown) this.down.set(id, servicesOn(tx, id));
+      if (isDown) this.down.set(id, servicesOf(tasks));
       else this.down.delete(id);
       for (const task of tasks) this.#count(task, 1);
     }
-    this.#changedNodes.clear();
   }
 
-  backlogsOf(id: ServiceId): readonly Backlog[] {
+  backlogOf(id: ServiceId): Backlog {
     const tasks = this.of(id);
-    const reasonOf = ({ nodeId, desiredState, status }: Task): string =>
-      this.down.has(nodeId) ? nodeId : `${desiredState} ${status.state} ${status.err ?? ""}`;
-    tasks.backlogs ??= [...groupBy(tasks.absent.values(), reasonOf).values()]
-      .map((alike) => {
-        const oldest = alike.reduce((a, b) => (byAge(a, b) <= 0 ? a : b));
-        return { oldest, count: alike.length, isStranded: this.down.has(oldest.nodeId) };
-      })
-      .sort((a, b) => byAge(a.oldest, b.oldest));
-    return tasks.backlogs;
+    if (tasks.backlog !== undefined) return tasks.backlog;
+    const stranded: Task[] = [];
+    const oldest = new Map<string, Task>();
+    for (const task of tasks.absent.values()) {
+      if (this.down.has(task.nodeId)) {
+        stranded.push(task);
+        continue;
+      }
+      const reason = `${task.desiredState} ${task.status.state} ${task.status.err ?? ""}`;
+      const known = oldest.get(reason);
+      if (known === undefined || byAge(task, known) < 0) oldest.set(reason, task);
+    }
+    const lostNodes = new Set(stranded.map(({ nodeId }) => nodeId));
+    tasks.backlog = { lostNodes, stranded, waiting: [...oldest.values()].sort(byAge) };
+    return tasks.backlog;
   }
 
   /** Returns the last task of each slot that has ended for good. This reads all the service's tasks. */
@@ -146,7 +165,7 @@ export class TaskTally {
 
   #touch(id: ServiceId): ServiceTasks {
     const tasks = this.of(id);
-    tasks.backlogs = undefined;
+    tasks.backlog = undefined;
     tasks.ended = undefined;
     this.suspects.add(id);
     return tasks;
@@ -186,8 +205,8 @@ export class TaskTally {
     const tasks = this.of(id);
     for (const streak of inherited) {
       tasks.streaks.set(streak.slot, streak);
-      tasks.lastFailure ??= streak.last;
     }
+    const failures = inherited.map(({ last }) => last);
     for (const [slot, all] of slotsIn(tx, id)) {
       const knownMs = tasks.streaks.get(slot)?.last.createdMs ?? -1;
       for (const task of all) {
@@ -196,9 +215,11 @@ export class TaskTally {
           noteEnd(tasks, slot, task, specOfTask(tx, task));
         }
       }
+      if (tasks.lastFailure !== undefined) failures.push(tasks.lastFailure);
       const successor = tasks.streaks.has(slot) ? all.findLast(isWanted) : undefined;
       if (successor !== undefined) tasks.successors.set(slot, successor);
     }
+    tasks.lastFailure = failures.sort((a, b) => a.atMs - b.atMs).at(-1);
   }
 }
 
@@ -207,7 +228,7 @@ function noteEnd(tasks: ServiceTasks, slot: string, task: Task, spec: ServiceSpe
   if (isCrash(task, spec)) {
     const failure = failureOf(task, spec);
     tasks.streaks.set(slot, withFailure(streak, slot, failure));
-    if (failure.createdMs >= (tasks.lastFailure?.createdMs ?? 0)) tasks.lastFailure = failure;
+    tasks.lastFailure = failure;
   } else if (streak !== undefined) {
     const isDone = task.status.state === "complete";
     setStreak(tasks, slot, isDone ? undefined : afterRun(streak, templateOf(spec), upMsOf(task)));
@@ -229,9 +250,8 @@ function slotsIn(tx: ReadTx, id: ServiceId): ReadonlyMap<string, readonly Task[]
   return new Map([...slots].map(([slot, tasks]) => [slot, tasks.toSorted(byAge)]));
 }
 
-function servicesOn(tx: ReadTx, id: NodeId): ReadonlySet<ServiceId> {
-  const tasks = tx.by("task", "node", id).filter(isOnNode);
-  return new Set(tasks.map(({ serviceId }) => serviceId));
+function servicesOf(tasks: readonly Task[]): ReadonlySet<ServiceId> {
+  return new Set(tasks.filter(isOnNode).map(({ serviceId }) => serviceId));
 }
 
 function byAge(a: Task, b: Task): number {

@@ -26,6 +26,12 @@ export interface LedgerCopy {
   readonly ledger?: Ledger;
 }
 
+/** The list as this manager shows it, and the leader's ledger behind it. */
+export interface KeptProblems {
+  readonly list: ProblemList;
+  readonly ledger: Ledger;
+}
+
 /** The rest of the loop, for this folder's feature. */
 export interface ProblemKeeper extends ProblemSource {
   /** The nodes' last reports to this manager as a leader. */

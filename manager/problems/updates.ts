@@ -69,14 +69,16 @@ function failedBecause(
 ): Omit<Trouble, "says" | "next"> {
   const { lastFailure: failure } = scene.tasks;
   const failed = failure?.specVersion === specVersion ? causeOf(scene, failure) : undefined;
-  const { sharedKey: _, ...found } = other ?? failed ?? { cause: "", sharedKey: "" };
+  const isOfUpdate = (other?.specVersion ?? specVersion) === specVersion;
+  const current = isOfUpdate ? other : undefined;
+  const { sharedKey: _, ...found } = current ?? failed ?? { cause: "", sharedKey: "" };
   const unexplained = why.startsWith("no new task") ? sentence(why) : "A new task failed.";
   return {
     ...found,
     kind: "update",
     cause:
       found.cause === "" ? unexplained : `Version ${specVersion} does not work. ${found.cause}`,
-    sinceMs: other?.sinceMs ?? scene.service.meta.updatedMs,
+    sinceMs: current?.sinceMs ?? scene.service.meta.updatedMs,
     specVersion,
   };
 }

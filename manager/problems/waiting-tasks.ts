@@ -10,8 +10,8 @@ import { plainLine } from "../../shared/plain-text.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { binds } from "../volumes/home.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
+import { clusterWaits, waitsFor } from "../volumes/policy.ts";
 import { readLogs } from "./failure-cause.ts";
-import type { Backlog } from "./service-tasks.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, reasonText, sentence } from "./wording.ts";
 
@@ -24,24 +24,29 @@ const START_MS = 600_000;
 const PREPARE_MS = 1_800_000;
 const NO_TASKS_MS = 60_000;
 const MAX_CONSTRAINTS = 200;
+/** The scheduler says this of nodes that are not ready, or not active. */
+const UNAVAILABLE = "not available for new tasks";
 
-/** Returns the homes of the task's volumes, if the scheduler says that the task waits for them. */
-export function awaitedHomes({ tx, service }: ServiceScene, task: Task): readonly VolumeHome[] {
-  if (task.nodeId !== "" || !/^(waits for|its volumes)/.test(task.status.err ?? "")) return [];
-  return localVolumesOf(servedSpec(service), service.id, task.slot)
+/** Returns the homes of the task's volumes, if the task waits for them. */
+export function awaitedHomes(scene: ServiceScene, task: Task): readonly VolumeHome[] {
+  const { tx, service, tally } = scene;
+  const isStranded = tally.down.has(task.nodeId);
+  const isTold = task.nodeId === "" && /^(waits for|its volumes)/.test(task.status.err ?? "");
+  if (!isStranded && !isTold) return [];
+  const spec = servedSpec(service);
+  return localVolumesOf(spec, service.id, task.slot)
+    .filter((volume) => isTold || waitsFor(spec, volume, clusterWaits(tx)))
     .map(({ name }) => tx.get("volumeHome", name))
     .filter(binds);
 }
 
-/** Returns the node whose loss keeps these tasks from running. */
-export function lostNodeOf(scene: ServiceScene, backlog: Backlog): NodeId | undefined {
+/** Returns the node whose loss keeps a waiting task from running. */
+export function lostNodeOf(scene: ServiceScene, task: Task): NodeId | undefined {
   const { service, tally } = scene;
-  const { oldest: task, isStranded } = backlog;
-  if (isStranded) return task.nodeId;
   if (tally.down.size === 0) return undefined;
   const home = awaitedHomes(scene, task).find(({ nodeId }) => tally.down.has(nodeId));
   if (home !== undefined) return home.nodeId;
-  if (!task.status.err?.includes("not available for new tasks")) return undefined;
+  if (!task.status.err?.includes(UNAVAILABLE)) return undefined;
   for (const [id, services] of tally.down) {
     if (!services.has(service.id)) continue;
     // A task that waited before the loss has a cause of its own.
@@ -51,8 +56,7 @@ export function lostNodeOf(scene: ServiceScene, backlog: Backlog): NodeId | unde
   return undefined;
 }
 
-export function waitingTrouble(scene: ServiceScene, backlog: Backlog): Trouble | undefined {
-  const { oldest: task } = backlog;
+export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undefined {
   const { state, err } = task.status;
   if (isTerminal(state)) return undefined;
   if (err === NOT_HEALTHY_YET) return notHealthy(scene, task);
@@ -61,12 +65,12 @@ export function waitingTrouble(scene: ServiceScene, backlog: Backlog): Trouble |
   if (isHeldByMove(scene.tx, task)) return undefined;
   const homes = awaitedHomes(scene, task);
   const kind = homes.length > 0 ? "waiting-volume" : "waiting-tasks";
-  const isReturning = ({ nodeId }: VolumeHome): boolean =>
-    ["unknown", "disconnected"].includes(scene.tx.get("node", nodeId)?.status.state ?? "");
+  const { returning } = scene.tally;
   const isHandover =
     task.desiredState === "ready" ||
     /^waits (a moment|for the end of)/.test(err) ||
-    homes.some(isReturning);
+    homes.some(({ nodeId }) => returning.has(nodeId)) ||
+    (returning.size > 0 && err.includes(UNAVAILABLE));
   const graceMs = isHandover ? HANDOVER_MS : NO_PLACE_MS;
   if (!scene.hasLasted(kind, scene.service.id, graceMs, task.id)) return undefined;
   const sinceMs = task.meta.createdMs;
@@ -125,7 +129,8 @@ function notHealthy(scene: ServiceScene, task: Task): Trouble | undefined {
 
 function slowStart(scene: ServiceScene, task: Task): Trouble | undefined {
   const { state, err } = task.status;
-  if ((task.startAfterMs ?? 0) > scene.now) return undefined;
+  // The orchestrator holds such a task back on purpose.
+  if (task.desiredState === "ready" && state === "ready") return undefined;
   const graceMs = state === "preparing" ? PREPARE_MS : START_MS;
   if (!scene.hasLasted("missing-replicas", scene.service.id, graceMs, task.id)) return undefined;
   return {

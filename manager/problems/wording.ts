@@ -1,6 +1,7 @@
 /** Builds the parts of sentences and commands that all kinds of problems share. */
 import { compareNames } from "../../shared/compare-names.ts";
 import { plainLine } from "../../shared/plain-text.ts";
+import type { Evidence } from "../../shared/problems/problem.ts";
 
 const MAX_NAMED = 3;
 const MAX_NAME = 100;
@@ -26,9 +27,19 @@ export function spanOf(ms: number): string {
   return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 }
 
-/** Makes the end of a sentence from a text that a node or another program wrote. */
+/** The errors of a post_start hook and of skep.backup.command end in what the command printed. */
+const PRINTED = /(?<=exited with -?\d+): (.*)$/s;
+const MAX_PRINTED_LINES = 10;
+
+/** Returns what a user's command printed, as evidence. */
+export function printedIn(error: string): Pick<Evidence, "logLines"> {
+  const lines = PRINTED.exec(error)?.[1]?.split("\n").slice(-MAX_PRINTED_LINES);
+  return lines === undefined ? {} : { logLines: lines.map((line) => plainLine(line, MAX_REASON)) };
+}
+
+/** Makes the end of a sentence from an error, without what a user's command printed. */
 export function reasonText(text: string): string {
-  const line = plainLine(text.trim(), MAX_REASON);
+  const line = plainLine(text.replace(PRINTED, "").trim(), MAX_REASON);
   return /[.!?…]$/.test(line) ? line : `${line}.`;
 }
 
@@ -60,7 +71,10 @@ const VARYING = new RegExp(
 
 /** Errors that differ only in a port, an id, an address or a count of nodes have one gist. */
 export function gistOf(error: string): string {
-  return error.slice(0, 2 * MAX_REASON).replace(VARYING, "#");
+  return error
+    .slice(0, 2 * MAX_REASON)
+    .replace(PRINTED, "")
+    .replace(VARYING, "#");
 }
 
 /** FNV-1a. It makes short keys and ids of long texts, and protects nothing. */
@@ -72,5 +86,7 @@ export function hashOf(text: string): string {
 
 /** Like "2026-03-01 04:00 UTC". */
 export function minuteOf(atMs: number): string {
-  return `${new Date(atMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  const date = new Date(atMs);
+  if (Number.isNaN(date.getTime())) return "an unknown time";
+  return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

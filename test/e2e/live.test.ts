@@ -2,6 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ApiClient, targetFrom } from "../../cli/api-client.ts";
 import type { LiveLine, LiveState, Timeline } from "../../shared/live/protocol.ts";
+import type { DiskList } from "../../shared/problems/disks-topic.ts";
+import type { ProblemList } from "../../shared/problems/problem.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { collectLines } from "../lib/live-lines.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -72,6 +74,28 @@ describe.skipIf(unavailable("docker"))("the live state", () => {
     expect(await named()).toBe("Zürich 2\n");
   });
 
+  const problemsOf = async (node: TestNode) =>
+    (await node.api<ProblemList>("/skep/v1/problems")).problems;
+  let failedJob: ProblemList["problems"][number];
+
+  test("lists a failed job with its log on every manager, and each node's disk", async () => {
+    const lines = await follow(cluster.node(1));
+    const job = ["--name", "sweep", "--mode", "replicated-job", "--restart-condition", "none"];
+    const command = ["host", "sh", "-c", "echo no broom; exit 2"];
+    await cluster.first.dockerOk("service", "create", "--detach", ...job, ...command);
+    for (const node of managers) {
+      failedJob = await eventually(`${node.name} lists it`, 20_000, async () =>
+        (await problemsOf(node)).find(({ evidence }) => evidence.logLines?.includes("no broom")),
+      );
+    }
+    expect(failedJob).toMatchObject({ title: "sweep has failed", evidence: { exitCode: 2 } });
+    await eventually("the stream has it", 10_000, () =>
+      lines.some((line) => line.kind === "problems" && line.problems.length > 0),
+    );
+    const { nodes } = await cluster.node(1).api<DiskList>("/skep/v1/disks");
+    expect(Object.values(nodes).map(([disk]) => disk?.use)).toEqual(Array(4).fill("skepd"));
+  });
+
   test("shows what was before the leader died and all managers were restarted", async () => {
     const before = await runs(3, cluster.first);
     const then = Date.now();
@@ -93,10 +117,12 @@ describe.skipIf(unavailable("docker"))("the live state", () => {
     for (const node of managers) {
       await eventually(`${node.name} shows it`, 20_000, async () => {
         expect(await stateOf(node, then)).toEqual(before);
+        expect(await problemsOf(node)).toContainEqual(failedJob);
         const texts = await textsOf(node);
         expect(texts).toContain("shop was scaled from 3 to 1 task");
         const { events } = await node.api<Timeline>("/skep/v1/live/timeline");
         expect(events.flatMap(({ deploy }) => deploy ?? [])).toEqual([
+          { version: 1, changed: [], by: expect.stringContaining(cluster.first.name) },
           { version: 1, changed: [], by: expect.stringContaining(cluster.first.name) },
           { version: 2, changed: ["Replicas 3 → 1"], by: expect.stringContaining(survivor.name) },
         ]);

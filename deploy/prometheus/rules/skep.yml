@@ -7,6 +7,13 @@ groups:
           max by (service) (skep_service_replicas_desired)
           - max by (service) (skep_service_replicas_running)
 
+      # The managers have waited already before they list a problem.
+      - alert: SkepProblem
+        expr: max by (kind, severity) (skep_problems) > 0
+        annotations:
+          summary: "The cluster has {{ $value }} problem(s) of the kind {{ $labels.kind }}."
+          description: "`skep status` shows the cause and the next step."
+
       # Followers report the leader too, so this holds where Prometheus reaches only one manager.
       - alert: SkepNoLeader
         expr: max(skep_raft_has_leader) < 1 or absent(skep_raft_has_leader)

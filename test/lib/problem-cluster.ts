@@ -1,0 +1,130 @@
+/** A VolumeCluster with three managers' lists of problems. The managers share its store. */
+import { onTestFinished } from "vitest";
+import { ProblemsLoop } from "../../manager/problems/problems-loop.ts";
+import type { KeptProblems } from "../../manager/problems/source.ts";
+import type { RaftStatus } from "../../manager/raft/consensus.ts";
+import { DutyViews } from "../../manager/topics/duty-views.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { silentLogger } from "../../shared/logger.ts";
+import type { Problem } from "../../shared/problems/problem.ts";
+import { MoveCluster } from "./move-cluster.ts";
+
+const MANAGERS = ["a", "b", "c"];
+
+/** One replica on the node. */
+export function on(nodeId: string, spec: ServiceSpec = {}, Image = "app"): ServiceSpec {
+  const Placement = { Constraints: [`node.id==${nodeId}`] };
+  const TaskTemplate = { ContainerSpec: { Image }, Placement, ...spec.TaskTemplate };
+  return { Mode: { Replicated: { Replicas: 1 } }, ...spec, TaskTemplate };
+}
+
+const copyOf = <T>(value: T): T => JSON.parse(JSON.stringify(value));
+
+export class ProblemCluster extends MoveCluster {
+  /** Undefined: the managers have no leader. */
+  leader: string | undefined = "a";
+  /** False: the leader is of a release without the list. */
+  leaderAnswers = true;
+  readonly unreachable = new Set<string>();
+  readonly views = new DutyViews();
+  /** What every task has printed. */
+  logOf: (service: string) => readonly string[] = (service) => [`${service} says no`];
+  /** Each start and end that the manager c has shown, like "+ web keeps crashing". */
+  readonly news: string[] = [];
+  readonly #loops = new Map<string, { loop: ProblemsLoop; life: AbortController }>();
+  readonly #titles = new Map<string, string>();
+  readonly #crashers = new Map<string, { upMs: number; exitCode: number; sinceMs?: number }>();
+  readonly #errors: unknown[] = [];
+
+  static async withManagers(): Promise<ProblemCluster> {
+    const cluster = await ProblemCluster.start();
+    await cluster.addNode("d");
+    for (const id of MANAGERS) cluster.restartManager(id);
+    onTestFinished(() => {
+      for (const { life } of cluster.#loops.values()) life.abort();
+      if (cluster.#errors.length > 0) throw new Error(JSON.stringify(cluster.#errors));
+    });
+    return cluster;
+  }
+
+  manager(id = "c"): ProblemsLoop {
+    return this.#loops.get(id)?.loop as ProblemsLoop;
+  }
+
+  problems(id = "c"): readonly Problem[] {
+    return this.manager(id).list().problems;
+  }
+
+  /** The node's containers exit whenever they have run that long. Undefined ends that. */
+  crashEvery(nodeId: string, upMs: number | undefined, exitCode = 3): void {
+    if (upMs === undefined) this.#crashers.delete(nodeId);
+    else this.#crashers.set(nodeId, { upMs, exitCode });
+  }
+
+  protected override onStep(): void {
+    super.onStep();
+    for (const [nodeId, crasher] of this.#crashers) {
+      const machine = this.machine(nodeId);
+      crasher.sinceMs = machine.running.length > 0 ? (crasher.sinceMs ?? 0) + 500 : undefined;
+      if ((crasher.sinceMs ?? 0) >= crasher.upMs) machine.endAll(crasher.exitCode);
+    }
+  }
+
+  /** The new process has what the live thread has kept of the old one. */
+  restartManager(id: string): void {
+    const old = this.#loops.get(id);
+    const kept = old && { list: old.loop.list(), ledger: old.loop.copy("").ledger };
+    old?.life.abort();
+    const life = new AbortController();
+    const loop = new ProblemsLoop(
+      {
+        store: this.store,
+        clock: this.clock,
+        views: this.views,
+        logger: { ...silentLogger, error: (fields) => this.#errors.push(fields) },
+        consensus: {
+          status: () => this.#statusOf(id),
+          leadership: () => (this.leader === id ? { term: 1, signal: life.signal } : undefined),
+        },
+        askLeader: async (known) => {
+          if (!this.leaderAnswers) throw new Error("unknown action");
+          return copyOf(this.manager(this.leader).copy(known));
+        },
+        logs: { read: ({ taskIds }) => this.#logOf(taskIds[0]) },
+        telemetry: { health: async () => [] },
+      },
+      life.signal,
+    );
+    this.#loops.set(id, { loop, life });
+    loop.restore(kept && (copyOf(kept) as KeptProblems));
+    if (id === "c") loop.onChange(() => this.#note(loop.list().problems));
+  }
+
+  #statusOf(id: string): RaftStatus {
+    const members = MANAGERS.map((nodeId, raftId) => {
+      const reachable = !this.unreachable.has(nodeId);
+      return { nodeId, raftId, reachable, learner: false, leader: nodeId === this.leader };
+    });
+    const leader = members.find((member) => member.leader);
+    return { raftId: MANAGERS.indexOf(id), term: 7, members, leader } as RaftStatus;
+  }
+
+  async *#logOf(taskId: string) {
+    const task = this.store.view((tx) => tx.get("task", taskId));
+    const isUp = task && this.store.view((tx) => tx.get("node", task.nodeId))?.status.state;
+    if (isUp !== "ready") return;
+    yield { lines: this.logOf(task.serviceName).map((line) => ({ data: Buffer.from(line) })) };
+  }
+
+  #note(problems: readonly Problem[]): void {
+    for (const [id, title] of this.#titles) {
+      if (problems.some((problem) => problem.id === id)) continue;
+      this.#titles.delete(id);
+      this.news.push(`- ${title}`);
+    }
+    for (const { id, title } of problems.filter(({ id }) => !this.#titles.has(id))) {
+      this.#titles.set(id, title);
+      this.news.push(`+ ${title}`);
+    }
+  }
+}
