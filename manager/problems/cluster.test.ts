@@ -199,6 +199,22 @@ test("a failed backup shows its command's output only as evidence, until one suc
   expect(signs(cluster)).toBe("+-");
 });
 
+test("a receiver is a problem from its fifth failure, until it is removed", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  const failed = { atMs: cluster.clock.now(), reason: "it answered 404" };
+  await cluster.store.update((tx) => {
+    for (const failures of [4, 5]) {
+      const outbox = { problems: [], deploys: [], failures, failed };
+      tx.create("receiver", { id: `r${failures}`, name: `hook${failures}`, meta: META, outbox });
+    }
+  });
+  await cluster.run(8);
+  expect(cluster.news).toEqual(["+ Notifications don't reach hook5"]);
+  await cluster.store.update((tx) => tx.remove("receiver", "r5"));
+  await cluster.run(12);
+  expect(signs(cluster)).toBe("+-");
+});
+
 test("mixed versions are a problem after a minute", async () => {
   const cluster = await ProblemCluster.withManagers();
   const run = (skepVersion: string) =>

@@ -20,6 +20,7 @@ import { lostNodeFindings } from "./lost-nodes.ts";
 import { diskFindings, edgeFindings, isNearlyFull, versionFindings } from "./node-checks.ts";
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
+import { receiverFindings } from "./receivers.ts";
 import { checkService, type ServiceVerdict } from "./service-check.ts";
 import {
   type EvidenceScene,
@@ -169,6 +170,7 @@ export class Judge {
       ...siteCertificateFindings(scene, sites),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...backupFindings(scene),
+      ...receiverFindings(scene),
       ...versionFindings(scene, nodes),
     ];
     this.#survey = { atMs: now, findings };

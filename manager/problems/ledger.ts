@@ -57,6 +57,7 @@ const ORDER: readonly ProblemKind[] = [
   "certificate",
   "failed-job",
   "failed-backup",
+  "notifications",
   "mixed-versions",
 ];
 

@@ -26,7 +26,9 @@ export function lostNodeFindings(
 ): readonly Finding[] {
   const harming = verdicts.filter(({ lostTo }) => lostTo.size > 0);
   const isMissed = (node: Node): boolean =>
-    !isRetired(node) || node.manager !== undefined || harming.some(({ lostTo }) => lostTo.has(node.id));
+    !isRetired(node) ||
+    node.manager !== undefined ||
+    harming.some(({ lostTo }) => lostTo.has(node.id));
   const lost = [...down]
     .flatMap((id) => scene.tx.get("node", id) ?? [])
     .filter(isMissed)

@@ -52,7 +52,8 @@ export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
   if (isWell && service.hold?.isStuck !== true && !lacksTasks(scene)) return undefined;
   const awaited = lostNodes.filter((id) => id !== undefined);
-  const lostTo = awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
+  const lostTo =
+    awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
   const hasHomes = lostTo.size > 0 && homedVolumesOf(service).length > 0;
   const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
   const homes = held.flatMap((task) => awaitedHomes(scene, task));

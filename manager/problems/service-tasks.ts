@@ -65,7 +65,8 @@ export class TaskTally {
   /** @param inherited the streaks that the last leader knew, by service */
   constructor(tx: ReadTx, inherited: Readonly<Record<string, readonly Streak[]>>) {
     tx.each("node", (node) => {
-      if (node.status.state === "down") this.down.set(node.id, servicesOf(tx.by("task", "node", node.id)));
+      if (node.status.state === "down")
+        this.down.set(node.id, servicesOf(tx.by("task", "node", node.id)));
       else if (node.status.state !== "ready") this.returning.add(node.id);
     });
     tx.each("service", ({ id }) => this.suspects.add(id));

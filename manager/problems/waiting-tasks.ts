@@ -6,6 +6,7 @@ import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { NOT_HEALTHY_YET } from "../../shared/domain/start-timeout.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { isHeldForMigration } from "../../shared/migration/stage.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { binds } from "../volumes/home.ts";
@@ -147,7 +148,8 @@ function slowStart(scene: ServiceScene, task: Task): Trouble | undefined {
 
 /** True if a replicated service has fewer tasks than replicas, whatever their state. */
 export function lacksTasks({ tx, service, tasks, tally }: ServiceScene): boolean {
-  const isHeld = service.waitsFor !== undefined || service.hold !== undefined;
+  const isHeld =
+    service.waitsFor !== undefined || service.hold !== undefined || isHeldForMigration(service);
   if (isHeld || modeOf(service.spec) !== "replicated") return false;
   const missing = wantedReplicas(service) - tasks.running - tasks.absent.size;
   // While tasks are on their way, more may follow. That spares a read of all tasks.

@@ -19,6 +19,7 @@ export const PROBLEM_KINDS = [
   "edge",
   "waiting-volume",
   "mixed-versions",
+  "notifications",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 
