@@ -51,5 +51,7 @@ export function changesBetween(
     ...before.problems.filter(({ id }) => !lasting.has(id)).map(endOf),
     ...after.problems.filter(isNews).map((problem) => problemLines(problem, after.atMs, style)),
   ];
-  return paragraphs.length === 0 ? [] : [...paragraphs, [verdictLine(after, style)]];
+  const verdict = verdictLine(after, style);
+  const isSame = paragraphs.length === 0 && verdict === verdictLine(before, style);
+  return isSame ? [] : [...paragraphs, [verdict]];
 }

@@ -9,7 +9,7 @@ export interface ClusterStatus {
   readonly list: ProblemList;
   /** The leader's hostname. Absent during an election and without a quorum. */
   readonly leader?: string;
-  /** Only if there is no problem. */
+  /** Only if all is well. */
   readonly summary?: Summary;
 }
 
@@ -21,9 +21,15 @@ export interface Summary {
 /** Longer than a manager waits for a leader, so that its own refusal arrives first. */
 const TIMEOUT_MS = 20_000;
 
+/** After a start and around an election, an empty list is no proof that all is well. */
+export function isUndecided({ problems, settling }: ProblemList): boolean {
+  return problems.length === 0 && settling === true;
+}
+
 export async function readStatus(context: CliContext): Promise<ClusterStatus> {
   const list = await readProblems(context);
-  if (list.problems.length > 0) return { list, ...(await readLeader(context)) };
+  if (list.problems.length > 0 || isUndecided(list))
+    return { list, ...(await readLeader(context)) };
   try {
     const [nodes, services] = await Promise.all([
       ask<ApiNode[]>(context, "/nodes"),
@@ -34,7 +40,7 @@ export async function readStatus(context: CliContext): Promise<ClusterStatus> {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
     // The list names a lost quorum only once an election would have been over.
     const later = await readProblems(context);
-    if (later.problems.length === 0) throw error;
+    if (later.problems.length === 0 && !isUndecided(later)) throw error;
     return { list: later, ...(await readLeader(context)) };
   }
 }

@@ -11,7 +11,7 @@ import {
   type Style,
   wrapped,
 } from "./problem-text.ts";
-import type { ClusterStatus } from "./read-driver.ts";
+import { type ClusterStatus, isUndecided } from "./read-driver.ts";
 
 export function statusLines(status: ClusterStatus, style: Style): readonly string[] {
   const { list, summary, leader } = status;
@@ -24,11 +24,17 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
           ...labelled("Services", wrapped(servicesText(summary.services), style)),
         ];
   const problems = list.problems.flatMap((one) => ["", ...problemLines(one, list.atMs, style)]);
-  return [verdictLine(list, style), ...facts, ...problems];
+  const isDoubtful = list.settling === true && !isUndecided(list);
+  const doubt = isDoubtful
+    ? ["After a start or an election, the list may be some seconds old."]
+    : [];
+  return [verdictLine(list, style), ...doubt, ...facts, ...problems];
 }
 
-export function verdictLine({ cluster, problems }: ProblemList, style: Style): string {
+export function verdictLine(list: ProblemList, style: Style): string {
+  const { cluster, problems } = list;
   const name = `cluster ${plainLine(cluster)}`;
+  if (isUndecided(list)) return `? No verdict yet in ${name}, after a start or an election.`;
   const counts = SEVERITIES.map((severity) => ({
     severity,
     count: problems.filter((problem) => problem.severity === severity).length,

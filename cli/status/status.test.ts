@@ -120,6 +120,12 @@ describe("a watch", () => {
     expect(changed({ severity: "critical" })[0][0]).toBe("CRITICAL: a's disk fills");
   });
 
+  test("does not take an empty list for a verdict while it is settling", () => {
+    const settling = { list: { ...statusOf([]).list, settling: true } };
+    expect(changesBetween(statusOf([]), settling, PIPE)[0][0]).toContain("No verdict yet");
+    expect(changesBetween(settling, statusOf([]), PIPE)[0][0]).toContain("All is well");
+  });
+
   const well = { status: statusOf([]) };
   const lost = { ...well, failure: "refused" };
   const ledBy = (leader) => ({ status: statusOf([], { leader }) });

@@ -62,8 +62,8 @@ function datedNotices(context: CliContext, look: Look, before = look): readonly 
 function printLists(context: CliContext): Show {
   return (look, before) => {
     context.note(joinLines(datedNotices(context, look, before)));
-    const problemsOf = (one?: Look): string => JSON.stringify(one?.status.list.problems);
-    if (problemsOf(look) === problemsOf(before)) return;
+    const contentOf = (one?: Look): string => JSON.stringify({ ...one?.status.list, atMs: 0 });
+    if (contentOf(look) === contentOf(before)) return;
     context.write(`${JSON.stringify(look.status.list)}\n`);
   };
 }
