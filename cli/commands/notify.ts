@@ -151,8 +151,10 @@ function lastOf(receiver: ReceiverReport, now: number): string {
   if (failed === undefined || (sent !== undefined && Date.parse(sent) >= Date.parse(failed))) {
     return sent === undefined ? "none yet" : `delivered ${formatAgo(sent, now)}`;
   }
-  const retry = next === undefined ? "" : `; next try in ${formatAge(Date.parse(next) - now)}`;
-  return `failed ${formatAgo(failed, now)}: ${LastFailure}${retry}`;
+  const failure = `failed ${formatAgo(failed, now)}: ${LastFailure}`;
+  if (next === undefined) return failure;
+  const pauseMs = Date.parse(next) - now;
+  return `${failure}; ${pauseMs < 1_000 ? "trying again" : `next try in ${formatAge(pauseMs)}`}`;
 }
 
 async function test(

@@ -1,4 +1,5 @@
 /** The leader's actions for `skep notify`. */
+import { createHash } from "node:crypto";
 import { boolean, choice, conform, object, refuse, show, string } from "../../shared/document.ts";
 import type { Receiver } from "../../shared/domain/objects.ts";
 import { MESSAGE_FORMATS, type MessageFormat } from "../../shared/notify/message.ts";
@@ -48,7 +49,9 @@ export const addReceiver: ClusterAction = (document) => {
     const name = Name ?? freeName(others, format);
     checkIsNew(others, name, url);
     // Two ids come from the system's random source, and hold more than 256 bits.
-    const key = Buffer.from(newId() + newId()).toString("base64");
+    const key = createHash("sha256")
+      .update(newId() + newId())
+      .digest("base64");
     const secret = format === "json" ? SECRET_PREFIX + key : undefined;
     tx.create("receiver", {
       id: newId(),

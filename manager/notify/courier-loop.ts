@@ -7,6 +7,7 @@ import type { Logger } from "../../shared/logger.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { isSame } from "../is-same.ts";
+import type { Consensus } from "../raft/consensus.ts";
 import { onChange } from "../store/on-change.ts";
 import type { Store } from "../store/types.ts";
 import type { Outcome } from "./adapters/post.ts";
@@ -16,6 +17,7 @@ import type { Message } from "./wording.ts";
 
 export interface CourierPorts {
   readonly store: Store;
+  readonly consensus: Pick<Consensus, "status" | "onStatus">;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;

@@ -28,6 +28,7 @@ async function start() {
   };
   const ports = {
     store: shop.store,
+    consensus: shop.consensus,
     clock,
     rng: seededRng(2),
     logger: silentLogger,
@@ -80,7 +81,7 @@ describe("the routes", () => {
     expect(added).toEqual({
       Name: Format === "json" ? "webhook" : Format,
       Format,
-      ...(Format === "json" && { Secret: expect.stringMatching(/^whsec_[\w+/=]{68}$/) }),
+      ...(Format === "json" && { Secret: expect.stringMatching(/^whsec_[\w+/]{43}=$/) }),
     });
     const listed = await ask("GET", RECEIVERS_PATH);
     expect(listed.json).toMatchObject([{ Name: added.Name, Severity: "warning", Waiting: 0 }]);

@@ -64,6 +64,11 @@ test("a message's title is its most urgent part", () => {
   );
 });
 
+test("a lost quorum names the manager that says so", () => {
+  const lost = problem("quorum-lost-7", { cause: "This manager reaches 1 of 3 managers." });
+  expect(render("ntfy", { started: [lost] }).body).toMatch(/^From m1: This manager reaches/);
+});
+
 describe("a user's text", () => {
   const text = "@everyone <!channel> <@1> [a](https://b.test) ```\r\n# big\r\nClick: x &amp; *b*";
   const hostile = problem("x", {

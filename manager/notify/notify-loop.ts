@@ -5,14 +5,14 @@ import { onChange } from "../store/on-change.ts";
 import { type CourierPorts, startCourier } from "./courier-loop.ts";
 import { isLostQuorum } from "./lost-quorum.ts";
 import type { Situation } from "./outbox.ts";
-import { deploysAfter, problemsFor } from "./situation.ts";
+import { deploysAfter, managerName, problemsFor } from "./situation.ts";
 
 export function startNotifying(
   ports: CourierPorts,
   source: ProblemSource,
   signal: AbortSignal,
 ): void {
-  const { store } = ports;
+  const { store, consensus } = ports;
   /** By the receiver's id: an index after which no deploy was found. It saves a scan per pass. */
   const searched = new Map<string, number>();
   onChange(
@@ -41,8 +41,10 @@ export function startNotifying(
         if (!source.isSettled()) return undefined;
         const { cluster, problems: all } = source.list();
         const problems = all.filter((problem) => !isLostQuorum(problem));
+        const manager = store.view((tx) => managerName(tx, consensus.status()));
         return (receiver, outbox) => ({
           cluster,
+          manager,
           problems: problemsFor(receiver, outbox, problems),
           ...deploysFor(receiver, outbox.deploysIndex),
         });

@@ -76,6 +76,31 @@ describe("a receiver that answers", () => {
     expect([...run(60, [warning]), ...run(60, [web])]).toEqual([]);
   });
 
+  test("hears that a problem has spread to other services, a minute later and in one message", () => {
+    const { run, delivered } = courier();
+    const of = (...names) => [
+      problem("web", { title: names.join(), services: names.map((id) => ({ id })) }),
+    ];
+    run(60, of("web"));
+    expect([...run(30, of("web", "db")), ...run(20, of("web", "db", "api"))]).toEqual([]);
+    expect(run(600, of("web", "db", "api"))).toEqual(["worsened web"]);
+    expect([...run(90, of("web")), ...run(90, of("web", "db"))]).toEqual([]);
+    run(60);
+    expect(delivered.at(-1).ended[0].title).toBe("web,db,api");
+  });
+
+  test("hears nothing of a lost node's further services, and of its end whatever follows", () => {
+    const { run } = courier();
+    const node = problem("n1", {
+      kind: "lost-node",
+      nodes: [{ id: "n1" }],
+      services: web.services,
+    });
+    run(60, [node]);
+    expect(run(600, [{ ...node, services: [...web.services, ...db.services] }])).toEqual([]);
+    expect(run(60, [web])).toEqual(["started web, ended n1"]);
+  });
+
   test("hears of no end while another problem has taken the place of the first", () => {
     const { run } = courier();
     const missing = problem("missing", { kind: "missing-replicas", services: web.services });

@@ -7,7 +7,7 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Deploy, Outbox, TrackedProblem } from "../../shared/domain/objects.ts";
 import type { EndedProblem, News } from "../../shared/notify/message.ts";
 import type { Problem } from "../../shared/problems/problem.ts";
-import { type Due, dueOf, GROUP_MS, headOf, track } from "./tracking.ts";
+import { type Due, dueOf, GROUP_MS, headOf, reachOf, track } from "./tracking.ts";
 
 /** A receiver gets this many messages at once, and from then on one in each interval. */
 export const BURST = 20;
@@ -36,6 +36,7 @@ export function emptyOutbox(deploysIndex: number): Outbox {
 /** The cluster as one receiver may know it. */
 export interface Situation {
   readonly cluster: string;
+  readonly manager: string;
   readonly problems: readonly Problem[];
   /** How many problems last, if these are not all. */
   readonly open?: number;
@@ -102,6 +103,7 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
   };
   const news: News = {
     cluster: situation.cluster,
+    manager: situation.manager,
     started: listed("started").flatMap(startOf),
     worsened: listed("worsened").flatMap(startOf),
     ended: listed("ended").map(endOf),
@@ -156,7 +158,11 @@ export function noteAttempt(outbox: Outbox, attempt: Attempt, now: Instant): Out
 function afterTelling(tracked: TrackedProblem, news: News): TrackedProblem {
   const isThis = ({ id }: { readonly id: string }): boolean => id === tracked.id;
   const start = news.started.find(isThis) ?? news.worsened.find(isThis);
-  if (start !== undefined) return { ...tracked, ...headOf(start), told: start.severity };
+  if (start !== undefined) {
+    const told = tracked.told === "critical" ? tracked.told : start.severity;
+    const toldReach = Math.max(tracked.toldReach, reachOf(start));
+    return { ...tracked, ...headOf(start), told, toldReach };
+  }
   const end = news.ended.find(isThis) ?? news.passed.find(isThis);
   if (end === undefined) return tracked;
   const { told, ...untold } = tracked;
@@ -164,6 +170,7 @@ function afterTelling(tracked: TrackedProblem, news: News): TrackedProblem {
   return {
     ...untold,
     id: tracked.listedId,
+    toldReach: 0,
     times: tracked.times - end.times,
     startedMs: end.endedMs,
   };

@@ -1,6 +1,6 @@
 /**
  * Runs on every manager, and tells the receivers of a lost quorum and of its end. Nothing can be
- * written to the store then, so these outboxes are in a file: the usual repair restarts the manager.
+ * written to the store then. These outboxes are in a file, since a repair may restart the manager.
  */
 import { rm } from "node:fs/promises";
 import { decodeOutbox, encodeOutbox } from "../../shared/domain/gen/objects.ts";
@@ -8,20 +8,18 @@ import type { Outbox, Receiver } from "../../shared/domain/objects.ts";
 import { messageOf } from "../../shared/errors.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import type { ProblemSource } from "../problems/source.ts";
-import type { Consensus } from "../raft/consensus.ts";
 import { type CourierPorts, type Outboxes, startCourier } from "./courier-loop.ts";
 import { isLostQuorum, isSpeaker } from "./lost-quorum.ts";
 import { emptyOutbox } from "./outbox.ts";
-import { problemsFor } from "./situation.ts";
+import { managerName, problemsFor } from "./situation.ts";
 
 export interface QuorumPorts extends CourierPorts {
-  readonly consensus: Pick<Consensus, "status" | "onStatus">;
   readonly problems: ProblemSource;
   readonly file: string;
 }
 
 export async function watchQuorum(ports: QuorumPorts, signal: AbortSignal): Promise<void> {
-  const { consensus, problems: source, clock } = ports;
+  const { store, consensus, problems: source, clock } = ports;
   const startedMs = clock.now();
   let hadLeader = consensus.status().leader !== undefined;
   const { close } = consensus.onStatus(({ leader }) => {
@@ -34,13 +32,14 @@ export async function watchQuorum(ports: QuorumPorts, signal: AbortSignal): Prom
     const lost = all.filter(isLostQuorum);
     // A manager that has just started knows neither that the quorum is lost, nor that it is back.
     if (lost.length === 0 && status.leader === undefined) return undefined;
+    const manager = store.view((tx) => managerName(tx, status));
     const speaks = isSpeaker({ status, hadLeader, runsForMs: now - startedMs });
     return (receiver, outbox) => {
       // After a restart of this manager, the same outage may have another id.
       const begun = outbox.problems.find(({ goneMs }) => goneMs === undefined);
       const problems = lost.map((one) => ({ ...one, id: begun?.listedId ?? one.id }));
       const open = problemsFor(receiver, outbox, all).length;
-      return { cluster, problems: speaks || begun ? problems : [], open };
+      return { cluster, manager, problems: speaks || begun ? problems : [], open };
     };
   };
   startCourier(ports, { ...(await openFile(ports)), look }, signal);

@@ -1,9 +1,11 @@
 /** Chooses what a receiver may know of the cluster's problems and deploys. */
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Deploy, Outbox, Receiver, SpecRevision } from "../../shared/domain/objects.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import type { Problem } from "../../shared/problems/problem.ts";
 import { changedFields } from "../orchestrator/spec-changes.ts";
+import type { RaftStatus } from "../raft/consensus.ts";
 import { stackOf } from "../stacks/members.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { Situation } from "./outbox.ts";
@@ -11,6 +13,12 @@ import type { Situation } from "./outbox.ts";
 /** A lost node may have a thousand services, and a message is stored until it is delivered. */
 const MAX_LISTED = 20;
 const MAX_LINE = 300;
+
+export function managerName(tx: ReadTx, { members, raftId }: RaftStatus): string {
+  const nodeId = members.find((member) => member.raftId === raftId)?.nodeId;
+  const node = nodeId && tx.get("node", nodeId);
+  return node ? hostnameOf(node) : "a manager";
+}
 
 export function problemsFor(
   { severity, wantsLogs }: Receiver,

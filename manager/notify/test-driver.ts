@@ -10,7 +10,7 @@ import { type Handler, idOf, json } from "../api/route.ts";
 import { PROBLEMS_VIEW } from "../problems/source.ts";
 import { findReceiver } from "./actions.ts";
 import { post } from "./adapters/post.ts";
-import { problemsFor } from "./situation.ts";
+import { managerName, problemsFor } from "./situation.ts";
 
 const LEADER_MS = 2_000;
 
@@ -25,6 +25,7 @@ export const testReceiver: Handler = async (request, ports) => {
   const { cluster = "", problems = [] } = ports.views?.read(PROBLEMS_VIEW)?.list() ?? {};
   const news: News = {
     cluster,
+    manager: store.view((tx) => managerName(tx, consensus.status())),
     started: [],
     worsened: [],
     ended: [],

@@ -28,7 +28,7 @@ export function problem(id: string, given: Partial<Problem> = {}): Problem {
 
 export function news(given: Partial<News> = {}): News {
   const lists = { started: [], worsened: [], ended: [], passed: [], deploys: [] };
-  return { cluster: "prod", ...lists, omitted: 0, open: 0, ...given };
+  return { cluster: "prod", manager: "m1", ...lists, omitted: 0, open: 0, ...given };
 }
 
 /** Like "started web, ended db". */

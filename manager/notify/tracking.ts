@@ -4,21 +4,25 @@ import { backoffMs } from "../../shared/backoff.ts";
 import type { Instant } from "../../shared/clock.ts";
 import type { Outbox, TrackedProblem } from "../../shared/domain/objects.ts";
 import { plainLine } from "../../shared/plain-text.ts";
-import type { Problem } from "../../shared/problems/problem.ts";
+import type { Problem, ProblemKind } from "../../shared/problems/problem.ts";
 
 /** A start or an end waits this long, so that what happens together shares a message. */
 export const GROUP_MS = 3_000;
+/** A problem that spreads to one more service may soon spread to others. */
+const SPREAD_MS = 60_000;
 /** A problem flaps from this occurrence on. */
 const FLAPPING_SPELLS = 3;
 /** A flapping problem has ended only after this long a calm, which doubles with each return. */
 const CALM = { firstMs: 60_000, mostMs: 15 * 60_000 };
 /** After this long, the return of a problem no longer counts as flapping. */
 const REMEMBER_MS = 30 * 60_000;
-/** These limits keep a stored receiver below a megabyte. */
+/** These limits bound the size of a stored receiver. */
 export const MAX_TRACKED = 500;
 const MAX_SERVICES = 8;
 const MAX_TITLE = 200;
 const MAX_CAUSE = 400;
+/** The services of these problems are only consequences, which come and go. */
+const ABOUT_NODES: readonly ProblemKind[] = ["lost-node", "quorum", "disk", "edge"];
 
 /** Brings the tracked problems in line with those that last now. */
 export function track(outbox: Outbox, problems: readonly Problem[], now: Instant): Outbox {
@@ -58,6 +62,11 @@ function likenessOf({ kind, title, services, nodes }: Problem): string {
   return createHash("sha256").update(facts).digest("base64url").slice(0, 16);
 }
 
+/** The list joins services or nodes with one cause, so a new trouble may only widen an old one. */
+export function reachOf({ kind, services, nodes }: Problem): number {
+  return (ABOUT_NODES.includes(kind) ? nodes : services).length;
+}
+
 /** What an end repeats of its start. */
 export function headOf(problem: Problem): Pick<TrackedProblem, "kind" | "title" | "cause"> {
   const { kind, title, cause } = problem;
@@ -73,6 +82,8 @@ function begun(problem: Problem, earlierSpells: number, now: Instant): TrackedPr
     severity: problem.severity,
     startedMs: problem.startedMs,
     services: problem.services.slice(0, MAX_SERVICES).map(({ id }) => id),
+    reach: reachOf(problem),
+    toldReach: 0,
     seenMs: now,
     times: 1,
     spells: earlierSpells + 1,
@@ -85,10 +96,15 @@ function lasting(tracked: TrackedProblem, problem: Problem, now: Instant): Track
   const { goneMs, told, times, spells } = tracked;
   // A problem that the receiver knows as critical stays so until its end.
   const severity = told === "critical" ? told : problem.severity;
-  const seenMs = told === "warning" && severity !== tracked.severity ? now : tracked.seenMs;
-  if (goneMs === undefined) return { ...tracked, severity, seenMs };
-  const { goneMs: _, ...open } = tracked;
-  return { ...open, listedId: problem.id, severity, seenMs, times: times + 1, spells: spells + 1 };
+  const current = { ...tracked, severity, reach: reachOf(problem) };
+  const seenMs = told !== undefined && !isWorse(tracked) && isWorse(current) ? now : tracked.seenMs;
+  if (goneMs === undefined) return { ...current, seenMs };
+  const { goneMs: _, ...open } = current;
+  return { ...open, listedId: problem.id, seenMs, times: times + 1, spells: spells + 1 };
+}
+
+function isWorse({ severity, told, reach, toldReach }: TrackedProblem): boolean {
+  return (told === "warning" && severity === "critical") || reach > toldReach;
 }
 
 /** A message that is on its way may have arrived. */
@@ -109,8 +125,9 @@ export function dueOf(problems: readonly TrackedProblem[]): readonly Due[] {
   return problems.flatMap((tracked): Due | readonly Due[] => {
     const { told, goneMs, seenMs, severity, times, spells } = tracked;
     if (goneMs === undefined) {
-      const list = told === undefined ? "started" : "worsened";
-      return told === severity ? [] : { tracked, list, atMs: seenMs + GROUP_MS };
+      if (told === undefined) return { tracked, list: "started", atMs: seenMs + GROUP_MS };
+      const atMs = seenMs + (told === "warning" && severity === "critical" ? GROUP_MS : SPREAD_MS);
+      return isWorse(tracked) ? { tracked, list: "worsened", atMs } : [];
     }
     if (times === 0 || open.some((other) => hasReplaced(other, tracked, goneMs))) return [];
     return {
@@ -126,10 +143,11 @@ function calmMs(spells: number): number {
 }
 
 /**
- * When "web misses replicas" turns into "web keeps crashing", nothing has healed. So the end of the
+ * When "web keeps crashing" gives way to the loss of its node, nothing has healed. So the end of the
  * first problem waits for that of the second.
  */
 function hasReplaced(open: TrackedProblem, ended: TrackedProblem, goneMs: Instant): boolean {
+  if (ABOUT_NODES.includes(ended.kind)) return false;
   const isAtOnce = Math.abs(open.seenMs - goneMs) <= GROUP_MS;
   return isAtOnce && open.services.some((id) => ended.services.includes(id));
 }

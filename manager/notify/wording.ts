@@ -4,6 +4,7 @@ import type { Instant } from "../../shared/clock.ts";
 import type { DeployNews, EndedProblem, News } from "../../shared/notify/message.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import type { Problem, Severity } from "../../shared/problems/problem.ts";
+import { isLostQuorum } from "./lost-quorum.ts";
 
 export interface Message {
   readonly id: string;
@@ -40,10 +41,10 @@ const LABELS: Readonly<Record<Severity, string>> = { critical: "Critical", warni
 
 export function wordingOf({ news, createdMs, isTest }: Message): Wording {
   const all: readonly Paragraph[] = isTest
-    ? [{ tone: "neutral", heading: "Test", lines: ["Skep's messages reach this receiver."] }]
+    ? [{ tone: "neutral", heading: "Test", lines: [`The messages of ${news.manager} arrive.`] }]
     : [
-        ...news.worsened.map((one) => started(one, "Now critical", createdMs)),
-        ...news.started.map((one) => started(one, LABELS[one.severity], createdMs)),
+        ...news.worsened.map((one) => started(one, `Worse (${one.severity})`, news, createdMs)),
+        ...news.started.map((one) => started(one, LABELS[one.severity], news, createdMs)),
         ...news.ended.map((one) => ended(one, "Resolved", [])),
         ...news.passed.map((one) => ended(one, "Came and went", [one.cause])),
         ...news.deploys.map(deployed),
@@ -56,7 +57,7 @@ export function wordingOf({ news, createdMs, isTest }: Message): Wording {
   return { tone, cluster, summary: `[${cluster}] ${heading}${more}`, paragraphs };
 }
 
-function started(problem: Problem, label: string, now: Instant): Paragraph {
+function started(problem: Problem, label: string, { manager }: News, now: Instant): Paragraph {
   const { severity, title, cause, consequences, startedMs, evidence, next } = problem;
   const { deploy, healthOutput, logLines = [] } = evidence;
   const by = deploy?.by === undefined ? "" : ` by ${deploy.by}`;
@@ -67,7 +68,8 @@ function started(problem: Problem, label: string, now: Instant): Paragraph {
     tone: severity,
     heading: `${label}: ${title}`,
     lines: [
-      cause,
+      // Only this problem is one manager's own view.
+      isLostQuorum(problem) ? `From ${manager}: ${cause}` : cause,
       ...bullets(consequences.map(({ text }) => text)),
       `It began ${formatAge(now - startedMs)} ago${after}.`,
       `Next: ${next.text}`,
@@ -85,14 +87,12 @@ function ended(problem: EndedProblem, label: string, lines: readonly string[]): 
 }
 
 function deployed({ stack, service, version, cause, by, changed }: DeployNews): Paragraph {
+  const how = cause.charAt(0).toUpperCase() + cause.slice(1);
   const what = stack === undefined ? `service ${service}` : `stack ${stack}`;
   return {
     tone: "neutral",
     heading: `Deploy: ${what}, version ${version}`,
-    lines: [
-      by === undefined ? `Cause: ${cause}.` : `Cause: ${cause}, by ${by}.`,
-      ...bullets(changed),
-    ],
+    lines: [by === undefined ? `${how}.` : `${how} by ${by}.`, ...bullets(changed)],
   };
 }
 

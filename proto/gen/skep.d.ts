@@ -3907,6 +3907,10 @@ export namespace skep {
 
             likeness: string;
 
+            reach: number;
+
+            toldReach: number;
+
             static create(properties: skep.v1.TrackedProblem.$Shape): skep.v1.TrackedProblem & skep.v1.TrackedProblem.$Shape;
             static create(properties?: skep.v1.TrackedProblem.$Properties): skep.v1.TrackedProblem;
 
@@ -3950,6 +3954,10 @@ export namespace skep {
                 listedId?: (string|null);
 
                 likeness?: (string|null);
+
+                reach?: (number|null);
+
+                toldReach?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -13329,6 +13329,10 @@ export const skep = $root.skep = (() => {
 
             TrackedProblem.prototype.likeness = "";
 
+            TrackedProblem.prototype.reach = 0;
+
+            TrackedProblem.prototype.toldReach = 0;
+
             TrackedProblem.create = function(properties) {
                 return new TrackedProblem(properties);
             };
@@ -13369,6 +13373,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 13, wireType 2 =*/106).string(message.listedId);
                 if (message.likeness != null && $Object.hasOwnProperty.call(message, "likeness") && message.likeness !== "")
                     writer.uint32(/* id 14, wireType 2 =*/114).string(message.likeness);
+                if (message.reach != null && $Object.hasOwnProperty.call(message, "reach") && message.reach !== 0)
+                    writer.uint32(/* id 15, wireType 0 =*/120).uint32(message.reach);
+                if (message.toldReach != null && $Object.hasOwnProperty.call(message, "toldReach") && message.toldReach !== 0)
+                    writer.uint32(/* id 16, wireType 0 =*/128).uint32(message.toldReach);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13527,6 +13535,24 @@ export const skep = $root.skep = (() => {
                                 delete message.likeness;
                             continue;
                         }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.reach = value;
+                            else
+                                delete message.reach;
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.toldReach = value;
+                            else
+                                delete message.toldReach;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13597,6 +13623,12 @@ export const skep = $root.skep = (() => {
                 if (message.likeness != null && $Object.hasOwnProperty.call(message, "likeness"))
                     if (!$util.isString(message.likeness))
                         return "likeness: string expected";
+                if (message.reach != null && $Object.hasOwnProperty.call(message, "reach"))
+                    if (!$util.isInteger(message.reach))
+                        return "reach: integer expected";
+                if (message.toldReach != null && $Object.hasOwnProperty.call(message, "toldReach"))
+                    if (!$util.isInteger(message.toldReach))
+                        return "toldReach: integer expected";
                 return null;
             };
 

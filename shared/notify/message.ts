@@ -16,8 +16,10 @@ export interface MessageBody {
 /** What has changed since the receiver's last message. */
 export interface News {
   readonly cluster: string;
+  /** The manager that has made the message. */
+  readonly manager: string;
   readonly started: readonly Problem[];
-  /** The receiver knows these problems as warnings, and they have become critical. */
+  /** These known problems have become critical, or have spread to more services or nodes. */
   readonly worsened: readonly Problem[];
   readonly ended: readonly EndedProblem[];
   /** These problems began and ended while no message could go out. */

@@ -87,7 +87,13 @@ export async function storeStackVersions(manager: Host): Promise<void> {
   await manager.api("/skep/v1/stacks/shop/rollback", { method: "POST", body: {} });
 }
 
-const hasStackVersions = (release: Release): boolean => !["0.1.0", "0.2.0"].includes(release);
+/** Needs 0.3.0. Nothing listens at the receiver's address. */
+async function storeReceiver(manager: Host): Promise<void> {
+  const body = { URL: "http://127.0.0.1:1/hook", Name: "ops", Severity: "critical", Deploys: true };
+  await manager.api("/skep/v1/receivers", { method: "POST", body });
+}
+
+const hasLevel3 = (release: Release): boolean => !["0.1.0", "0.2.0"].includes(release);
 
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {
@@ -165,7 +171,7 @@ async function storeLate(release: Release, manager: Host): Promise<void> {
     deployStack(manager, release),
   ]);
   if (release !== "0.1.0") await storeSince020(release, manager, "late");
-  if (hasStackVersions(release)) await storeStackVersions(manager);
+  if (hasLevel3(release)) await Promise.all([storeStackVersions(manager), storeReceiver(manager)]);
 }
 
 /** A secret's versions, a schedule, a token of the page, and an image that was built here. */
@@ -237,8 +243,11 @@ export async function readObjects(
   if (release === "0.1.0") return objects;
   objects["schedules"] = byId(await manager.api<Stored[]>("/skep/v1/schedules"));
   objects["tokens"] = byId((await manager.api<{ Tokens: Stored[] }>("/skep/v1/ui/tokens")).Tokens);
-  if (hasStackVersions(release))
-    objects["stack"] = await manager.api("/skep/v1/stacks/shop/history");
+  if (!hasLevel3(release)) return objects;
+  objects["stack"] = await manager.api("/skep/v1/stacks/shop/history");
+  objects["receivers"] = (await manager.api<Stored[]>("/skep/v1/receivers")).map((one) =>
+    ["Name", "Format", "Severity", "Deploys", "CreatedAt"].map((field) => one[field]),
+  );
   return objects;
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { receiverForTest } from "../../manager/notify/testing.ts";
 import { addressFlags, type CommandResult, runCommand, TestCluster } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -205,6 +206,28 @@ describe("skep", () => {
     expect(await ok(kind, "rm", "one")).toBe("one");
     expect(await skep(kind, "inspect", "one")).toMatchObject({ code: 3 });
     expect(await skep(kind, "create", "two", join(folder, "absent"))).toMatchObject({ code: 2 });
+  });
+
+  test("notify add, test, ls, rm, and the message of a deploy", async () => {
+    const { origin, requests, close } = await receiverForTest();
+    const file = join(folder, "url");
+    writeFileSync(file, `${origin}/t0ken\n`);
+    expect(await ok("notify", "add", "--url-file", file, "--deploys")).toMatch(
+      /^Name: +webhook\nFormat: +json\nSigning secret: whsec_\S+$/,
+    );
+    const TaskTemplate = { ContainerSpec: { Image: "host", Args: ["true"] } };
+    const body = { Name: "told", TaskTemplate, Mode: { Replicated: { Replicas: 0 } } };
+    await cluster.first.api("/services/create", { method: "POST", body });
+    expect(await ok("notify", "test")).toMatch(/^webhook: delivered in \d+ ms: HTTP 200 OK$/);
+    await expect
+      .poll(() => requests.flatMap((one) => JSON.parse(one.body).data.deploys))
+      .toMatchObject([{ service: "told", version: 1 }]);
+    close();
+    expect(await skep("notify", "test", "webhook")).toMatchObject({ code: 1 });
+    expect(await ok("notify", "ls")).toMatch(/\nwebhook +json .* the connection was refused/);
+    expect(await ok("notify", "rm", "webhook")).toBe("webhook");
+    await cluster.first.api("/services/told", { method: "DELETE" });
+    expect(cluster.first.log()).not.toContain("t0ken");
   });
 
   test("exit codes", async () => {

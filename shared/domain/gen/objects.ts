@@ -2433,6 +2433,10 @@ export interface TrackedProblem {
   readonly listedId: string;
   /** a digest that its next occurrence will share */
   readonly likeness: string;
+  /** counts the services or the nodes that it is about */
+  readonly reach: number;
+  /** the most that the receiver has heard of */
+  readonly toldReach: number;
 }
 
 export function encodeTrackedProblem(value: TrackedProblem): skep.v1.TrackedProblem.$Properties {
@@ -2448,6 +2452,8 @@ export function encodeTrackedProblem(value: TrackedProblem): skep.v1.TrackedProb
     spells: value.spells,
     listedId: value.listedId,
     likeness: value.likeness,
+    reach: value.reach,
+    toldReach: value.toldReach,
   };
   if (value.services.length > 0) wire.services = value.services.slice();
   if (value.goneMs !== undefined) wire.goneMs = value.goneMs;
@@ -2469,6 +2475,8 @@ export function decodeTrackedProblem(wire: skep.v1.TrackedProblem.$Properties): 
     spells: wire.spells ?? 0,
     listedId: wire.listedId ?? "",
     likeness: wire.likeness ?? "",
+    reach: wire.reach ?? 0,
+    toldReach: wire.toldReach ?? 0,
   };
   if (wire.goneMs) value.goneMs = wire.goneMs;
   if (wire.told) value.told = (wire.told) as Severity;
