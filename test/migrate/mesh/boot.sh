@@ -1,5 +1,6 @@
 # The virtual machine's first process. It starts an engine and skepd, runs the trial and powers off.
 export PATH=/mnt:/usr/sbin:/usr/bin HOME=/root
+echo "Linux $(uname -r) has booted"
 mount -t cgroup2 none /sys/fs/cgroup
 mkdir -p /dev/shm && mount -t tmpfs none /dev/shm
 hostname debian
@@ -20,9 +21,11 @@ containerd >/var/log/containerd.log 2>&1 &
 until [ -S /run/containerd/containerd.sock ]; do sleep 1; done
 dockerd --containerd /run/containerd/containerd.sock >/var/log/dockerd.log 2>&1 &
 until docker version >/dev/null 2>&1; do sleep 1; done
+echo "the engine answers"
 node /mnt/skep/cli/bin/skepd.js --host unix:///run/skep/skep.sock --log-format text \
   --raft-port 7950 --wireguard-port 7950 >/var/log/skepd.log 2>&1 &
 
 node /mnt/trial.mjs || tail -n 40 /var/log/dockerd.log /var/log/skepd.log
+[ -z "$shell" ] || sh
 echo o >/proc/sysrq-trigger
 sleep 60

@@ -1,6 +1,7 @@
 /**
  * `npm run migrate:mesh` takes published ports from Docker Swarm's real routing mesh, and gives
  * them back. The mesh needs IPVS, so the trial runs on Debian's own kernel, under qemu.
+ * `--shell` ends the trial with a shell in the machine.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
@@ -11,9 +12,11 @@ import { packageFile } from "../../../shared/node/package-file.ts";
 import { bundle } from "../../lib/bundle.ts";
 import { layOutBusybox } from "../../lib/engine.ts";
 import { debianRoot } from "../../lib/hosts/debian.ts";
+import { readOptions } from "../../lib/options.ts";
 import { PASSED } from "./passed.ts";
 import { VIRTUAL_MACHINE } from "./release.ts";
 
+const { shell } = readOptions({ shell: { type: "boolean", default: false } });
 const root = await debianRoot(VIRTUAL_MACHINE);
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -49,7 +52,8 @@ process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => process.exit(130));
 makeTrialDisk(folder);
 
-const init = 'init=/bin/sh -- -c "mount /dev/vdb /mnt && exec sh /mnt/boot.sh"';
+const boot = `mount /dev/vdb /mnt && shell=${shell ? "yes" : ""} exec sh /mnt/boot.sh`;
+const init = `init=/bin/sh -- -c "${boot}"`;
 const drive = (file: string): string[] => ["-drive", `file=${file},format=raw,if=virtio`];
 // The machine has no network device, so nothing in it reaches anything else.
 const qemu = [
@@ -62,7 +66,7 @@ const qemu = [
   ...drive(`/tmp/${basename(folder)}/trial.img`),
 ];
 const machine = spawn("setpriv", ["--pdeathsig=KILL", "chroot", root, ...qemu], {
-  stdio: ["ignore", "pipe", "inherit"],
+  stdio: [shell ? "inherit" : "ignore", "pipe", "inherit"],
 });
 process.exitCode = 1;
 for await (const line of createInterface({ input: machine.stdout })) {

@@ -54,7 +54,7 @@ async function underRequests(port: number, line: string): Promise<readonly strin
   return failures;
 }
 
-show("uname -r; docker version --format 'Docker {{.Server.Version}}'");
+show("docker version --format 'Docker {{.Server.Version}}'");
 const serve = `--change 'CMD ["httpd","-f","-p","8080","-h","/www"]'`;
 show(`tar -C /mnt/root -c . | docker import ${serve} - web:1`);
 show(`docker swarm init --advertise-addr ${ADDRESS} >/dev/null`);
