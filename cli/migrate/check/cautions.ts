@@ -1,5 +1,5 @@
 /** Finds what can move, but needs a look first. */
-import { fixedPoolsOf } from "../swarm/network-spec.ts";
+import { subnetCaution } from "../swarm/network-spec.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import {
   hostnameOf,
@@ -38,14 +38,12 @@ function networkCautions(swarm: SwarmSnapshot, network: SwarmNetwork): readonly 
     (task) =>
       isLive(task) && task.NetworksAttachments?.some((one) => one.Network.ID === network.Id),
   );
-  const fixed = fixedPoolsOf(swarm, network).map(({ Subnet }) => Subnet);
   return [
     attached.length > 0 &&
       `has containers of \`docker run\` (${attached.length}). They stay on the Swarm's network, ` +
         "and lose the services that move. Create them anew at skepd's socket",
     options.includes("encrypted") && "is encrypted, so its nodes need wireguard-tools",
-    fixed.length > 0 &&
-      `keeps its subnet ${fixed.join(", ")}. In Skep, that is also a route on its nodes`,
+    subnetCaution(swarm, network) ?? false,
   ];
 }
 

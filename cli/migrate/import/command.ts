@@ -1,8 +1,9 @@
 /** `skep migrate import` */
 import type { Command } from "commander";
 import { plainLine } from "../../../shared/plain-text.ts";
-import type { CliContext } from "../../context.ts";
+import { type CliContext, gather } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { parsePairs } from "../../units.ts";
 import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { locked } from "../nodes-driver.ts";
 import { remarkLine } from "../swarm/obstacles.ts";
@@ -13,12 +14,15 @@ export function registerImport(migrate: Command, context: CliContext): void {
     .description(
       "Copy the Swarm's services, networks, secrets and configs; nothing starts or stops",
     )
-    .action(async (options: EngineOption) => {
+    .option("--subnet <network=cidr>", "A network's subnet in Skep; can be repeated", gather)
+    .action(async (options: EngineOption & { readonly subnet?: readonly string[] }) => {
+      const subnets = new Map(Object.entries(parsePairs(options.subnet ?? [], "--subnet")));
       const skep = context.api();
       const { changes, left, warnings } = await locked(skep, (lost) =>
         runImport({
           skep,
           engine: engineFrom(options),
+          subnets,
           signal: AbortSignal.any([context.signal, lost]),
           onChange: ({ kind, name, text }) =>
             context.write(`${plainLine(`${kind} ${name}: ${text}`)}\n`),

@@ -12,13 +12,14 @@ import type { Engine } from "../swarm/swarm-driver.ts";
 import { readingWarnings } from "../swarm/unread.ts";
 import type { Plan, Sides, SkepFile, SkepState, Step } from "./plan.ts";
 import { planFiles } from "./plan-files.ts";
-import { planNetworks } from "./plan-networks.ts";
+import { checkSubnets, planNetworks } from "./plan-networks.ts";
 import { planNodes } from "./plan-nodes.ts";
 import { planRemovals, planServices } from "./plan-services.ts";
 
 export interface ImportPorts {
   readonly skep: ApiClient;
   readonly engine: Engine;
+  readonly subnets: Sides["subnets"];
   readonly signal: AbortSignal;
   readonly onChange: (change: Remark) => void;
 }
@@ -30,10 +31,11 @@ export interface ImportResult {
 }
 
 export async function runImport(ports: ImportPorts): Promise<ImportResult> {
-  const { skep, engine, signal, onChange } = ports;
+  const { skep, engine, subnets, signal, onChange } = ports;
   const nodes = await connectNodes(skep);
   const { swarm, hidden } = await readSwarmAndFiles(engine);
   requireSameMachines(swarm, nodes);
+  checkSubnets(swarm, subnets);
   const left: Remark[] = [];
   const warnings = [...readingWarnings(swarm, hidden), ...(await lockWarnings(skep, swarm))];
   let changes = 0;
@@ -45,7 +47,7 @@ export async function runImport(ports: ImportPorts): Promise<ImportResult> {
     (sides) => planServices(sides, left),
   ];
   for (const part of parts) {
-    const plan = part({ swarm, hidden, skep: await readSkep(skep, swarm, nodes) });
+    const plan = part({ swarm, hidden, subnets, skep: await readSkep(skep, swarm, nodes) });
     left.push(...plan.left);
     warnings.push(...plan.warnings);
     // Two outdated objects may both ask for the removal of one service.

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { specDigest, stopped } from "../move/swarm-spec.ts";
 import { file, network, node, service, swarmOf, task } from "../swarm/testing.ts";
 import { planFiles } from "./plan-files.ts";
-import { planNetworks } from "./plan-networks.ts";
+import { checkSubnets, planNetworks } from "./plan-networks.ts";
 import { planNodes } from "./plan-nodes.ts";
 import { planRemovals, planServices } from "./plan-services.ts";
 
@@ -12,6 +12,7 @@ function sidesOf(swarm, skep = {}, hidden = {}) {
   const services = [...(skep.services ?? []), ...(skep.migrating ?? [])];
   return {
     swarm,
+    subnets: new Map(),
     skep: { ...EMPTY, ...skep, services },
     hidden: { secrets: new Map(), logins: new Map(), ...hidden },
   };
@@ -90,27 +91,41 @@ describe("a secret", () => {
 
 describe("a network", () => {
   const on = (Subnet) => ({ IPAM: { Config: [{ Subnet, Gateway: "10.0.1.1" }] } });
-  const bodies = (swarm, skep) =>
-    planNetworks(sidesOf(swarm, skep)).steps.map(({ request }) => request.body);
+  const Spec = { IPAMOptions: { Configs: [{ Subnet: "10.0.2.0/24" }] } };
+  const fixed = swarmOf([], {
+    networks: [
+      network("auto", on("10.0.1.0/24")),
+      network("ingress", { Ingress: true }),
+      network("inside", on("10.0.2.0/24")),
+      network("outside", on("172.20.0.0/16")),
+    ],
+    engineSubnets: ["172.20.0.0/16"],
+    tasks: [
+      task("a", "running", { NetworksAttachments: [{ Network: { ID: "inside-id", Spec } }] }),
+    ],
+  });
 
-  test("keeps a subnet that its user chose, and comes before those that Skep chooses for", () => {
-    const Spec = { IPAMOptions: { Configs: [{ Subnet: "10.0.2.0/24" }] } };
-    const swarm = swarmOf([], {
-      networks: [
-        network("auto", on("10.0.1.0/24")),
-        network("ingress", { Ingress: true }),
-        network("inside", on("10.0.2.0/24")),
-        network("outside", on("172.16.0.0/24")),
-      ],
-      tasks: [
-        task("a", "running", { NetworksAttachments: [{ Network: { ID: "inside-id", Spec } }] }),
-      ],
-    });
-    expect(bodies(swarm).map(({ Name, IPAM }) => [Name, IPAM?.Config])).toEqual([
-      ["inside", [{ Subnet: "10.0.2.0/24" }]],
-      ["outside", [{ Subnet: "172.16.0.0/24" }]],
-      ["auto", undefined],
-    ]);
+  test("gets another subnet, with a warning if its user had chosen the old one", () => {
+    const { steps, warnings } = planNetworks(sidesOf(fixed));
+    expect(steps.map(({ request }) => request.body.IPAM)).toEqual(Array(3).fill(undefined));
+    expect(warnings.map(({ name }) => name)).toEqual(["inside", "outside"]);
+  });
+
+  test("gets the subnet of --subnet before Skep chooses for the others", () => {
+    const subnets = new Map([["outside", "172.21.0.0/16"]]);
+    checkSubnets(fixed, subnets);
+    const { steps, warnings } = planNetworks({ ...sidesOf(fixed), subnets });
+    expect(steps[0].request.body.IPAM).toEqual({ Config: [{ Subnet: "172.21.0.0/16" }] });
+    expect(warnings.map(({ name }) => name)).toEqual(["inside"]);
+  });
+
+  test.each([
+    ["other", "172.21.0.0/16", "a network of the Swarm: auto, inside, outside"],
+    ["auto", "172.21.0.0", "a subnet, as in"],
+    ["auto", "172.20.4.0/24", "outside 172.20.0.0/16"],
+    ["auto", "10.9.0.0/24", "outside 10.0.0.0/8"],
+  ])("refuses --subnet %s=%s", (name, subnet, expected) => {
+    expect(() => checkSubnets(fixed, new Map([[name, subnet]]))).toThrow(expected);
   });
 
   test("of Skep's own is used if it is alike, and never removed", () => {

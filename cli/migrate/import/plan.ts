@@ -33,6 +33,8 @@ export interface Sides {
   readonly swarm: SwarmSnapshot;
   readonly hidden: HiddenRead;
   readonly skep: SkepState;
+  /** The subnets of `--subnet`, by the network's name. */
+  readonly subnets: ReadonlyMap<string, string>;
 }
 
 /** One request to skepd. */
@@ -79,5 +81,5 @@ export function freeing(
 ): readonly Step[] | undefined {
   const held = skep.migrating.filter((one) => users.some(({ ID }) => ID === one.ID));
   if (held.length < users.length || !held.every(isUntouched)) return undefined;
-  return held.map((one) => removal(one, "it used an object that the Swarm has replaced"));
+  return held.map((one) => removal(one, "it uses an object that is replaced"));
 }

@@ -37,9 +37,7 @@ export interface SwarmTask extends ApiTask {
 interface TaskNetwork {
   readonly ID: string;
   readonly Spec?: {
-    readonly IPAMOptions?: {
-      readonly Configs?: readonly Partial<Record<"Subnet" | "Range" | "Gateway", string>>[];
-    };
+    readonly IPAMOptions?: { readonly Configs?: readonly { readonly Subnet?: string }[] };
   };
 }
 
@@ -86,7 +84,7 @@ export interface SwarmSnapshot {
   readonly attachments: readonly SwarmTask[];
   /** This includes ingress, and `host` and `bridge` if a service uses them. */
   readonly networks: readonly SwarmNetwork[];
-  /** The subnets of all networks of the manager's engine, the Swarm's and its own. */
+  /** The subnets of the networks of the manager's engine: the Swarm's and its own, not Skep's. */
   readonly engineSubnets: readonly string[];
   readonly configs: readonly SwarmConfig[];
   readonly secrets: readonly SwarmSecret[];

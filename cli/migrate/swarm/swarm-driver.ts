@@ -1,6 +1,7 @@
 /** Reads a Docker Swarm through a manager's engine. It sends only GET requests. */
 import { compareNames } from "../../../shared/compare-names.ts";
 import type { HealthConfig } from "../../../shared/domain/spec.ts";
+import { overlayOfEngineNetwork } from "../../../shared/network/engine-names.ts";
 import type { ApiClient } from "../../api-client.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import {
@@ -80,6 +81,7 @@ export async function readSwarm(
     attachments,
     networks: sorted(ofSwarm, ({ Name }) => Name),
     engineSubnets: networks
+      .filter(({ Name }) => overlayOfEngineNetwork(Name) === undefined)
       .flatMap(({ IPAM }) => IPAM?.Config ?? [])
       .flatMap((p) => p.Subnet ?? []),
     configs: sorted(configs, ({ Spec }) => Spec.Name),

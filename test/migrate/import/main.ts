@@ -10,9 +10,10 @@ import { commandPid } from "../../lib/command-pid.ts";
 import type { EngineName } from "../../lib/hosts/engines.ts";
 import { eventually } from "../../lib/wait.ts";
 import { migrateCommand, startSwarmHosts } from "../swarm-hosts.ts";
-import { BINARY, FIXED_SUBNET, fillSwarm } from "./stack.ts";
+import { BINARY, fillSwarm } from "./stack.ts";
 
 const WAIT_MS = 60_000;
+const SUBNET = "172.30.0.0/20";
 const engine = (process.argv[2] ?? "docker-28") as EngineName;
 const other = engine === "docker-20" ? "docker-28" : "docker-20";
 const hosts = await startSwarmHosts({ engines: [engine, other], autolock: true });
@@ -64,17 +65,28 @@ async function importInPieces(): Promise<void> {
   assert.match(await migrate(1, "import"), /secret shop_key: taken as you gave it/);
   renameSync(`${key}.away`, key);
   await migrate(0, "import");
+  assert.match(await migrate(0, "import", "--subnet", `shop_fixed=${SUBNET}`), /shop_web: created/);
   const before = await versions();
   assert.match(await migrate(0, "import"), /^Nothing has changed/);
   assert.deepEqual(await versions(), before);
 }
 
-/** A service of Skep's own reads the imported secrets, on the subnet that the Swarm uses too. */
+/** A service of Skep's own reads the imported secrets, on an imported network. */
 async function probe(): Promise<void> {
   const { Spec } = await manager.api("/services/shop_web");
   assert.match(Spec.TaskTemplate.ContainerSpec.Image, /@sha256:/);
   await manager.dockerOk(
-    ...["service", "create", "--name", "probe", "--mode", "global", "--network", "shop_fixed"],
+    ...[
+      "service",
+      "create",
+      "--quiet",
+      "--name",
+      "probe",
+      "--mode",
+      "global",
+      "--network",
+      "shop_fixed",
+    ],
     ...["--secret", "unused", "--secret", "templated", "--stop-signal", "SIGKILL"],
     ...["--with-registry-auth", Spec.TaskTemplate.ContainerSpec.Image],
   );
@@ -85,7 +97,7 @@ async function probe(): Promise<void> {
   const encoded = await inside("probe", "base64 /run/secrets/unused");
   assert.deepEqual(Buffer.from(encoded, "base64"), BINARY);
   assert.equal(await inside("probe", "cat /run/secrets/templated"), "probe");
-  assert.ok((await inside("probe", "ip route")).includes(FIXED_SUBNET));
+  assert.ok((await inside("probe", "ip route")).includes(SUBNET));
   for (const service of ["probe", "shop_web"]) {
     const script =
       `for one in $(nslookup -type=a tasks.${service}. | sed -n 's/^Address: //p'); do ` +

@@ -6,7 +6,6 @@ import type { Hosts } from "../../lib/hosts.ts";
 import { startHostsRegistry } from "../../lib/registry.ts";
 
 export const BINARY = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
-export const FIXED_SUBNET = "10.0.77.0/24";
 
 /** @returns the path of the stack file */
 export async function fillSwarm(hosts: Hosts): Promise<string> {
@@ -41,7 +40,7 @@ export async function fillSwarm(hosts: Hosts): Promise<string> {
         deploy: { placement: { constraints: ["node.labels.disk == ssd"] } },
       },
     },
-    networks: { fixed: { ipam: { config: [{ subnet: FIXED_SUBNET }] } } },
+    networks: { fixed: { ipam: { config: [{ subnet: "10.0.77.0/24" }] } } },
     volumes: { data: {} },
     secrets: { key: { file: write("key", BINARY) }, templated: { external: true } },
     configs: { page: { file: write("page", "hello") } },

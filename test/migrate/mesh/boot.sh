@@ -20,8 +20,9 @@ ip -n client link set eth0 up
 containerd >/var/log/containerd.log 2>&1 &
 until [ -S /run/containerd/containerd.sock ]; do sleep 1; done
 dockerd --containerd /run/containerd/containerd.sock >/var/log/dockerd.log 2>&1 &
-until docker version >/dev/null 2>&1; do sleep 1; done
-echo "the engine answers"
+engine=$!
+until grep -q 'API listen' /var/log/dockerd.log || ! kill -0 $engine; do sleep 2; done
+tail -n 1 /var/log/dockerd.log
 node /mnt/skep/cli/bin/skepd.js --host unix:///run/skep/skep.sock --log-format text \
   --raft-port 7950 --wireguard-port 7950 >/var/log/skepd.log 2>&1 &
 
