@@ -9,7 +9,7 @@ import { terminalStyles } from "./terminal-styles.mjs";
 
 const here = new URL(".", import.meta.url).pathname;
 const outdir = new URL("../dist/web/", import.meta.url).pathname;
-/** Limits the gzipped size of the files that a browser loads before it shows the map. */
+/** Limits the gzipped size of the files that a browser loads before it shows the overview or the map. */
 const MOST_FIRST_BYTES = 60_000;
 
 await rm(outdir, { recursive: true, force: true });

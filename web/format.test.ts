@@ -1,12 +1,5 @@
 import { expect, test } from "vitest";
-import {
-  formatBytes,
-  formatChanges,
-  formatCores,
-  formatCount,
-  formatDuration,
-  shortDigests,
-} from "./format.ts";
+import { formatBytes, formatCores, formatCount, formatDuration, shortDigests } from "./format.ts";
 
 test.each([
   [-5, "0 s"],
@@ -49,12 +42,4 @@ test("cuts every digest in a text to 12 digits", () => {
   expect(shortDigests(`a@${digest} → ${digest}.`)).toBe(
     "a@sha256:0123456789ab → sha256:0123456789ab.",
   );
-});
-
-test.each([
-  [["Image Shop:1 → Shop:2", "Env", "image content"], "image Shop:1 → Shop:2, environment"],
-  [["image content"], "image content"],
-  [["StopGracePeriod", "Replicas 1 → 3"], "stop grace period, replicas 1 → 3"],
-])("words the changes %j", (changed, text) => {
-  expect(formatChanges(changed)).toBe(text);
 });

@@ -71,26 +71,3 @@ export function shortDigests(text: string): string {
 export function formatShare(part: number | undefined, whole: number): string {
   return part === undefined || whole === 0 ? "–" : `${Math.round((100 * part) / whole)}%`;
 }
-
-const FIELDS: ReadonlyMap<string, string> = new Map([
-  ["Env", "environment"],
-  ["Args", "arguments"],
-  ["Dir", "working directory"],
-  ["Healthcheck", "health check"],
-  ["ForceUpdate", "forced restart"],
-  ["EndpointSpec", "ports"],
-  ["UpdateConfig", "update rules"],
-  ["RollbackConfig", "rollback rules"],
-  ["DNSConfig", "DNS"],
-  ["TTY", "terminal"],
-]);
-
-/** Turns the changed fields of a spec into words: "image a:1 → a:2, environment, stop signal". */
-export function formatChanges(changed: readonly string[]): string {
-  const inWords = (field: string): string =>
-    FIELDS.get(field) ?? field.replace(/([a-z])([A-Z])/g, "$1 $2").toLowerCase();
-  // A new tag always brings new content, so only the same tag's new content is worth a word.
-  const hasNewTag = changed.some((change) => /^image \S+ →/i.test(change));
-  const told = changed.filter((change) => !(hasNewTag && change === "image content"));
-  return shortDigests(told.map((change) => change.replace(/^\w+/, inWords)).join(", "));
-}

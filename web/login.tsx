@@ -38,7 +38,7 @@ export function LoginForm(): JSX.Element {
       </form>
       <p class="muted">
         On a machine with a docker context of this cluster, <code>skep ui</code> opens this page,
-        and <code>skep ui token</code> prints a token.
+        and <code>skep ui token create</code> prints a token.
       </p>
     </main>
   );

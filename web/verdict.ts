@@ -41,7 +41,8 @@ const NODE_KINDS: readonly ProblemKind[] = ["lost-node", "quorum", "disk", "mixe
 
 /** Returns the path of the view that tells more about the problem. */
 export function pathOf({ kind, services, nodes }: Problem): string | undefined {
-  if (kind === "certificate" || kind === "edge") return "/sites";
+  if (kind === "certificate" || kind === "edge") return "/routes";
+  if (kind === "failed-backup" || kind === "waiting-volume") return "/volumes";
   // Two nodes may have one name.
   const [view, subjects] = NODE_KINDS.includes(kind)
     ? ["nodes", nodes.map(({ id }) => id)]

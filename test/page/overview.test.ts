@@ -99,9 +99,10 @@ describe.skipIf(unavailable("chromium"))("the overview", () => {
     await region("Network").getByText("3.3 GiB received").waitFor();
     await page.locator('[data-problem="disk"]').waitFor();
     expect(await seriousProblems(page)).toEqual([]);
-    await page.getByRole("button", { name: "Drain…" }).click();
+    await page.getByRole("button", { name: "Drain" }).click();
+    await page.getByText(/^Stops \d+ tasks on this node/).waitFor();
     expect(server.calls).toEqual([]);
-    await page.getByRole("button", { name: /^Stop \d+ tasks here and drain$/ }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Drain" }).click();
     await expect
       .poll(() => server.calls)
       .toMatchObject([{ body: { Availability: "drain", Role: "manager" } }]);

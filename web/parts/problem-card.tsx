@@ -9,15 +9,9 @@ import type {
 } from "../../shared/problems/problem.ts";
 import { link } from "../address-client.ts";
 import { shownAt } from "../cluster.ts";
-import {
-  formatChanges,
-  formatCount,
-  formatDuration,
-  formatMoment,
-  formatWhen,
-  shortDigests,
-} from "../format.ts";
+import { formatCount, formatDuration, formatMoment, formatWhen, shortDigests } from "../format.ts";
 import { pathOf } from "../verdict.ts";
+import { describeChanges } from "../views/timeline/changes.ts";
 import { Command } from "./command.tsx";
 import { Icon } from "./icon.tsx";
 
@@ -139,11 +133,13 @@ function Output({ lines }: { readonly lines: readonly string[] }): JSX.Element {
 
 function Deploy({ deploy }: { readonly deploy: RecentDeploy }): JSX.Element {
   const { version, atMs, by, changed } = deploy;
+  const when = `${formatWhen(atMs, shownAt.peek())}${by === undefined ? "" : `, by ${by}`}`;
+  const what = changed.length === 0 ? "." : `: ${describeChanges(changed)}`;
   return (
     <p class="muted small">
-      It began after the deploy of version {version} ({formatWhen(atMs, shownAt.peek())}
-      {by !== undefined && `, by ${by}`}){changed.length > 0 && ": "}
-      {formatChanges(changed)}
+      {version === 1
+        ? `It began after the service was created (${when}).`
+        : `It began after the deploy of version ${version} (${when})${what}`}
     </p>
   );
 }

@@ -92,7 +92,9 @@ function Load({ node, isSilent }: { readonly node: LiveNode; readonly isSilent: 
       </Stat>
       <Stat name="Memory" value={formatShare(memory, node.memoryBytes)}>
         of {formatBytes(node.memoryBytes)}
-        {reserved > 0 && `, ${formatShare(reserved, node.memoryBytes)} reserved`}
+        {reserved > 0 && (
+          <span class="wide-only">, {formatShare(reserved, node.memoryBytes)} reserved</span>
+        )}
         <Meter used={memory} whole={node.memoryBytes} />
       </Stat>
       <DiskStats node={node} />

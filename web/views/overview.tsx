@@ -34,7 +34,7 @@ export function OverviewView(): JSX.Element {
   if (nodes.ids.value.length === 0) return <NoCluster />;
   const shown = summary.value;
   return (
-    <div class="view overview">
+    <div class="view">
       <Headline summary={shown} />
       <ProblemCards problems={problems.value} />
       <Totals summary={shown} />
@@ -56,7 +56,7 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
   const { kind, text } = verdict.value;
   const tone = VERDICT_TONES[kind];
   return (
-    <header class="headline" data-tone={tone}>
+    <header class="overview-head" data-tone={tone}>
       <Icon name={tone} tone={tone} />
       <h1>{kind === "ok" && moment.value !== undefined ? "All was well" : text}</h1>
       <p class="muted">{sentenceOf(summary)}</p>

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { compareNames } from "../../../shared/compare-names.ts";
 import { address, go, link, moment, setParams } from "../../address-client.ts";
 import { taskName } from "../../cluster.ts";
+import { PageHeader } from "../../parts/page-header.tsx";
 import { Search } from "../../search.tsx";
 import { saveText } from "./download-client.ts";
 import type { LogClient } from "./log-client.ts";
@@ -29,53 +30,66 @@ const LEVEL_NAMES = {
 
 export function LogControls(props: LogControlsProps): JSX.Element {
   const { follows, found, step } = props;
+  const { kind, owner } = props.source;
+  const ownerPath = `/${kind === "stack" ? "stacks" : "services"}/${encodeURIComponent(owner)}`;
   const { params } = address.value;
   const keyed = (event: KeyboardEvent): void => {
     if (event.key === "Enter" && found) step(event.shiftKey ? 1 : -1);
   };
   return (
-    <div class="row log-controls">
-      <h1>{props.name}</h1>
-      <Tasks source={props.source} />
-      {/* biome-ignore lint/a11y/noStaticElementInteractions: the field inside has the focus */}
-      <div class="log-find" onKeyDown={keyed}>
-        <Search label="Search the log" placeholder="Search, or /expression/" />
-        {found !== undefined && (
-          <>
-            <span class="muted">{found.toLocaleString("en")} found</span>
-            <Step name="Previous match" sign="↑" disabled={found === 0} onClick={() => step(-1)} />
-            <Step name="Next match" sign="↓" disabled={found === 0} onClick={() => step(1)} />
-            <Switch name="context">Lines between</Switch>
-          </>
-        )}
-      </div>
-      <select
-        aria-label="Levels"
-        value={params["level"] ?? ""}
-        onChange={({ currentTarget }) => setParams({ level: currentTarget.value })}
+    <>
+      <PageHeader
+        title={kind === "stack" ? owner : props.name}
+        parents={[["Logs", "/logs"]]}
+        state={<a href={link(ownerPath)}>Open the {kind === "stack" ? "stack" : "service"}</a>}
       >
-        {Object.entries(LEVEL_NAMES).map(([level, name]) => (
-          <option key={level} value={level}>
-            {name}
-          </option>
-        ))}
-      </select>
-      <Switch name="wrap">Wrap</Switch>
-      <Switch name="utc">UTC</Switch>
-      <span class="grow" />
-      <Download {...props} />
-      {moment.value === undefined && (
-        <button
-          type="button"
-          aria-pressed={follows.value}
-          onClick={() => {
-            follows.value = !follows.value;
-          }}
+        <Download {...props} />
+        {moment.value === undefined && (
+          <button
+            type="button"
+            aria-pressed={follows.value}
+            onClick={() => {
+              follows.value = !follows.value;
+            }}
+          >
+            Follow
+          </button>
+        )}
+      </PageHeader>
+      <div class="row">
+        <Tasks source={props.source} />
+        {/* biome-ignore lint/a11y/noStaticElementInteractions: the field inside has the focus */}
+        <div class="log-find" onKeyDown={keyed}>
+          <Search label="Search the log" placeholder="Search, or /expression/" />
+          {found !== undefined && (
+            <>
+              <span class="muted">{found.toLocaleString("en")} found</span>
+              <Step
+                name="Previous match"
+                sign="↑"
+                disabled={found === 0}
+                onClick={() => step(-1)}
+              />
+              <Step name="Next match" sign="↓" disabled={found === 0} onClick={() => step(1)} />
+              <Switch name="context">Show the lines between</Switch>
+            </>
+          )}
+        </div>
+        <select
+          aria-label="Levels"
+          value={params["level"] ?? ""}
+          onChange={({ currentTarget }) => setParams({ level: currentTarget.value })}
         >
-          Follow
-        </button>
-      )}
-    </div>
+          {Object.entries(LEVEL_NAMES).map(([level, name]) => (
+            <option key={level} value={level}>
+              {name}
+            </option>
+          ))}
+        </select>
+        <Switch name="wrap">Wrap</Switch>
+        <Switch name="utc">UTC</Switch>
+      </div>
+    </>
   );
 }
 

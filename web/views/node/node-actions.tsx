@@ -1,11 +1,12 @@
-/** The buttons that drain a node and make it active again. */
-import { useSignal } from "@preact/signals";
+/** The buttons that drain a node and make it active again. Each first says what it will do. */
 import type { JSX } from "preact";
 import type { LiveNode } from "../../../shared/live/protocol.ts";
 import { api } from "../../api-client.ts";
-import { tasks } from "../../cluster.ts";
+import { nodes, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
+import { ActionButton } from "../service/action-button.tsx";
+import { ActionForm } from "../service/action-form.tsx";
 
 interface ApiNode {
   readonly Version: { readonly Index: number };
@@ -13,62 +14,47 @@ interface ApiNode {
 }
 
 export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element | null {
-  const isAsked = useSignal(false);
-  const problem = useSignal<string | undefined>(undefined);
   if (!canAct.value) return null;
-
-  const change = async (availability: LiveNode["availability"]): Promise<void> => {
-    isAsked.value = false;
-    problem.value = undefined;
-    try {
-      const { Version, Spec } = await api<ApiNode>("GET", `/nodes/${node.id}`);
-      const body = { ...Spec, Availability: availability };
-      await api("POST", `/nodes/${node.id}/update?version=${Version.Index}`, { body });
-    } catch (error) {
-      problem.value = String((error as Error).message);
-    }
-  };
+  const action = (label: string, availability: LiveNode["availability"], explain: () => string) =>
+    node.availability !== availability && (
+      <ActionButton key={label} label={label}>
+        {(close) => (
+          <ActionForm
+            title={`${label} ${node.name}`}
+            explanation={explain()}
+            submit={label}
+            run={() => setAvailability(node.id, availability)}
+            close={close}
+          />
+        )}
+      </ActionButton>
+    );
   return (
-    <div class="row">
-      {node.availability !== "active" && (
-        <button type="button" onClick={() => void change("active")}>
-          Let it take tasks again
-        </button>
+    <>
+      {action(
+        "Activate",
+        "active",
+        () => "The node takes new tasks again. Tasks that run elsewhere stay there.",
       )}
-      {node.availability !== "drain" && !isAsked.value && (
-        <button
-          type="button"
-          onClick={() => {
-            isAsked.value = true;
-          }}
-        >
-          Drain…
-        </button>
-      )}
-      {isAsked.value && (
-        <button type="button" class="danger" onClick={() => void change("drain")}>
-          Stop {formatCount(runningOn(node.id), "task")} here and drain
-        </button>
-      )}
-      {isAsked.value && (
-        <button
-          type="button"
-          onClick={() => {
-            isAsked.value = false;
-          }}
-        >
-          Cancel
-        </button>
-      )}
-      {problem.value !== undefined && (
-        <p role="alert" class="problem">
-          {problem.value}
-        </p>
-      )}
-    </div>
+      {action("Drain", "drain", () => explainDrain(node))}
+    </>
   );
 }
 
-function runningOn(node: string): number {
-  return tasks.with("node", node).filter(({ state }) => state === "running").length;
+async function setAvailability(id: string, availability: LiveNode["availability"]): Promise<void> {
+  const { Version, Spec } = await api<ApiNode>("GET", `/nodes/${id}`);
+  const body = { ...Spec, Availability: availability };
+  await api("POST", `/nodes/${id}/update?version=${Version.Index}`, { body });
+}
+
+function explainDrain({ id }: LiveNode): string {
+  const running = tasks.with("node", id).filter(({ state }) => state === "running").length;
+  if (running === 0) return "No task runs here. The node takes none until you activate it.";
+  const hasRoom = nodes.all.value.some(
+    (other) => other.id !== id && other.state === "ready" && other.availability === "active",
+  );
+  const then = hasRoom
+    ? "Other nodes take over where they can. A task that is tied to this node by a volume or a constraint may have to wait."
+    : "No other node takes tasks, so none will be replaced.";
+  return `Stops ${formatCount(running, "task")} on this node. ${then}`;
 }

@@ -3,7 +3,6 @@ import type { JSX } from "preact";
 import type { LiveNode } from "../../../shared/live/protocol.ts";
 import { type DiskList, type NodeDisk, percentUsed } from "../../../shared/problems/disks-topic.ts";
 import { moment } from "../../address-client.ts";
-import { shownAt } from "../../cluster.ts";
 import { formatBytes } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import { Fact, Facts, Stat } from "../../parts/facts.tsx";
@@ -18,10 +17,7 @@ const POLL_MS = 10_000;
 
 /** The managers keep no past of these answers. */
 function usePresent<T>(path: string): Answer<T> {
-  return useAnswer<T>(
-    moment.value === undefined ? path : undefined,
-    Math.floor(shownAt.value / POLL_MS),
-  );
+  return useAnswer<T>(moment.value === undefined ? path : undefined, undefined, POLL_MS);
 }
 
 export function DiskStats({ node }: NodeProps): JSX.Element {
@@ -47,7 +43,7 @@ function Disk({ disk }: { readonly disk: NodeDisk }): JSX.Element {
   return (
     <Stat name={use === "engine" ? "Disk" : "Disk of skepd"} value={`${percentUsed(disk)}%`}>
       <span title={path}>
-        of {formatBytes(usedBytes + freeBytes)}, {formatBytes(freeBytes)} free
+        used, <span class="nowrap">{formatBytes(freeBytes)} free</span>
       </span>
       <Meter used={usedBytes} whole={usedBytes + freeBytes} />
     </Stat>

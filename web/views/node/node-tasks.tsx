@@ -8,6 +8,7 @@ import { Empty } from "../../parts/empty.tsx";
 import { Table } from "../../parts/table.tsx";
 import { inOrder, markOnMap, wordOnMap } from "../map/map-signals.ts";
 import { isOnMap, withoutReplaced } from "../map/on-map.ts";
+import { shortImage } from "../service/change-words.ts";
 import { isOutdated } from "../service/slots.ts";
 
 export function NodeTasks({ node }: { readonly node: LiveNode }): JSX.Element {
@@ -45,7 +46,7 @@ function Row({ task }: { readonly task: LiveTask }): JSX.Element {
         )}
       </td>
       <td class="muted wide-only event-text">
-        {isCurrent ? service.image.replace(/@.*/, "") : `that of version ${task.version}`}
+        {isCurrent ? shortImage(service.image) : `that of version ${task.version}`}
       </td>
       <td class="number">
         <a href={link(`/logs/${name}`)} aria-label={`Logs of ${name}`}>

@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import type { TimelineEvent } from "../../../shared/live/protocol.ts";
 import { formatAddress } from "../../address.ts";
 import { services } from "../../cluster.ts";
-import { formatChanges, formatDuration, shortDigests } from "../../format.ts";
+import { formatDuration, shortDigests } from "../../format.ts";
+import { describeChanges } from "./changes.ts";
 import { momentAfter } from "./window.ts";
 
 interface EventTextProps {
@@ -15,28 +16,29 @@ interface EventTextProps {
 export function EventText({ event, linksToPast }: EventTextProps): JSX.Element {
   const text = shortDigests(event.text);
   const name = services.get(event.service ?? "")?.name ?? "";
-  const isLinked = name !== "" && text.startsWith(name);
+  // The text begins with the name of the service, or with that of one of its tasks.
+  const linked = name !== "" && text.startsWith(name) ? (text.split(" ", 1)[0] ?? "") : "";
   const params = linksToPast ? { at: String(momentAfter(event)) } : {};
   const details = detailsOf(event);
   return (
     <div class="grow event-text">
-      {isLinked && (
+      {linked !== "" && (
         <a class="entry-name" href={formatAddress({ path: `/services/${name}`, params })}>
-          {name}
+          {linked}
         </a>
       )}
-      {isLinked ? text.slice(name.length) : text}
+      {text.slice(linked.length)}
       {details !== "" && <div class="muted small">{details}</div>}
     </div>
   );
 }
 
-export function detailsOf({ deploy, count, atMs, lastMs }: TimelineEvent): string {
+export function detailsOf({ deploy, atMs, lastMs }: TimelineEvent): string {
   if (deploy === undefined)
     return lastMs === undefined || lastMs - atMs < 1000
       ? ""
-      : `${count} times in ${formatDuration(lastMs - atMs)}`;
+      : `Went on for ${formatDuration(lastMs - atMs)}`;
   const { version, by, changed } = deploy;
-  const what = changed.length === 0 ? "" : `: ${formatChanges(changed)}`;
+  const what = changed.length === 0 ? "" : `: ${describeChanges(changed)}`;
   return `Version ${version}${by === undefined ? "" : ` by ${by}`}${what}`;
 }

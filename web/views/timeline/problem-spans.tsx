@@ -4,7 +4,7 @@ import type { Problem } from "../../../shared/problems/problem.ts";
 import { formatAddress } from "../../address.ts";
 import { moment } from "../../address-client.ts";
 import { now } from "../../cluster.ts";
-import { formatCount, formatDuration, formatWhen, shortDigests } from "../../format.ts";
+import { formatDuration, formatWhen, shortDigests } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Axis } from "./axis.tsx";
@@ -15,9 +15,9 @@ const MOST_SPANS = 50;
 
 export function ProblemSpans({ problems }: { readonly problems: readonly Problem[] }): JSX.Element {
   const newest = problems.toSorted((a, b) => b.startedMs - a.startedMs).slice(0, MOST_SPANS);
-  const cut = problems.length > MOST_SPANS ? `The newest ${MOST_SPANS} of ` : "";
+  const cut = problems.length > MOST_SPANS && `The newest ${MOST_SPANS} of ${problems.length}`;
   return (
-    <Card title="Problems" aside={cut + formatCount(problems.length, "problem")} flush>
+    <Card title="Problems" aside={cut} flush>
       <ul class="entries spans">
         {newest.map((problem) => (
           <Span key={`${problem.id} ${problem.startedMs}`} problem={problem} />
@@ -39,7 +39,11 @@ function Span({ problem }: { readonly problem: Problem }): JSX.Element {
   return (
     <li data-tone={severity}>
       <div class="entry-head">
-        <Icon name={severity} tone={severity} />
+        {endedMs === undefined ? (
+          <Icon name={severity} tone={severity} />
+        ) : (
+          <Icon name="check" tone="idle" />
+        )}
         <div class="grow">
           <a class="entry-name" href={formatAddress({ path: "/", params })} title={cause}>
             {shortDigests(title)}

@@ -145,7 +145,7 @@ function Cells({ amounts, format }: CellsProps): JSX.Element {
       <td class="number">{reserved === 0 ? "–" : format(reserved)}</td>
       <td class={isOver ? "number over" : "number"}>
         {limit === undefined ? "No limit" : format(limit)}
-        {isOver && <div class="small">more than the node has</div>}
+        {isOver && <div class="small">overcommitted</div>}
       </td>
     </>
   );
