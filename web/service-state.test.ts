@@ -8,6 +8,7 @@ const problem = (kind, more = {}) => ({
   severity: "critical",
   services: [{ id: "s1", name: "web" }],
   consequences: [],
+  evidence: {},
   ...more,
 });
 const runs = liveTask();
@@ -18,6 +19,7 @@ const starting = liveTask({ id: "t4", state: "ready" });
 const update = (state, canary) => ({ update: { state, canary, startedMs: 0, message: "" } });
 const job = { mode: "replicated-job" };
 const cron = { ...job, labels: { "skep.cron": "@daily" } };
+const crashOfAnother = problem("crash-loop", { services: [{ id: "db" }, { id: "s1" }] });
 const lostNode = problem("lost-node", { services: [], consequences: [{ service: "s1" }] });
 
 test.each([
@@ -26,6 +28,11 @@ test.each([
   ["Crashing critical 0 of 1", {}, [failed, starting], [problem("crash-loop")]],
   ["Running good 1 of 1", {}, [runs], [problem("crash-loop", { services: [{ id: "s2" }] })]],
   ["Running warning 1 of 1", {}, [runs], [problem("failed-backup")]],
+  ["Unhealthy critical 0 of 1", {}, [starting], [problem("crash-loop")]],
+  ["Waiting warning 0 of 1", { waitsFor: "db" }, [pending], [crashOfAnother]],
+  ["Unreachable critical 1 of 1", {}, [runs], [problem("edge")]],
+  ["Update failed critical 0 of 1", update("paused"), [failed], [problem("update")]],
+  ["Rolled back critical 1 of 1", update("rollback_completed"), [runs], [problem("update")]],
   ["Restarting warning 0 of 1", {}, [failed, starting], []],
   ["Starting busy 0 of 1", {}, [starting], []],
   ["Down critical 0 of 1", {}, [failed], []],
@@ -46,7 +53,7 @@ test.each([
   ["Canary busy 1 of 1", update("paused", "waiting"), [runs], []],
   ["Completed good", job, [failed, done], []],
   ["Running busy 1 of 1", job, [runs], []],
-  ["Failed warning", job, [failed], []],
+  ["Job failed warning", job, [failed], []],
   ["Scheduled good", { ...cron, nextRunMs: 99 }, [done], []],
   ["Paused idle", cron, [done], []],
 ])("%s (row %#)", (expected, fields, tasks, problems) => {

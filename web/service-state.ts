@@ -1,4 +1,5 @@
 /** Says in one word how a service is doing, and how many of its replicas run. */
+import type { UpdateState } from "../shared/domain/objects.ts";
 import { isTerminal } from "../shared/domain/task-state.ts";
 import { LABELS } from "../shared/gen/labels.ts";
 import type { LiveService, LiveTask } from "../shared/live/protocol.ts";
@@ -71,18 +72,37 @@ function isAbout({ services, consequences }: Problem, { id, name }: LiveService)
   );
 }
 
+const FAILED_UPDATES: Readonly<Record<UpdateState, string>> = {
+  updating: "Stuck",
+  completed: "Stuck",
+  paused: "Update failed",
+  rollback_started: "Rolling back",
+  rollback_paused: "Rollback failed",
+  rollback_completed: "Rolled back",
+};
+
 /** Returns undefined for a problem that says nothing about the tasks, such as a failed backup. */
-function problemVerdict({ kind, severity }: Problem, counted: Counted): Verdict | undefined {
-  const { service, running, wanted } = counted;
+function problemVerdict(problem: Problem, counted: Counted): Verdict | undefined {
+  const { kind, severity, services, evidence } = problem;
+  const { service, tasks, running, wanted } = counted;
+  const hasFailures = tasks.some((task) => markOf(task) === "failed");
+  // A problem also names the services that only wait for the ones that fail.
+  const isCulprit = hasFailures || services[0]?.id === service.id;
   switch (kind) {
     case "crash-loop":
-      return ["Crashing", "critical"];
+      if (!isCulprit) return undefined;
+      return [
+        hasFailures || evidence.exitCode !== undefined ? "Crashing" : "Unhealthy",
+        "critical",
+      ];
     case "failed-job":
-      return ["Failed", severity];
+      return isCulprit ? ["Job failed", severity] : undefined;
     case "rejected-tasks":
-      return ["Can't start", severity];
+      return isCulprit ? ["Can't start", severity] : undefined;
     case "update":
-      return [updateVerdict(service)?.[1] === "warning" ? "Paused" : "Stuck", severity];
+      return [FAILED_UPDATES[service.update?.state ?? "updating"], severity];
+    case "edge":
+      return severity === "critical" && running > 0 ? ["Unreachable", severity] : undefined;
     case "waiting-tasks":
     case "waiting-volume":
     case "missing-replicas":
@@ -139,7 +159,7 @@ function jobVerdict({ service, tasks, running, wanted }: Counted): Verdict {
   if (wanted > 0)
     return [tasks.some((task) => markOf(task) === "starting") ? "Starting" : "Waiting", "busy"];
   const newest = newestEnded(tasks);
-  if (newest !== undefined && markOf(newest) === "failed") return ["Failed", "warning"];
+  if (newest !== undefined && markOf(newest) === "failed") return ["Job failed", "warning"];
   if (isScheduled(service))
     return service.nextRunMs === undefined ? ["Paused", "idle"] : ["Scheduled", "good"];
   return newest === undefined ? ["Stopped", "idle"] : ["Completed", "good"];

@@ -47,10 +47,9 @@ function Row({ service, state }: StatedService): JSX.Element {
   const { id, name, image, nextRunMs, waitsFor } = service;
   const [cpu, bytes] = usageOf("services", id) ?? [];
   const [problem] = state.problems;
+  // The title of the service's own problem would only repeat the row's name and state.
   const reason =
-    (problem?.services.length === 1 && problem.nodes.length === 0
-      ? problem.cause
-      : problem?.title) ?? waitsFor;
+    (problem?.title.startsWith(`${name} `) ? problem.cause : problem?.title) ?? waitsFor;
   return (
     <tr>
       <th scope="row">

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { UpdateState } from "../../../shared/domain/objects.ts";
 import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
 import { liveService, liveTask } from "../../testing.ts";
-import { failuresOf, isOutdated, slotRows, updatedCount } from "./slots.ts";
+import { failuresOf, isOutdated, lastFailure, slotRows, updatedCount } from "./slots.ts";
 
 const update = (state: UpdateState, replaces: number): Partial<LiveService> => ({
   update: { state, startedMs: 0, message: "", replaces },
@@ -69,4 +69,32 @@ test("sorts slots by number", () => {
     "web.2",
     "web.10",
   ]);
+});
+
+const HOUR_MS = 3_600_000;
+const crashed = liveTask({ id: "crashed", state: "failed", desired: "shutdown" });
+const successor = liveTask({ id: "next", createdMs: 1 });
+
+test.each([
+  ["is recent", [crashed, successor], "good", [], 1_000, "crashed"],
+  ["is long over", [crashed, successor], "good", [], HOUR_MS, undefined],
+  ["is old, but the service is still down", [crashed], "critical", [], HOUR_MS, "crashed"],
+  [
+    "is old, and has not caused today's trouble",
+    [crashed, successor],
+    "warning",
+    [],
+    HOUR_MS,
+    undefined,
+  ],
+  [
+    "has its log in a problem",
+    [crashed],
+    "critical",
+    [{ evidence: { logLines: ["x"] } }],
+    1,
+    undefined,
+  ],
+])("the last failure %s", (_, tasks, tone, problems, now, expected) => {
+  expect(lastFailure(tasks, { tone, problems }, now)?.id).toBe(expected);
 });

@@ -34,7 +34,7 @@ function rowOf(name: string, services: readonly StatedService[]): StackRow {
   return {
     name,
     services,
-    state: { word: tone === "good" ? "Running" : worst, tone },
+    state: { word: tone === "good" ? "Healthy" : worst, tone },
     count: `${sum("running")} of ${sum("wanted")}`,
     problems: [...new Set(states.flatMap(({ problems }) => problems))],
   };
