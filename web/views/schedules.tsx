@@ -20,7 +20,7 @@ import { REFRESH_MS } from "./schedules/runs.tsx";
 import { resultOf, scheduleText, timeOf, tookOf } from "./schedules/schedule-words.ts";
 import { ActionButton } from "./service/action-button.tsx";
 import { Run } from "./service/actions.tsx";
-import { byTrouble, troubleText } from "./service/stated-services.ts";
+import { byTrouble, troubleText } from "./trouble-first.ts";
 
 const MOST_RUNS = 10;
 
@@ -31,11 +31,8 @@ export function SchedulesView(): JSX.Element {
     REFRESH_MS,
   );
   const rows = (value ?? [])
-    .map((schedule) => ({ schedule, state: { tone: toneOf(schedule) } }))
-    .sort(
-      (a, b) =>
-        byTrouble(a.state.tone, b.state.tone) || compareNames(a.schedule.Name, b.schedule.Name),
-    );
+    .map((schedule) => ({ schedule, tone: toneOf(schedule) }))
+    .sort((a, b) => byTrouble(a, b) || compareNames(a.schedule.Name, b.schedule.Name));
   const found = rows.filter(({ schedule }) => isFound(schedule.Name));
   const [shown, more] = useFirst(found, "job");
   return (

@@ -10,7 +10,7 @@ import { Search } from "../search.tsx";
 import { isFound } from "./lists.tsx";
 import { ServicePage } from "./service/service-page.tsx";
 import { ServiceTable, statesOf } from "./service/service-table.tsx";
-import { troubleText } from "./service/stated-services.ts";
+import { troubleText } from "./trouble-first.ts";
 
 export function ServiceView({ name }: { readonly name: string }): JSX.Element {
   const isEmpty = services.ids.value.length === 0;
@@ -32,9 +32,9 @@ export function ServiceView({ name }: { readonly name: string }): JSX.Element {
 }
 
 function ServiceList(): JSX.Element {
-  const all = statesOf(() => true);
-  const found = all.filter(({ service: { name, stack, image }, state }) =>
-    isFound(name, stack, image, state.word),
+  const all = statesOf(() => true).services;
+  const found = all.filter(({ service: { name, stack, image }, word }) =>
+    isFound(name, stack, image, word),
   );
   return (
     <div class="view">

@@ -15,9 +15,9 @@ import type { Tone } from "../service-state.ts";
 import { useAnswer } from "./answer-client.ts";
 import { NodeLink, None, ProblemsNow, ServiceLink, Unanswered, useFirst } from "./lists.tsx";
 import { capitalized } from "./service/change-words.ts";
-import { troubleText } from "./service/stated-services.ts";
 import { SiteLink } from "./sites/site-link.tsx";
 import { certificateText, issuerText, type SiteRow, siteRows } from "./sites/site-rows.ts";
+import { troubleText } from "./trouble-first.ts";
 
 /** The live state has neither the edges' reports nor the certificates, so the view asks again. */
 const REFRESH_MS = 5_000;
@@ -25,7 +25,7 @@ const REFRESH_MS = 5_000;
 export function SitesView(): JSX.Element {
   const { value, problem } = useAnswer<HttpReport>("/skep/v1/http", undefined, REFRESH_MS);
   const all = siteRows(value?.Routes ?? [], "");
-  const summary = `${formatCount(all.length, "route")}${troubleText(all)}`;
+  const summary = `${formatCount(all.length, "route")}${troubleText(all.map(({ state }) => state))}`;
   return (
     <div class="view">
       <PageHeader title="Routes" summary={all.length > 0 && summary}>

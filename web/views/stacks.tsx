@@ -12,18 +12,19 @@ import { PageHeader } from "../parts/page-header.tsx";
 import { Table } from "../parts/table.tsx";
 import { Search } from "../search.tsx";
 import { useAnswer } from "./answer-client.ts";
-import { Ago, isFound, None, ServiceLink, stackPath, useFirst } from "./lists.tsx";
+import { Ago, isFound, None, stackPath, useFirst } from "./lists.tsx";
+import type { StackRow } from "./overview/summary.ts";
 import { Addresses } from "./service/addresses.tsx";
 import { statesOf } from "./service/service-table.tsx";
-import { troubleText } from "./service/stated-services.ts";
 import { StackPage } from "./stacks/stack-page.tsx";
-import { type StackRow, stackRows, withinStack } from "./stacks/stack-rows.ts";
+import { replicasText, withinStack } from "./stacks/stack-words.ts";
+import { troubleText } from "./trouble-first.ts";
 
 const REFRESH_MS = 15_000;
 const MOST_SERVICES = 8;
 
 export function StacksView({ name }: { readonly name: string }): JSX.Element {
-  const stacks = stackRows(statesOf(({ stack }) => name === "" || stack === name));
+  const { stacks } = statesOf(({ stack }) => (name === "" ? Boolean(stack) : stack === name));
   const [first] = stacks;
   if (first !== undefined)
     return name === "" ? <StackList stacks={stacks} /> : <StackPage key={name} stack={first} />;
@@ -101,7 +102,7 @@ interface RowProps {
 }
 
 function Row({ stack, summary }: RowProps): JSX.Element {
-  const { name, state, count, services } = stack;
+  const { name, word, tone, services } = stack;
   return (
     <tr>
       <th scope="row">
@@ -113,19 +114,24 @@ function Row({ stack, summary }: RowProps): JSX.Element {
         )}
       </th>
       <td>
-        <Badge tone={state.tone} plain>
-          {state.word}
+        <Badge tone={tone} plain>
+          {word}
         </Badge>
       </td>
-      <td class="nowrap">{count}</td>
+      <td class="nowrap">{replicasText(stack)}</td>
       <td class="wide-only">
-        <div class="members">
-          {services.slice(0, MOST_SERVICES).map(({ service, state: { tone, word } }) => (
-            <ServiceLink key={service.id} name={service.name}>
+        <div class="chips">
+          {services.slice(0, MOST_SERVICES).map(({ service, tone, word }) => (
+            <a
+              key={service.id}
+              class="chip"
+              data-tone={tone}
+              href={link(`/services/${service.name}`)}
+            >
               <Icon name={tone} tone={tone} />
-              {withinStack(name, service.name)}
-              <span class="unseen">: {word}</span>
-            </ServiceLink>
+              <span class="clip">{withinStack(name, service.name)}</span>
+              <span class={tone === "good" ? "unseen" : "chip-note"}>{word}</span>
+            </a>
           ))}
           {services.length > MOST_SERVICES && (
             <span class="muted">and {services.length - MOST_SERVICES} more</span>

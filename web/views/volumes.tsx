@@ -10,7 +10,7 @@ import { Table } from "../parts/table.tsx";
 import { Search } from "../search.tsx";
 import { useAnswer } from "./answer-client.ts";
 import { Ago, isFound, ProblemsNow, Unanswered, useFirst } from "./lists.tsx";
-import { troubleText } from "./service/stated-services.ts";
+import { troubleText } from "./trouble-first.ts";
 import { CAUSES, STEPS, volumeRows } from "./volumes/volume-rows.ts";
 import { useVolumes, VolumeTable } from "./volumes/volume-table.tsx";
 
@@ -22,7 +22,7 @@ export function VolumesView(): JSX.Element {
   const rows = volumeRows(value ?? [], moves.value);
   const found = rows.filter(({ volume }) => isFound(volume.Name, volume.Node, ...volume.Services));
   const saved = rows.filter(({ volume }) => volume.Backup?.Last !== undefined).length;
-  const summary = `${formatCount(rows.length, "volume")}, ${saved || "none"} with a backup${troubleText(rows)}`;
+  const summary = `${formatCount(rows.length, "volume")}, ${saved || "none"} with a backup${troubleText(rows.map(({ state }) => state))}`;
   const foundMoves = moves.value?.filter(({ Volumes, From, To, Services }) =>
     isFound(...Volumes, From, To, ...Services),
   );

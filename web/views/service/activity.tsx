@@ -33,6 +33,7 @@ const SPANS: ReadonlyMap<string, number> = new Map([
 /** The chart of a young service starts with the service, but is never shorter than this. */
 const LEAST_SPAN_MS = 5 * 60_000;
 const REFRESH_MS = 10_000;
+const NOT_MEASURED = "Not measured";
 const POINTS = 160;
 /** The managers record at least this often. */
 const RECORD_MS = 60_000;
@@ -100,14 +101,13 @@ function useCharts(
   const query = `service=${id}&from=${fromMs}&to=${toMs}&points=${POINTS}`;
   const activity = useAnswer<ActivityChart>(`/skep/v1/live/activity?${query}`, undefined);
   const usage = useAnswer<UsageChart>(`/skep/v1/live/usage?${query}`, undefined);
+  // The question is asked at the start of its last interval, so the lines end there.
+  const range = { fromMs, toMs: moment.value ?? toMs - REFRESH_MS };
   const last = useRef<readonly [Charts | undefined, string | undefined]>([undefined, undefined]);
   const problem = activity.problem ?? usage.problem;
   if (problem !== undefined) last.current = [undefined, problem];
   else if (activity.value && usage.value)
-    last.current = [
-      { range: { fromMs, toMs }, activity: activity.value, usage: usage.value },
-      undefined,
-    ];
+    last.current = [{ range, activity: activity.value, usage: usage.value }, undefined];
   return last.current;
 }
 
@@ -156,7 +156,7 @@ function trendsOf(
       latest: cores,
       format: formatCores,
       unit: () => "cores",
-      summary: line ? `Peak ${formatCores(Math.max(cores ?? 0, highestOf(cpu)))}` : "",
+      summary: line ? `Peak ${formatCores(Math.max(cores ?? 0, highestOf(cpu)))}` : NOT_MEASURED,
     },
     {
       name: "Memory",
@@ -164,7 +164,7 @@ function trendsOf(
       latest: bytes,
       format: formatBytes,
       unit: () => "",
-      summary: line ? `Peak ${formatBytes(Math.max(bytes ?? 0, highestOf(memory)))}` : "",
+      summary: line ? `Peak ${formatBytes(Math.max(bytes ?? 0, highestOf(memory)))}` : NOT_MEASURED,
     },
   ];
 }

@@ -7,18 +7,23 @@ import { Badge } from "../../parts/badge.tsx";
 import { Table } from "../../parts/table.tsx";
 import { problems } from "../../problems.ts";
 import { Ago, None, ServiceLink, useFirst } from "../lists.tsx";
+import { type ServiceRow, type Summary, summaryOf } from "../overview/summary.ts";
 import { Addresses } from "./addresses.tsx";
 import { capitalized, shortImage } from "./change-words.ts";
-import { type StatedService, withStates } from "./stated-services.ts";
 
 /** Redraws the caller once a second instead of on each change, because jumping rows can't be read. */
-export function statesOf(isWanted: (service: LiveService) => boolean): readonly StatedService[] {
+export function statesOf(isWanted: (service: LiveService) => boolean): Summary {
   shownAt.value;
   services.ids.value;
-  return withStates(services.peekAll().filter(isWanted), tasks.peekAll(), problems.value);
+  return summaryOf({
+    nodes: [],
+    services: services.peekAll().filter(isWanted),
+    tasks: tasks.peekAll(),
+    problems: problems.value,
+  });
 }
 
-export function ServiceTable({ rows }: { readonly rows: readonly StatedService[] }): JSX.Element {
+export function ServiceTable({ rows }: { readonly rows: readonly ServiceRow[] }): JSX.Element {
   const [shown, more] = useFirst(rows, "service");
   return (
     <>
@@ -43,7 +48,7 @@ export function ServiceTable({ rows }: { readonly rows: readonly StatedService[]
   );
 }
 
-function Row({ service, state }: StatedService): JSX.Element {
+function Row({ service, ...state }: ServiceRow): JSX.Element {
   const { id, name, image, nextRunMs, waitsFor } = service;
   const [cpu, bytes] = usageOf("services", id) ?? [];
   const [problem] = state.problems;

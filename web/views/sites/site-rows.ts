@@ -4,7 +4,7 @@ import type { CertificateStatus } from "../../../shared/http/certificate-report.
 import type { RouteReport } from "../../../shared/http/http-report.ts";
 import { formatDuration } from "../../format.ts";
 import type { Tone } from "../../service-state.ts";
-import { byTrouble } from "../service/stated-services.ts";
+import { byTrouble } from "../trouble-first.ts";
 
 export interface SiteRow {
   readonly route: RouteReport;
@@ -22,7 +22,7 @@ export function siteRows(routes: readonly RouteReport[], search: string): readon
     .filter(({ place, route }) =>
       [place, route.Service].some((x) => x.toLowerCase().includes(text)),
     )
-    .sort((a, b) => byTrouble(a.state.tone, b.state.tone));
+    .sort((a, b) => byTrouble(a.state, b.state));
 }
 
 function rowOf(route: RouteReport): SiteRow {

@@ -5,7 +5,7 @@ import type { ServiceDifference, SettingChange } from "../../../shared/domain/se
 import { shortDigests } from "../../format.ts";
 import { withoutPasswords } from "../service/passwords.ts";
 import { NAMED_BY_USER, PasswordSwitch } from "../service/spec.tsx";
-import { changedLines } from "./version-words.ts";
+import { changedLines } from "./stack-words.ts";
 
 interface DifferenceProps {
   readonly title: string;

@@ -12,19 +12,25 @@ import { PageHeader } from "../../parts/page-header.tsx";
 import { ProblemCards } from "../../parts/problem-card.tsx";
 import { useAnswer } from "../answer-client.ts";
 import { Ago, Unanswered } from "../lists.tsx";
+import type { StackRow } from "../overview/summary.ts";
 import { ActionButton } from "../service/action-button.tsx";
 import { Addresses } from "../service/addresses.tsx";
 import { ServiceTable } from "../service/service-table.tsx";
 import { VolumesOf } from "../volumes/volume-table.tsx";
 import { RollBack } from "./rollback.tsx";
-import type { StackRow } from "./stack-rows.ts";
+import { replicasText } from "./stack-words.ts";
 import { Versions } from "./versions.tsx";
 
 /** A deploy that changes no service's spec is noticed after this time. */
 const REFRESH_MS = 15_000;
+/** The page's server passes on no path with other characters, but a label can hold any name. */
+const PLAIN_NAME = /^(?!\.+$)[\w.~-]+$/;
+const NO_PLAIN_NAME =
+  "The page reads them only for names of letters, digits, dots, dashes and underscores.";
 
 export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element {
-  const { name, state, count, problems } = stack;
+  const { name, word, tone } = stack;
+  const problems = [...new Set(stack.services.flatMap((service) => service.problems))];
   const services = stack.services.map(({ service }) => service);
   const path = `/skep/v1/stacks/${encodeURIComponent(name)}`;
   const specs = services
@@ -32,7 +38,7 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
     .sort()
     .join();
   const { value, problem } = useAnswer<readonly StackVersionReport[]>(
-    `${path}/history`,
+    PLAIN_NAME.test(name) ? `${path}/history` : undefined,
     specs,
     REFRESH_MS,
   );
@@ -48,7 +54,7 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
         parents={[["Stacks", "/stacks"]]}
         state={
           <span class="row headline">
-            <Badge tone={state.tone}>{state.word}</Badge> {count}
+            <Badge tone={tone}>{word}</Badge> {replicasText(stack)}
           </span>
         }
         summary={
@@ -78,7 +84,10 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
       </Card>
       {versions === undefined ? (
         <Card title="Versions" flush>
-          <Unanswered what="The versions" problem={problem} />
+          <Unanswered
+            what="The versions"
+            problem={PLAIN_NAME.test(name) ? problem : NO_PLAIN_NAME}
+          />
         </Card>
       ) : (
         versions.length > 0 && (

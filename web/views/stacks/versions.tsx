@@ -11,7 +11,7 @@ import { useAnswer } from "../answer-client.ts";
 import { Ago, Unanswered } from "../lists.tsx";
 import { capitalized } from "../service/change-words.ts";
 import { Difference } from "./difference.tsx";
-import { changesText } from "./version-words.ts";
+import { changesText } from "./stack-words.ts";
 
 interface VersionsProps {
   readonly stack: string;

@@ -4,7 +4,7 @@ import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import type { MoveReport } from "../../../shared/volumes/move-report.ts";
 import type { Tone } from "../../service-state.ts";
 import { capitalized } from "../service/change-words.ts";
-import { byTrouble } from "../service/stated-services.ts";
+import { byTrouble } from "../trouble-first.ts";
 
 export interface VolumeRow {
   readonly volume: VolumeReport;
@@ -39,7 +39,7 @@ export function volumeRows(
       const size = sizeOf(volume, moves);
       return { volume, state: stateOf(volume, notes.length > 0), notes, ...(size && { size }) };
     })
-    .sort((a, b) => byTrouble(a.state.tone, b.state.tone));
+    .sort((a, b) => byTrouble(a.state, b.state));
 }
 
 function stateOf({ State, Backup }: VolumeReport, hasNotes: boolean): VolumeRow["state"] {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { changedLines, changesText } from "./version-words.ts";
+import { changedLines, changesText } from "./stack-words.ts";
 
 test("sums a version up without the stack's name and the values", () => {
   const Changes = ["shop_web: Image a:1 → a:2, Env", "new service shop_db", "other", "x", "y"];

@@ -1,8 +1,20 @@
-/** Words a stack's versions and the lines in which two values differ. */
+/** Words a stack's replicas and versions, and the lines in which two values differ. */
 import type { SettingChange } from "../../../shared/domain/settings-report.ts";
 import type { StackVersionReport } from "../../../shared/domain/stack.ts";
+import type { StackRow } from "../overview/summary.ts";
 import { changeWords } from "../service/change-words.ts";
-import { withinStack } from "./stack-rows.ts";
+
+/** Counts the replicas of all services: "7 of 8". */
+export function replicasText({ services }: StackRow): string {
+  const sum = (which: "running" | "wanted"): number =>
+    services.reduce((total, one) => total + one[which], 0);
+  return `${sum("running")} of ${sum("wanted")}`;
+}
+
+/** Leaves out the stack's name, with which its services' names begin. */
+export function withinStack(stack: string, name: string): string {
+  return (name.startsWith(`${stack}_`) && name.slice(stack.length + 1)) || name;
+}
 
 const MOST_CHANGES = 3;
 
