@@ -47,14 +47,14 @@ export function registerNotify(program: Command, context: CliContext): void {
     .option("--url-file <file>", "Read the URL from a file")
     .option("--name <name>", "Its name in lists, logs and metrics (default: after the format)")
     .addOption(
-      new Option("--format <format>", "The messages' form (default: guessed from the URL)").choices(
+      choice(
+        "--format <format>",
+        "The messages' form (default: guessed from the URL)",
         MESSAGE_FORMATS,
       ),
     )
     .addOption(
-      new Option("--severity <severity>", "The least severity to send (default: warning)").choices(
-        SEVERITIES,
-      ),
+      choice("--severity <severity>", "The least severity to send (default: warning)", SEVERITIES),
     )
     .option("--deploys", "Also send each new version of a stack or a service")
     .option("--logs", "Include log lines and health checks' output, which may hold secrets")
@@ -85,6 +85,13 @@ export function registerNotify(program: Command, context: CliContext): void {
     .argument("[receiver...]", "Default: all receivers")
     .option("--json", "Print the results as JSON")
     .action((names: readonly string[], options: OutputOptions) => test(context, names, options));
+}
+
+/** Takes `Slack` for `slack`. */
+function choice(flags: string, help: string, values: readonly string[]): Option {
+  const option = new Option(flags, help).choices(values);
+  const { parseArg } = option;
+  return option.argParser((text) => parseArg?.(text.toLowerCase(), undefined));
 }
 
 /** A URL in a request's path could end up in a log. */

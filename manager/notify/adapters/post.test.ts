@@ -57,9 +57,9 @@ test("reads only the start of an endless answer", async () => {
 });
 
 test.each([
-  ["never answers", () => {}, { isDelivered: false, reason: "no answer within 15 s" }],
-  ["never ends its body", (to) => to.write("o"), { isDelivered: true }],
-])("does not wait for a receiver that %s", async (_name, answer, expected) => {
+  ["never answers", () => {}, 15_000, { isDelivered: false, reason: "no answer within 15 s" }],
+  ["never ends its body", (to) => to.write("o"), 40, { isDelivered: true }],
+])("does not wait for a receiver that %s", async (_name, answer, stepMs, expected) => {
   const { origin, requests } = await receiverForTest(answer);
   const clock = new HandClock();
   let outcome: unknown;
@@ -67,7 +67,7 @@ test.each([
     outcome = one;
   });
   await expect.poll(() => requests.length).toBe(1);
-  await expect.poll(() => clock.advance(2_500).then(() => outcome)).toMatchObject(expected);
+  await expect.poll(() => clock.advance(stepMs).then(() => outcome)).toMatchObject(expected);
 });
 
 test("says why a connection has failed, without the host", async () => {
