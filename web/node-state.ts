@@ -10,11 +10,13 @@ export interface NodeState {
   readonly isSilent: boolean;
 }
 
+export type NodeProblem = Pick<Problem, "kind" | "severity" | "nodes">;
+
 /**
  * Without a quorum nobody can record that a node is down, so a dead manager's stored state stays
  * "ready". Its reachability and the problems then tell the truth.
  */
-export function nodeState(node: LiveNode, problems: readonly Problem[]): NodeState {
+export function nodeState(node: LiveNode, problems: readonly NodeProblem[]): NodeState {
   const own = problems.filter(({ nodes }) => nodes.some(({ id }) => id === node.id));
   const isLost = own.some(({ kind }) => kind === "lost-node" || kind === "quorum");
   if (node.state === "down") return { word: "Down", tone: "critical", isSilent: true };

@@ -39,12 +39,16 @@ export function lastedAt({ startedMs, endedMs }: Problem, at: Instant): boolean 
 
 const NODE_KINDS: readonly ProblemKind[] = ["lost-node", "quorum", "disk", "mixed-versions"];
 
+export function isOfNodes({ kind }: Pick<Problem, "kind">): boolean {
+  return NODE_KINDS.includes(kind);
+}
+
 /** Returns the path of the view that tells more about the problem. */
 export function pathOf({ kind, services, nodes }: Problem): string | undefined {
   if (kind === "certificate" || kind === "edge") return "/routes";
   if (kind === "failed-backup" || kind === "waiting-volume") return "/volumes";
   // Two nodes may have one name.
-  const [view, subjects] = NODE_KINDS.includes(kind)
+  const [view, subjects] = isOfNodes({ kind })
     ? ["nodes", nodes.map(({ id }) => id)]
     : ["services", services.map(({ name }) => name)];
   const [first] = subjects;

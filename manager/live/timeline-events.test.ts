@@ -90,7 +90,7 @@ describe("the timeline", () => {
     const told = (changes: LiveChanges, note = deploy) =>
       happeningsOf(STATE, changes, 5, new Map([["s", note]])).map((one) => [one.text, one.deploy]);
     expect(told(update({}))).toEqual([["shop is updated", deploy]]);
-    expect(told(service({ version: 2 }))).toEqual([["shop was changed", deploy]]);
+    expect(told(service({ version: 2 }))).toEqual([["shop was updated", deploy]]);
     expect(told(service({ version: 2 }), { ...deploy, changed: [] })).toEqual([]);
   });
 

@@ -84,14 +84,14 @@ function ofService(before: LiveService | undefined, after: LiveService): readonl
   return found;
 }
 
-/** Puts the note on the first event. A spec that starts no update gets an event of its own. */
+/** Puts the note on the first event. A spec that comes without one gets an event of its own. */
 function withNote(
   found: readonly What[],
   service: LiveService,
   note?: DeployNote,
 ): readonly What[] {
   if (note === undefined || (found.length === 0 && note.changed.length === 0)) return found;
-  const [first = deploy(service, "was changed", "changed"), ...others] = found;
+  const [first = deploy(service, "was updated", "changed"), ...others] = found;
   return [{ ...first, deploy: note }, ...others];
 }
 

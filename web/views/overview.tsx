@@ -18,12 +18,13 @@ import { StacksCard } from "./overview/stacks-card.tsx";
 import { isTrouble, type Summary, summaryOf } from "./overview/summary.ts";
 import { useWeek } from "./overview/week-client.ts";
 
-/** The summary follows the tasks only once a second, because flickering numbers are unreadable. */
+/** The summary follows the cluster only once a second, because flickering numbers are unreadable. */
 const summary = computed(() => {
   shownAt.value;
+  nodes.ids.value; // The first state shows at once.
   return summaryOf({
-    nodes: nodes.all.value,
-    services: services.all.value,
+    nodes: nodes.peekAll(),
+    services: services.peekAll(),
     tasks: tasks.peekAll(),
     problems: problems.value,
   });
@@ -67,7 +68,7 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
 function sentenceOf({ services, nodes }: Summary): string {
   if (isStale.value) return "The page cannot tell how the services are doing now.";
   const size = `${formatCount(services.length, "service")} on ${formatCount(nodes.length, "node")}`;
-  if (problems.value.length === 0) return size;
+  if (problems.value.length === 0 || services.length === 0) return size;
   const affected = services.filter(isTrouble).length;
   if (affected === 0) return `${size}. None is affected so far.`;
   return `${affected} of ${formatCount(services.length, "service")} ${affected === 1 ? "is" : "are"} affected.`;

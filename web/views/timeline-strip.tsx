@@ -1,4 +1,4 @@
-/** The strip below every view shows the problems and events of the last hour, day or week. */
+/** The strip below every view shows the problems and events of the chosen period. */
 import type { JSX } from "preact";
 import { moment, setParams } from "../address-client.ts";
 import { connection } from "../cluster.ts";
@@ -6,6 +6,8 @@ import { Axis } from "./timeline/axis.tsx";
 import { Lanes } from "./timeline/lanes.tsx";
 import { range, shownWindow, timelineProblem } from "./timeline/timeline-client.ts";
 import { RANGES } from "./timeline/window.ts";
+
+const SHORT = { "15 minutes": "15m", hour: "1h", day: "1d", week: "7d" } as const;
 
 export function TimelineStrip(): JSX.Element {
   const isLive = moment.value === undefined;
@@ -17,12 +19,13 @@ export function TimelineStrip(): JSX.Element {
           <button
             key={name}
             type="button"
+            title={`The last ${name}`}
             aria-pressed={name === shownWindow.value.range}
             onClick={() => {
               range.value = name;
             }}
           >
-            {name}
+            {SHORT[name]}
           </button>
         ))}
       </fieldset>

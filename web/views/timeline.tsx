@@ -22,7 +22,7 @@ import {
   timelineProblem,
   timelineProblems,
 } from "./timeline/timeline-client.ts";
-import { momentAfter } from "./timeline/window.ts";
+import { momentAfter, withoutEchoes } from "./timeline/window.ts";
 
 const hidden: Signal<ReadonlySet<TimelineKind>> = signal(new Set());
 
@@ -30,7 +30,7 @@ export function TimelineView(): JSX.Element {
   const words = query.value.toLowerCase().split(/\s+/);
   const matches = (text: string): boolean =>
     words.every((word) => text.toLowerCase().includes(word));
-  const events = (timeline.value?.events ?? []).filter(
+  const events = withoutEchoes(timeline.value?.events ?? []).filter(
     (event) => !hidden.value.has(event.kind) && matches(`${event.text} ${detailsOf(event)}`),
   );
   const problems = timelineProblems.value.filter(({ title, cause }) =>

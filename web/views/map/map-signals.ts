@@ -6,11 +6,12 @@ import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
 import { formatDuration } from "../../format.ts";
-import { nodeState } from "../../node-state.ts";
+import { type NodeProblem, nodeState } from "../../node-state.ts";
 import { problems } from "../../problems.ts";
 import { type Mark, markOf } from "../../task-marks.ts";
+import { isOfNodes } from "../../verdict.ts";
 import { MapFilter } from "./filter.ts";
-import { countMarks, crashingAmong, isOnMap, withoutReplaced } from "./on-map.ts";
+import { countMarks, crashingAmong, isOnMap, replacedAmong } from "./on-map.ts";
 
 export const filter: Signal<MapFilter> = signal(new MapFilter(""));
 
@@ -76,13 +77,25 @@ export const density: ReadonlySignal<Density> = computed(() => {
   return count <= 150 ? "normal" : "dense";
 });
 
+/** A string, so that new log lines in a problem's evidence do not redraw a thousand nodes. */
+const nodeProblemsKey = computed(() =>
+  JSON.stringify(
+    problems.value
+      .filter(isOfNodes)
+      .map(({ kind, severity, nodes }) => ({ kind, severity, nodes })),
+  ),
+);
+export const nodeProblems: ReadonlySignal<readonly NodeProblem[]> = computed(
+  () => JSON.parse(nodeProblemsKey.value) as NodeProblem[],
+);
+
 /** Orders the nodes by name. On a dense map, the nodes with problems come first. */
 export const nodeOrder: ReadonlySignal<IdList> = computed(() => {
   const sorted = [...nodes.all.value].sort((a, b) => compareNames(a.name, b.name));
   if (density.value !== "dense") return listOf(sorted);
   const troubled = troubledNodes.value;
   const isFirst = (node: LiveNode): boolean =>
-    nodeState(node, problems.value).isSilent || troubled.has(node.id);
+    nodeState(node, nodeProblems.value).isSilent || troubled.has(node.id);
   return listOf([...sorted.filter(isFirst), ...sorted.filter((node) => !isFirst(node))]);
 });
 
@@ -92,15 +105,35 @@ export const nodeOrder: ReadonlySignal<IdList> = computed(() => {
  */
 const troubledNodes: ReadonlySignal<ReadonlySet<string>> = computed(() => {
   const now = coarseNow.value;
-  const failed = tasks.peekAll().filter((task) => markOf(task) === "failed" && isOnMap(task, now));
+  const isRed = (task: LiveTask): boolean =>
+    crashing.peek().has(task.id) ||
+    (markOf(task) === "failed" && isOnMap(task, now) && !replaced.peek().has(task.id));
+  const failed = tasks.peekAll().filter(isRed);
   return new Set(failed.map(({ node }) => node));
 });
+
+const replacedIds: ReadonlySignal<IdList> = computed(() => {
+  shownAt.value; // Once a second is enough.
+  return [...replacedAmong(tasks.peekAll())].join(" ");
+});
+const replaced: ReadonlySignal<ReadonlySet<string>> = computed(
+  () => new Set(idsIn(replacedIds.value)),
+);
+
+/** Returns a node's tasks that have not ended, and its recent failures that nothing has replaced. */
+export function tasksOn(node: string): readonly LiveTask[] {
+  return tasks
+    .with("node", node)
+    .filter(
+      (task) =>
+        isOnMap(task, coarseNow.value) && !(isTerminal(task.state) && replaced.value.has(task.id)),
+    );
+}
 
 /** Returns the tasks that the map shows on a node. For "", returns those that have no node yet. */
 export function shownTasks(node: string): IdList {
   const place = nodes.get(node);
-  const there = tasks.with("node", node).filter((task) => isOnMap(task, coarseNow.value));
-  const shown = withoutReplaced(there).filter((task) => {
+  const shown = tasksOn(node).filter((task) => {
     if (filter.value.isEmpty) return true;
     const subject = {
       task,

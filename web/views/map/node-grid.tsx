@@ -6,7 +6,6 @@ import { nodes, taskName, tasks, usageOf } from "../../cluster.ts";
 import { nodeState, roleOf } from "../../node-state.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Meter } from "../../parts/meter.tsx";
-import { problems } from "../../problems.ts";
 import { markOf } from "../../task-marks.ts";
 import {
   density,
@@ -15,6 +14,7 @@ import {
   idsIn,
   isCrashing,
   nodeOrder,
+  nodeProblems,
   shownTasks,
 } from "./map-signals.ts";
 import { Peek, type Peeked } from "./peek.tsx";
@@ -56,7 +56,7 @@ function NodeCard({ id }: { readonly id: string }): JSX.Element | null {
   const node = nodes.get(id);
   if (node === undefined) return null;
   if (shown === "" && !filter.value.isEmpty && !filter.value.matchesNode(node)) return null;
-  const { word, tone, isSilent } = nodeState(node, problems.value);
+  const { word, tone, isSilent } = nodeState(node, nodeProblems.value);
   const isRoomy = density.value === "roomy";
   const about = tone === "good" ? node.reachability === "leader" && "Leader" : word;
   return (
@@ -98,7 +98,7 @@ function WaitingCard(): JSX.Element | null {
   if (shown === "") return null;
   return (
     <li class="node homeless" style={{ "--tasks": idsIn(shown).length }}>
-      <span class="name">Waiting for a node</span>
+      <span class="name">{density.value === "dense" ? "No node yet" : "Waiting for a node"}</span>
       <Tasks ids={shown} />
     </li>
   );

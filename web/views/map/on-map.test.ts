@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { liveTask } from "../../testing.ts";
-import { countMarks, crashingAmong, isOnMap, withoutReplaced } from "./on-map.ts";
+import { countMarks, crashingAmong, isOnMap, replacedAmong } from "./on-map.ts";
 
 const MINUTE = 60_000;
 const FAILED = { state: "failed", desired: "shutdown" } as const;
@@ -22,9 +22,9 @@ test("without a history of tasks, those that began during the crash loop are cra
   expect(crashingAmong([again, steady], 100)).toEqual(["again"]);
 });
 
-test("a failed task gives way to its replacement on the same node", () => {
-  expect(withoutReplaced([crashed, again, steady])).toEqual([again, steady]);
-  expect(withoutReplaced([crashed, steady])).toEqual([crashed, steady]);
+test("a failed task gives way to its replacement, on any node", () => {
+  expect(replacedAmong([crashed, { ...again, node: "n2" }, steady])).toEqual(new Set(["crashed"]));
+  expect(replacedAmong([crashed, steady])).toEqual(new Set());
 });
 
 test("counts a crash loop as one failed task", () => {

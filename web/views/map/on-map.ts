@@ -2,11 +2,10 @@
 
 import type { Instant } from "../../../shared/clock.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
-import { groupBy } from "../../../shared/group-by.ts";
 import type { LiveTask } from "../../../shared/live/protocol.ts";
 import { MARKS, type Mark, markOf } from "../../task-marks.ts";
 
-/** A failed task stays on the map only this long, because another task replaces it. */
+/** A failed task that nothing replaces stays on the map this long. */
 const RECENT_MS = 10 * 60_000;
 
 export function isOnMap(task: LiveTask, now: Instant): boolean {
@@ -31,17 +30,18 @@ export function crashingAmong(own: readonly LiveTask[], sinceMs: Instant): reado
     .map(({ id }) => id);
 }
 
-/** Returns the tasks of one node without the failed ones that a newer task there has replaced. */
-export function withoutReplaced(there: readonly LiveTask[]): readonly LiveTask[] {
-  const failed = there.filter(({ state }) => isTerminal(state));
-  if (failed.length === 0) return there;
+/** Returns the ids of the failed tasks whose slot has a newer task. The map shows only that one. */
+export function replacedAmong(tasks: readonly LiveTask[]): ReadonlySet<string> {
+  const failed = tasks.filter((task) => isTerminal(task.state) && markOf(task) === "failed");
+  const services = new Set(failed.map(({ service }) => service));
+  const placeOf = ({ service, slot, node }: LiveTask): string => `${service}.${slot || node}`;
   const newest = new Map<string, Instant>();
-  const placeOf = ({ service, slot }: LiveTask): string => `${service}.${slot}`;
-  for (const task of there)
+  for (const task of tasks) {
+    if (!services.has(task.service)) continue;
     newest.set(placeOf(task), Math.max(task.createdMs, newest.get(placeOf(task)) ?? 0));
-  return there.filter(
-    (task) => !isTerminal(task.state) || task.createdMs === newest.get(placeOf(task)),
-  );
+  }
+  const replaced = failed.filter((task) => task.createdMs !== newest.get(placeOf(task)));
+  return new Set(replaced.map(({ id }) => id));
 }
 
 /** Counts the marks that the map shows without a filter. */
@@ -51,9 +51,9 @@ export function countMarks(
   now: Instant,
 ): Readonly<Record<Mark, number>> {
   const counts = Object.fromEntries(MARKS.map((mark) => [mark, 0])) as Record<Mark, number>;
-  const onMap = tasks.filter((task) => isOnMap(task, now));
-  for (const there of groupBy(onMap, ({ node }) => node).values()) {
-    for (const task of withoutReplaced(there))
+  const replaced = replacedAmong(tasks);
+  for (const task of tasks) {
+    if (isOnMap(task, now) && !replaced.has(task.id))
       counts[crashing.has(task.id) ? "failed" : markOf(task)]++;
   }
   return counts;

@@ -2,9 +2,10 @@
 import type { ReadonlySignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { nodes, taskName, tasks, usageOf } from "../../cluster.ts";
-import { formatBytes, formatCores, formatCount, shortDigests } from "../../format.ts";
+import { formatBytes, formatCores, formatCount } from "../../format.ts";
 import { nodeState, roleOf } from "../../node-state.ts";
 import { problems } from "../../problems.ts";
+import { failureText } from "../service/task-words.ts";
 import { markOnMap, wordOnMap } from "./map-signals.ts";
 
 export interface Peeked {
@@ -40,7 +41,7 @@ function TaskPeek({ id }: { readonly id: string }): JSX.Element | null {
       <div>
         <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
       </div>
-      {message !== undefined && <div>{shortDigests(message)}</div>}
+      {message !== undefined && <div>{failureText(task)}</div>}
       <div class="muted">{nodes.get(node)?.name ?? "no node yet"}</div>
     </>
   );

@@ -13,6 +13,7 @@ interface NodeProps {
   readonly node: LiveNode;
 }
 
+const DISK_NAMES = { engine: "The engine's disk", skepd: "skepd's disk" } as const;
 const POLL_MS = 10_000;
 
 /** The managers keep no past of these answers. */
@@ -32,16 +33,20 @@ export function DiskStats({ node }: NodeProps): JSX.Element {
   return (
     <>
       {disks.map((disk) => (
-        <Disk key={disk.use} disk={disk} />
+        <Disk
+          key={disk.use}
+          disk={disk}
+          name={disks.length === 1 ? "Disk" : DISK_NAMES[disk.use]}
+        />
       ))}
     </>
   );
 }
 
-function Disk({ disk }: { readonly disk: NodeDisk }): JSX.Element {
-  const { use, path, usedBytes, freeBytes } = disk;
+function Disk({ disk, name }: { readonly disk: NodeDisk; readonly name: string }): JSX.Element {
+  const { path, usedBytes, freeBytes } = disk;
   return (
-    <Stat name={use === "engine" ? "Disk" : "Disk of skepd"} value={`${percentUsed(disk)}%`}>
+    <Stat name={name} value={`${percentUsed(disk)}%`}>
       <span title={path}>
         used, <span class="nowrap">{formatBytes(freeBytes)} free</span>
       </span>

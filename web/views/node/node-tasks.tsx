@@ -2,19 +2,17 @@
 import type { JSX } from "preact";
 import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
 import { link } from "../../address-client.ts";
-import { services, shownAt, taskName, tasks } from "../../cluster.ts";
-import { shortDigests } from "../../format.ts";
+import { services, taskName } from "../../cluster.ts";
 import { Empty } from "../../parts/empty.tsx";
 import { Table } from "../../parts/table.tsx";
-import { inOrder, markOnMap, wordOnMap } from "../map/map-signals.ts";
-import { isOnMap, withoutReplaced } from "../map/on-map.ts";
+import { inOrder, markOnMap, tasksOn, wordOnMap } from "../map/map-signals.ts";
 import { shortImage } from "../service/change-words.ts";
 import { isOutdated } from "../service/slots.ts";
+import { failureText } from "../service/task-words.ts";
 
 export function NodeTasks({ node }: { readonly node: LiveNode }): JSX.Element {
-  const there = tasks.with("node", node.id).filter((task) => isOnMap(task, shownAt.value));
   const isWell = (task: LiveTask): number => Number(markOnMap(task) === "running");
-  const rows = inOrder(withoutReplaced(there)).toSorted((a, b) => isWell(a) - isWell(b));
+  const rows = inOrder(tasksOn(node.id)).toSorted((a, b) => isWell(a) - isWell(b));
   if (rows.length === 0) return <Empty icon="service" title="No task runs on this node" />;
   return (
     <Table
@@ -42,7 +40,7 @@ function Row({ task }: { readonly task: LiveTask }): JSX.Element {
           <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
         </span>
         {task.message !== undefined && (
-          <div class="muted small event-text">{shortDigests(task.message)}</div>
+          <div class="muted small event-text">{failureText(task)}</div>
         )}
       </td>
       <td class="muted wide-only event-text">

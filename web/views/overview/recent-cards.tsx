@@ -26,9 +26,7 @@ export function DeploysCard({ week }: { readonly week: Week }): JSX.Element {
             <Ago at={event.atMs} />
           </li>
         ))}
-        {deploys.length === 0 && (
-          <li class="muted">{week.missing ?? "No deploys in the last week."}</li>
-        )}
+        {deploys.length === 0 && <li class="muted">{week.none}</li>}
       </ul>
     </Card>
   );
@@ -59,7 +57,7 @@ export function SolvedCard({ week }: { readonly week: Week }): JSX.Element {
             <Ago at={endedMs} />
           </li>
         ))}
-        {solved.length === 0 && <li class="muted">{week.missing ?? "None in the last week."}</li>}
+        {solved.length === 0 && <li class="muted">{week.none}</li>}
       </ul>
     </Card>
   );

@@ -1,8 +1,10 @@
 /** Fetches the last week's events and problems once, and adds what the page learns after that. */
 import { useMemo } from "preact/hooks";
+import type { Instant } from "../../../shared/clock.ts";
 import type { Timeline, TimelineEvent } from "../../../shared/live/protocol.ts";
 import type { Problem } from "../../../shared/problems/problem.ts";
 import { connection, now, recentEvents } from "../../cluster.ts";
+import { formatWhen } from "../../format.ts";
 import { useAnswer } from "../answer-client.ts";
 import { lastingIds } from "../timeline/timeline-client.ts";
 
@@ -10,8 +12,8 @@ export interface Week {
   /** The oldest first. */
   readonly events: readonly TimelineEvent[];
   readonly problems: readonly Problem[];
-  /** What to say instead of "none", while the answer is missing. */
-  readonly missing: string | undefined;
+  /** What an empty list says. */
+  readonly none: string;
 }
 
 const DAY_MS = 86_400_000;
@@ -29,8 +31,15 @@ export function useWeek(): Week {
     () => ({
       events: [...(value?.events ?? []), ...added].sort((a, b) => a.atMs - b.atMs),
       problems: value?.problems ?? [],
-      missing: problem ?? (value === undefined ? "Loading…" : undefined),
+      none: problem ?? (value === undefined ? "Loading…" : noneSince(value.recordedFromMs)),
     }),
     [value, problem, added],
   );
+}
+
+function noneSince(recordedFromMs: Instant): string {
+  const isShort = now.peek() - recordedFromMs < 7 * DAY_MS;
+  return isShort
+    ? `None since ${formatWhen(recordedFromMs, now.peek())}.`
+    : "None in the last week.";
 }

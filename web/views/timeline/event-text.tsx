@@ -7,6 +7,9 @@ import { formatDuration, shortDigests } from "../../format.ts";
 import { describeChanges } from "./changes.ts";
 import { momentAfter } from "./window.ts";
 
+/** Where an image has a tag, its digest tells the reader nothing. */
+const TAGGED = /(:[\w.-]+)@sha256:\w+/g;
+
 interface EventTextProps {
   readonly event: TimelineEvent;
   /** Makes the service's name a link to the service as it was after the event. */
@@ -14,7 +17,7 @@ interface EventTextProps {
 }
 
 export function EventText({ event, linksToPast }: EventTextProps): JSX.Element {
-  const text = shortDigests(event.text);
+  const text = shortDigests(event.text.replace(TAGGED, "$1"));
   const name = services.get(event.service ?? "")?.name ?? "";
   // The text begins with the name of the service, or with that of one of its tasks.
   const linked = name !== "" && text.startsWith(name) ? (text.split(" ", 1)[0] ?? "") : "";

@@ -1,4 +1,4 @@
-/** Fetches the timeline of the shown hour, day or week, and adds live events to it. */
+/** Fetches the timeline of the shown period, and adds live events to it. */
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Timeline } from "../../../shared/live/protocol.ts";
 import type { Problem } from "../../../shared/problems/problem.ts";
@@ -14,20 +14,30 @@ import {
   withNewEvents,
 } from "./window.ts";
 
-/** The range that the user chose last. The window is longer if the shown moment lies before it. */
-export const range: Signal<Range> = signal("hour");
-
-/** Holds the window as a string, because a new object each second would redraw every reader. */
-const windowKey = computed(() => JSON.stringify(windowOf(range.value, now.value, moment.value)));
-export const shownWindow: ReadonlySignal<Window> = computed(
-  () => JSON.parse(windowKey.value) as Window,
-);
-
 interface Fetched {
   readonly window: Window;
   readonly timeline: Timeline;
 }
 const fetched: Signal<Fetched | undefined> = signal(undefined);
+
+/** True while the record is so short that an hour would be mostly empty. */
+export const isYoung: ReadonlySignal<boolean> = computed(
+  () =>
+    fetched.value !== undefined && now.value - fetched.value.timeline.recordedFromMs < 15 * 60_000,
+);
+
+/** The range that the user chose last. The window is longer if the shown moment lies before it. */
+export const range: Signal<Range | undefined> = signal(undefined);
+
+/** Holds the window as a string, because a new object each second would redraw every reader. */
+const windowKey = computed(() => {
+  const wanted = range.value ?? (isYoung.value ? "15 minutes" : "hour");
+  return JSON.stringify(windowOf(wanted, now.value, moment.value));
+});
+export const shownWindow: ReadonlySignal<Window> = computed(
+  () => JSON.parse(windowKey.value) as Window,
+);
+
 /** The error message of the last fetch, if that fetch failed. */
 export const timelineProblem: Signal<string | undefined> = signal(undefined);
 

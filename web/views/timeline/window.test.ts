@@ -6,9 +6,11 @@ import {
   gapsIn,
   positionOf,
   spanStyle,
+  ticksOf,
   windowOf,
   withLasting,
   withNewEvents,
+  withoutEchoes,
 } from "./window.ts";
 
 const HOUR = 3_600_000;
@@ -94,4 +96,18 @@ test("the stream's list decides which fetched problems still last", () => {
     "lasts -",
     "again -",
   ]);
+});
+
+test("the ticks of a week are the reader's midnights", () => {
+  const ticks = ticksOf(windowOf("week", 10 * 24 * HOUR + 12 * HOUR, undefined), 2 * HOUR);
+  expect(ticks.map((at) => (at + 2 * HOUR) / (24 * HOUR))).toEqual([4, 5, 6, 7, 8, 9, 10]);
+});
+
+test("an update that starts right after its spec is one line, and one that waited is two", () => {
+  const spec = { id: "changed-s", atMs: 0, kind: "deploy", text: "", service: "s" } as const;
+  const noted = { ...spec, deploy: { version: 2, changed: ["Env"] } };
+  const started = (atMs: number) => ({ ...spec, id: "updating-s", atMs });
+  expect(withoutEchoes([noted, started(20)])).toEqual([noted]);
+  expect(withoutEchoes([noted, started(60_000)])).toHaveLength(2);
+  expect(withoutEchoes([started(20)])).toHaveLength(1);
 });

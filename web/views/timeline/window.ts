@@ -3,14 +3,16 @@ import type { Instant } from "../../../shared/clock.ts";
 import type { Timeline, TimelineEvent, TimelineKind } from "../../../shared/live/protocol.ts";
 import type { Problem, ProblemList } from "../../../shared/problems/problem.ts";
 
-export const RANGES = ["hour", "day", "week"] as const;
+export const RANGES = ["15 minutes", "hour", "day", "week"] as const;
 export type Range = (typeof RANGES)[number];
 
 const HOUR_MS = 3_600_000;
-const SIZES: Readonly<Record<Range, { readonly bucketMs: number; readonly buckets: number }>> = {
-  hour: { bucketMs: 30_000, buckets: 120 },
-  day: { bucketMs: HOUR_MS / 6, buckets: 144 },
-  week: { bucketMs: HOUR_MS, buckets: 168 },
+type Size = Readonly<Record<"bucketMs" | "buckets" | "tickMs", number>>;
+const SIZES: Readonly<Record<Range, Size>> = {
+  "15 minutes": { bucketMs: 10_000, buckets: 90, tickMs: 120_000 },
+  hour: { bucketMs: 30_000, buckets: 120, tickMs: HOUR_MS / 6 },
+  day: { bucketMs: HOUR_MS / 6, buckets: 144, tickMs: 3 * HOUR_MS },
+  week: { bucketMs: HOUR_MS, buckets: 168, tickMs: 24 * HOUR_MS },
 };
 
 export interface Window {
@@ -117,4 +119,30 @@ export function withLasting(
   const lasting = new Set(list.problems.map(({ id }) => id));
   const ended = fetched.filter(({ id, endedMs }) => endedMs !== undefined || !lasting.has(id));
   return [...ended.map((problem) => ({ endedMs: list.atMs, ...problem })), ...list.problems];
+}
+
+/**
+ * Returns the round times in the window, except those whose labels would reach over its edges.
+ * @param aheadMs how far the reader's time zone is ahead of UTC
+ */
+export function ticksOf(window: Window, aheadMs: number): readonly Instant[] {
+  const { tickMs } = SIZES[window.range];
+  const first = Math.ceil((window.fromMs + aheadMs) / tickMs) * tickMs - aheadMs;
+  const count = Math.ceil((window.toMs - first) / tickMs);
+  return Array.from({ length: count }, (_, i) => first + i * tickMs).filter(
+    (at) => Math.abs(positionOf(window, at) - 0.5) < 0.48,
+  );
+}
+
+/** An update that starts within this time of its spec needs no line of its own. */
+const SAME_DEPLOY_MS = 5000;
+
+/** Leaves out "web is updated" where it only repeats the event that brought the new spec. */
+export function withoutEchoes(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  const specAt = new Map<string | undefined, Instant>();
+  return events.filter(({ id, service, atMs, deploy }) => {
+    if (deploy !== undefined) specAt.set(service, atMs);
+    const sinceMs = atMs - (specAt.get(service) ?? Number.NEGATIVE_INFINITY);
+    return deploy !== undefined || !id.startsWith("updating-") || sinceMs > SAME_DEPLOY_MS;
+  });
 }

@@ -7,6 +7,7 @@ import { address, moment, setParams } from "../../address-client.ts";
 import { api } from "../../api-client.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
 import { formatBytes, formatCores } from "../../format.ts";
+import { isYoung } from "../timeline/timeline-client.ts";
 import { useLineChart } from "./chart-client.ts";
 import { describeLine, type PointedLine, type Quantity } from "./chart-data.ts";
 import { type ChartSubject, partName, subjectQuery } from "./chart-subject.ts";
@@ -27,15 +28,22 @@ const FORMATS = {
   memoryBytes: formatBytes,
 };
 
+function firstRange(): Range {
+  return isYoung.value ? "15 minutes" : "1 hour";
+}
+
 export function UsageHistory(): JSX.Element {
-  const range = useSignal<Range>("1 hour");
+  const range = useSignal<Range | undefined>(undefined);
+  const shown = range.value ?? firstRange();
   const subject = subjectOf(address.value.params);
   const part = partName(subject);
-  const answer = useChart(subject, RANGES[range.value]);
+  const answer = useChart(subject, RANGES[shown]);
   return (
     <section class="stack" aria-label="Over time">
       <div class="row">
-        <h2 class="grow">{subject.id === "" ? "The whole cluster" : nameOf(subject.id)}</h2>
+        <h2 class="chart-subject">
+          {subject.id === "" ? "The whole cluster" : nameOf(subject.id)}
+        </h2>
         {part !== undefined && (
           <label class="row switch">
             <input
@@ -48,7 +56,7 @@ export function UsageHistory(): JSX.Element {
         )}
         <select
           aria-label="Range"
-          value={range.value}
+          value={shown}
           onChange={({ currentTarget }) => {
             range.value = currentTarget.value as Range;
           }}
@@ -69,9 +77,12 @@ export function UsageHistory(): JSX.Element {
   );
 }
 
-/** Charts the last hour of one node. */
+/** Charts the recent usage of one node. */
 export function NodeCharts({ id }: { readonly id: string }): JSX.Element {
-  const { chart, problem } = useChart({ kind: "node", id, isSplit: false, by: "node" }, HOUR);
+  const { chart, problem } = useChart(
+    { kind: "node", id, isSplit: false, by: "node" },
+    RANGES[firstRange()],
+  );
   return problem === undefined ? <Charts chart={chart} /> : <p class="problem">{problem}</p>;
 }
 
