@@ -9,6 +9,7 @@ const problem = (kind, more = {}) => ({
   services: [{ id: "s1", name: "web" }],
   consequences: [],
   evidence: {},
+  startedMs: 5,
   ...more,
 });
 const runs = liveTask();
@@ -24,7 +25,13 @@ const lostNode = problem("lost-node", { services: [], consequences: [{ service: 
 
 test.each([
   ["Running good 1 of 1", {}, [failed, runs], []],
-  ["Crashing critical 1 of 1", {}, [failed, runs], [problem("crash-loop")]],
+  ["Crashing critical 0 of 1", {}, [failed, runs], [problem("crash-loop")]],
+  [
+    "Crashing critical 1 of 2",
+    { replicas: 2 },
+    [failed, runs, { ...runs, slot: 2 }],
+    [problem("crash-loop")],
+  ],
   ["Crashing critical 0 of 1", {}, [failed, starting], [problem("crash-loop")]],
   ["Running good 1 of 1", {}, [runs], [problem("crash-loop", { services: [{ id: "s2" }] })]],
   ["Running warning 1 of 1", {}, [runs], [problem("failed-backup")]],

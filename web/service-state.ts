@@ -49,7 +49,10 @@ export function serviceState(
 ): ServiceState {
   const problems = all.filter((problem) => isAbout(problem, service));
   const active = tasks.filter(({ state }) => !isTerminal(state));
-  const running = active.filter((task) => markOf(task) === "running").length;
+  const shaky = crashingSlots(tasks, problems);
+  const running = active.filter(
+    (task) => markOf(task) === "running" && !shaky.has(slotOf(task)),
+  ).length;
   const placed = active.filter(({ desired }) => desired !== "shutdown" && desired !== "remove");
   const wanted = (service.mode === "replicated" ? service.replicas : undefined) ?? placed.length;
   const counted = { service, tasks, running, wanted };
@@ -63,6 +66,21 @@ export function serviceState(
 
 export function worstTone(tones: readonly Tone[]): Tone {
   return TONES.find((tone) => tones.includes(tone)) ?? "idle";
+}
+
+const slotOf = ({ slot, node }: LiveTask): number | string => slot || node;
+
+/** A slot in a crash loop does not count as running, or the count would change with each crash. */
+function crashingSlots(
+  tasks: readonly LiveTask[],
+  problems: readonly Problem[],
+): ReadonlySet<number | string> {
+  const loop = problems.find(({ kind }) => kind === "crash-loop");
+  if (loop === undefined) return new Set();
+  const failed = tasks.filter(
+    ({ state, sinceMs }) => state === "failed" && sinceMs >= loop.startedMs,
+  );
+  return new Set(failed.map(slotOf));
 }
 
 function isAbout({ services, consequences }: Problem, { id, name }: LiveService): boolean {

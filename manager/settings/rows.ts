@@ -62,9 +62,13 @@ export function pairsOf(map: Readonly<Record<string, string>> = {}): readonly st
 
 /** Quotes as a shell would need it, so that the arguments can be told apart. */
 export function commandText(words: readonly string[] = []): string {
-  return words
-    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-    .join(" ");
+  return words.map(quoted).join(" ");
+}
+
+function quoted(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (word.includes("'") && !/["$`\\]/.test(word)) return `"${word}"`;
+  return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 const UNITS = [

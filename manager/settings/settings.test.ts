@@ -8,7 +8,7 @@ const changes = (before, after) =>
   compareSettings(settingsOf(before, names), settingsOf(after, names));
 
 test.each([
-  [container({ Args: ["sh", "-c", "echo 'hi'"] }), "Container, Command: sh -c 'echo '\\''hi'\\'''"],
+  [container({ Args: ["-c", "echo 'hi'", "$A"] }), `Container, Command: -c "echo 'hi'" '$A'`],
   [container({ Env: ["A=1", "A=x=y"] }), "Environment, A: x=y"],
   [container({ Env: ["EMPTY="] }), "Environment, EMPTY: "],
   [container({ Init: false }), "Container, Init process: No"],

@@ -155,6 +155,8 @@ const ON_FAILURE = { pause: "Pause", continue: "Go on", rollback: "Roll back" };
 const ORDERS = { "stop-first": "Old task stops first", "start-first": "New task starts first" };
 
 function updateRows(spec: ServiceSpec, field: "UpdateConfig" | "RollbackConfig"): readonly Row[] {
+  // A job's tasks are not updated, so the defaults would mislead.
+  if ((spec.Mode?.ReplicatedJob ?? spec.Mode?.GlobalJob) !== undefined) return [];
   const rules = { ...DEFAULTS.update, ...(spec[field] ?? DEFAULTS.service[field]) };
   const { Parallelism, Delay, FailureAction, Monitor, MaxFailureRatio } = rules;
   return [

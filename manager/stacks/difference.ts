@@ -17,7 +17,12 @@ export function differenceOf(
 ): readonly ServiceDifference[] {
   const names = namesIn(tx, [...from.networks, ...to.networks]);
   const settingsIn = ({ services }: Contents): ReadonlyMap<string, readonly Setting[]> =>
-    new Map(services.map((service) => [nameOf(service), settingsOf(service.spec, names)]));
+    new Map(
+      services.map((service) => [
+        nameOf(service),
+        settingsOf(service.spec, names).filter(isTelling),
+      ]),
+    );
   const [before, after] = [settingsIn(from), settingsIn(to)];
   return [...new Set([...before.keys(), ...after.keys()])]
     .sort(compareNames)
@@ -28,6 +33,11 @@ export function differenceOf(
       return { Service, Action: next ? "add" : "remove", Changes };
     })
     .filter(({ Action, Changes }) => Action !== "change" || Changes.length > 0);
+}
+
+/** A deploy keeps the image's name in this label, so it would repeat each change of the image. */
+function isTelling({ Group, Name }: Setting): boolean {
+  return Group !== "Labels" || Name !== "com.docker.stack.image";
 }
 
 function imageIn(settings: readonly Setting[] = []): readonly Setting[] {

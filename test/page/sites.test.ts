@@ -30,6 +30,11 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
     expect(await seriousProblems(page)).toEqual([]);
   });
 
+  test("are at their earlier address too", async () => {
+    await page.goto(`${server.origin}/sites`);
+    await page.getByText("6 routes").waitFor();
+  });
+
   test("lead to the service, which links to its addresses", async () => {
     await page.getByLabel("Find routes").fill("/api");
     await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);

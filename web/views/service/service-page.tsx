@@ -48,7 +48,12 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
       {followsLoad(service) && isLive && <LoadPanel service={service} />}
       {/* The API has only the present runs and volumes, so a view of the past omits them. */}
       {isScheduled(service) && isLive && <Runs service={service} />}
-      <SlotsTable rows={rows} isJob={isJob(service)} />
+      {(rows.length > 0 || !isJob(service)) && (
+        <SlotsTable
+          rows={rows}
+          isCrashing={state.problems.some(({ kind }) => kind === "crash-loop")}
+        />
+      )}
       {isLive && <VolumesOf services={[service]} />}
       <Spec service={service} />
       <Versions service={service} />
@@ -75,7 +80,7 @@ function Header({ service, state, slots }: HeaderProps): JSX.Element {
       title={name}
       parents={[["Services", "/services"], ...(stack ? [[stack, stackPath(stack)] as const] : [])]}
       state={
-        <span class="row headline" data-service-state={state.tone}>
+        <span class="row standing" data-service-state={state.tone}>
           <Badge tone={state.tone}>{state.word}</Badge> {state.count}
         </span>
       }

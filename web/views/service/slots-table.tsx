@@ -18,14 +18,17 @@ import { failureText, taskWord } from "./task-words.ts";
 
 interface SlotsTableProps {
   readonly rows: readonly SlotRow[];
-  readonly isJob: boolean;
+  /** True while the service is in a crash loop. */
+  readonly isCrashing: boolean;
 }
 
 /** More rows would push the spec and the versions far down. */
 const FIRST_ROWS = 12;
 
-export function SlotsTable({ rows, isJob }: SlotsTableProps): JSX.Element {
+export function SlotsTable({ rows, isCrashing }: SlotsTableProps): JSX.Element {
   const [onlyFailing, setOnlyFailing] = useState(false);
+  const isShaky = (row: SlotRow): boolean => isCrashing && failuresOf(row).length > 0;
+  const isFailing = (row: SlotRow): boolean => isShaky(row) || isDown(row);
   const failing = rows.filter(isFailing);
   const hasChoice = failing.length > 0 && failing.length < rows.length;
   // A failing task must not hide behind "Show more".
@@ -42,7 +45,7 @@ export function SlotsTable({ rows, isJob }: SlotsTableProps): JSX.Element {
   return (
     <Card title="Tasks" aside={hasChoice && choice} flush>
       {rows.length === 0 ? (
-        <Empty title={isJob ? "No task runs now" : "This service has no tasks"} />
+        <Empty title="This service has no tasks" />
       ) : (
         <Table
           caption="Tasks"
@@ -57,7 +60,7 @@ export function SlotsTable({ rows, isJob }: SlotsTableProps): JSX.Element {
           ]}
         >
           {shown.map((row) => (
-            <Slot key={row.name} row={row} hasFailures={hasFailures} />
+            <Slot key={row.name} row={row} hasFailures={hasFailures} isShaky={isShaky(row)} />
           ))}
         </Table>
       )}
@@ -66,12 +69,19 @@ export function SlotsTable({ rows, isJob }: SlotsTableProps): JSX.Element {
   );
 }
 
-function isFailing({ current, before }: SlotRow): boolean {
+function isDown({ current, before }: SlotRow): boolean {
   const shown = current ?? before;
   return shown === undefined || !["running", "ended"].includes(markOf(shown));
 }
 
-function Slot({ row, hasFailures }: { readonly row: SlotRow; readonly hasFailures: boolean }) {
+interface SlotProps {
+  readonly row: SlotRow;
+  readonly hasFailures: boolean;
+  /** The slot keeps crashing, so a task that runs is no good news yet. */
+  readonly isShaky: boolean;
+}
+
+function Slot({ row, hasFailures, isShaky }: SlotProps): JSX.Element {
   const { name, current, before } = row;
   const tasks = [before, current].flatMap((task) => task ?? []);
   return (
@@ -80,7 +90,7 @@ function Slot({ row, hasFailures }: { readonly row: SlotRow; readonly hasFailure
         <tr key={task.id} class={at < tasks.length - 1 ? "continued" : undefined}>
           <th scope="row">{at === 0 ? name : <span class="unseen">{name}</span>}</th>
           <td>
-            <State task={task} />
+            <State task={task} isShaky={isShaky} />
           </td>
           <td class="wide-only">
             {task.node === "" ? (
@@ -114,8 +124,8 @@ function Slot({ row, hasFailures }: { readonly row: SlotRow; readonly hasFailure
   );
 }
 
-function State({ task }: { readonly task: LiveTask }): JSX.Element {
-  const [word, tone] = taskWord(task);
+function State({ task, isShaky }: { readonly task: LiveTask; readonly isShaky: boolean }) {
+  const [word, tone] = taskWord(task, isShaky);
   const age = formatDuration(shownAt.value - task.sinceMs);
   // These states begin without a change of the task's time.
   const hasAge = !["Out of touch", "Unhealthy", "Stopping"].includes(word);

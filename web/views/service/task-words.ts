@@ -30,11 +30,14 @@ const TONES: Readonly<Record<Mark, Tone>> = {
   ended: "idle",
 };
 
-export function taskWord(task: LiveTask): readonly [word: string, tone: Tone] {
+/** @param isShaky true if the task's slot keeps crashing */
+export function taskWord(task: LiveTask, isShaky = false): readonly [word: string, tone: Tone] {
   const { state, unhealthy, outOfTouch } = task;
   const mark = markOf(task);
   const tone = state === "complete" ? "good" : TONES[mark];
   if (outOfTouch) return ["Out of touch", tone];
+  if (isShaky && mark === "running") return ["Running again", "warning"];
+  if (isShaky && mark === "starting") return ["Restarting", "warning"];
   if (state === "running" && mark === "ended") return ["Stopping", tone];
   return [state === "running" && unhealthy ? "Unhealthy" : WORDS[state], tone];
 }

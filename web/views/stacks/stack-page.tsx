@@ -53,7 +53,7 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
         title={name}
         parents={[["Stacks", "/stacks"]]}
         state={
-          <span class="row headline">
+          <span class="row standing">
             <Badge tone={tone}>{word}</Badge> {replicasText(stack)}
           </span>
         }
