@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Command, CommanderError } from "commander";
-import { plainText } from "../shared/plain-text.ts";
+import { escapedLine, plainText } from "../shared/plain-text.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { paint, paintTable, paintWarning } from "./colour.ts";
 import type { CliContext } from "./context.ts";
@@ -107,6 +107,12 @@ function contextFor(
   };
 }
 
+/** An error may have several lines, but a word of the command line that it quotes has one. */
+function asText(message: string): string {
+  const words = process.argv.filter((word) => word.trim() !== "" && escapedLine(word) !== word);
+  return plainText(words.reduce((text, word) => text.split(word).join(escapedLine(word)), message));
+}
+
 /** @param argv without node and script */
 async function run(argv: readonly string[]): Promise<number> {
   const interrupt = new AbortController();
@@ -133,6 +139,8 @@ async function run(argv: readonly string[]): Promise<number> {
     },
   );
   const program: Command = programFor(context);
+  // The subcommands share this object with the program.
+  program.configureOutput().outputError = (text, write) => write(asText(text));
   let running = program;
   program.hook("preAction", (_program, command) => {
     running = command;
@@ -151,7 +159,7 @@ async function run(argv: readonly string[]): Promise<number> {
       known instanceof RefusalError
         ? await explainRefusal(context, known.message, running)
         : known.message;
-    if (message !== "") process.stderr.write(`${name} ${plainText(message)}\n`);
+    if (message !== "") process.stderr.write(`${name} ${asText(message)}\n`);
     return interrupt.signal.aborted ? EXIT.interrupted : known.exitCode;
   }
 }

@@ -3,11 +3,11 @@ import { mkdir, mkdtemp } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { json as readJson } from "node:stream/consumers";
 import type { Command } from "commander";
-import { messageOf } from "../../shared/errors.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { ApiComparison } from "../../shared/state-comparison.ts";
 import { type CliContext, withOutput } from "../context.ts";
+import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderObject } from "../output.ts";
 import type { ApiNode } from "./api-types.ts";
@@ -116,7 +116,8 @@ async function repair(context: CliContext, { from, backupDir }: RepairOptions): 
   }
   await saveAll(context, backupDir, before.Compared, members).catch((error: unknown) => {
     const code = error instanceof CliError ? error.exitCode : EXIT.failed;
-    throw new CliError(code, `nothing was repaired: a backup failed: ${messageOf(error)}`);
+    const next = error instanceof CliError ? "" : ". Choose another folder with --backup-dir.";
+    throw new CliError(code, `nothing was repaired: a backup failed: ${reasonOf(error)}${next}`);
   });
   const { Repaired, Comparison: after } = await ask({ BackedUp: before.Compared });
   context.write(`Repaired ${objectCount(Repaired)} from ${from}.\n`);

@@ -1,6 +1,7 @@
 /** `skep completion` prints a shell's script, which asks `skep __complete` at each Tab. */
 import { Argument, type Command } from "commander";
 import type { CliContext } from "../context.ts";
+import { joinLines } from "../output.ts";
 import { namedObjects } from "./names-driver.ts";
 import { suggest } from "./suggest.ts";
 
@@ -11,6 +12,8 @@ const SCRIPTS = {
   read -ra words <<<"\${COMP_LINE:0:COMP_POINT}x"
   words[-1]=\${words[-1]%x}
   mapfile -t COMPREPLY < <("$1" __complete -- "\${words[@]:1}" 2>/dev/null)
+  # bash replaces only what follows the = of --flag=value.
+  [[ $COMP_WORDBREAKS != *=* ]] || COMPREPLY=("\${COMPREPLY[@]#*=}")
 }
 complete -o default -F _skep skep
 `,
@@ -47,12 +50,13 @@ export function registerCompletion(program: Command, context: CliContext): void 
     .action(async (typed: string[]) => {
       // The line's own -H and --context choose the cluster.
       program.parseOptions([...typed.slice(0, -1), "help"]);
-      const { words, kinds } = suggest(program, typed);
+      const { words, kinds, prefix = "" } = suggest(program, typed);
       const objects = await Promise.all(kinds.map((kind) => namedObjects(context, kind)));
       const names = objects.flat().map(({ name }) => name);
-      const fitting = [...new Set([...words, ...names])].filter(
-        (word) => word.startsWith(typed.at(-1) ?? "") && PLAIN_WORD.test(word),
-      );
-      context.raw(fitting.map((word) => `${word}\n`).join(""));
+      const fitting = [...new Set([...words, ...names])]
+        .filter((word) => PLAIN_WORD.test(word))
+        .map((word) => prefix + word)
+        .filter((word) => word.startsWith(typed.at(-1) ?? ""));
+      context.raw(joinLines(fitting));
     });
 }

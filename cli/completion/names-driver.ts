@@ -1,5 +1,6 @@
 /** Asks the cluster for the names of its objects, for completion and for "did you mean". */
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { RECEIVERS_PATH } from "../../shared/notify/receiver-report.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
 import { asCliError } from "../exit.ts";
 import type { NamedKind } from "./suggest.ts";
@@ -32,6 +33,7 @@ const SOURCES: Readonly<Record<NamedKind, Source>> = {
     ({ Name }) => Name,
   ],
   volume: ["/skep/v1/volumes", ({ Name }) => Name],
+  receiver: [RECEIVERS_PATH, ({ Name }) => Name],
 };
 
 /** A cluster that does not answer has no names to offer. */

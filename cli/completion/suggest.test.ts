@@ -12,6 +12,10 @@ test.each([
   ["service ", "rollback"],
   ["service list --", "--format"],
   ["completion ", "fish"],
+  ["help ", "status"],
+  ["status --fail-on=c", "critical"],
+  ["node update --availability ", "drain"],
+  ["join-token ", "manager"],
 ])("after %j comes the word %s", (line, word) => expect(after(line).words).toContain(word));
 
 test.each([
@@ -23,6 +27,9 @@ test.each([
   ["node update ", ["node"]],
   ["stack rm shop ", ["stack"]],
   ["secret rm ", ["secret"]],
+  ["trace ", ["service"]],
+  ["service update --network-add ", ["network"]],
+  ["notify test ", ["receiver"]],
 ])("after %j come the names of %j", (line, kinds) => expect(after(line).kinds).toEqual(kinds));
 
 test("the shell's own command stays hidden", () => {

@@ -71,7 +71,8 @@ test.each([
   ["node rm", `node ${TWIN} is not down and can't be removed`, `${TWIN} first, or add --force.`],
   ["exec wbe", "No such container: wbe", "task wbe. `skep ps` lists the tasks."],
   ["ps", SWARM_TEXTS.locked, "Please use `skep unlock` to unlock it."],
-  ["ps", SWARM_TEXTS.noLeader, "online. `skep status` says which managers are missing."],
+  ["ps", SWARM_TEXTS.noLeader, "`skep status` says which managers are missing."],
+  ["ps", "no quorum of managers answered: reads cannot be served", "managers are missing."],
   [
     "status",
     SWARM_TEXTS.notManager,

@@ -18,6 +18,9 @@ const NOT_FOUND = new RegExp(
   `(?:^|: )(${Object.keys(LISTS).join("|")}) (?:(.+) not found|not found: (.+))$`,
 );
 
+const NO_LEADER =
+  /^(?:no quorum of managers answered|the swarm does not have a leader|this manager (?:does not (?:lead$|lead,|reach a leader)|is not the leader|no longer leads))/i;
+
 /** In a step, $1 and $2 stand for the pattern's groups. */
 const STEPS: readonly (readonly [RegExp, step: string])[] = [
   [/service (\S+) already exists$/, "`skep service update $1` changes it"],
@@ -38,7 +41,15 @@ const STEPS: readonly (readonly [RegExp, step: string])[] = [
   [/invalid key provided$/, "`skep unlock-key` on an unlocked manager prints the key"],
   [/^invalid join token/, "`skep join-token worker` on a manager prints a whole command"],
   [/^This node is not part of a swarm$/, "`skep init` starts one, and `skep join` joins one"],
-  [/^The swarm does not have a leader/, "`skep status` says which managers are missing"],
+  [NO_LEADER, "If trying again does not help, `skep status` says which managers are missing"],
+  [
+    /^(?:(?:this|the) manager (?:is starting|is stopping|is not running)|skepd is stopping)$/,
+    "Try again in a moment, or ask another manager with -H",
+  ],
+  [
+    /outcome unknown$/,
+    "An election came between: look whether the change was made, and repeat it if not",
+  ],
   [/^(?:page )?not found$/, "The server is older than skep, or no skepd: see `skep version`"],
 ];
 
@@ -97,7 +108,7 @@ function workerText({ name }: TypedCommand, managers: readonly string[]): string
   const [first = "MANAGER"] = managers;
   const where = managers.length === 0 ? "a manager" : `a manager (${managers.join(", ")})`;
   return (
-    "This node is not a swarm manager, and a worker does not know the cluster. " +
+    SWARM_TEXTS.notManager.replace(/Please run.*/, "") +
     `Run the command on ${where}, or from here: \`skep -H ssh://${first} ${name}\``
   );
 }

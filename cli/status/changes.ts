@@ -6,6 +6,9 @@ import { problemLines, type Style } from "./problem-text.ts";
 import type { ClusterStatus } from "./read-driver.ts";
 import { verdictLine } from "./status-text.ts";
 
+/** After a longer time without an answer, nobody knows when a problem ended. */
+const MAX_GAP_MS = 10_000;
+
 export interface Look {
   /** The last answer. */
   readonly status: ClusterStatus;
@@ -36,22 +39,25 @@ export function noticesBetween(before: Look, after: Look): readonly string[] {
  * A cause that only counts further is no news.
  */
 export function changesBetween(
-  { list: before }: ClusterStatus,
-  { list: after }: ClusterStatus,
+  earlier: ClusterStatus,
+  later: ClusterStatus,
   style: Style,
 ): readonly (readonly string[])[] {
+  const [before, after] = [earlier.list, later.list];
   const known = new Map(before.problems.map((problem) => [problem.id, problem]));
   const lasting = new Set(after.problems.map(({ id }) => id));
-  const endOf = ({ title, startedMs }: Problem): readonly string[] => [
-    `ENDED after ${formatAge(after.atMs - startedMs)}: ${plainLine(title)}`,
-  ];
+  const endOf = ({ title, startedMs }: Problem): readonly string[] => {
+    const isTimed = after.atMs - before.atMs < MAX_GAP_MS;
+    const when = isTimed ? `after ${formatAge(after.atMs - startedMs)}` : "meanwhile";
+    return [`ENDED ${when}: ${plainLine(title)}`];
+  };
   const isNews = ({ id, severity, title }: Problem): boolean =>
     known.get(id)?.severity !== severity || known.get(id)?.title !== title;
   const paragraphs = [
     ...before.problems.filter(({ id }) => !lasting.has(id)).map(endOf),
     ...after.problems.filter(isNews).map((problem) => problemLines(problem, after.atMs, style)),
   ];
-  const verdict = verdictLine(after, style);
-  const isSame = paragraphs.length === 0 && verdict === verdictLine(before, style);
+  const verdict = verdictLine(later, style);
+  const isSame = paragraphs.length === 0 && verdict === verdictLine(earlier, style);
   return isSame ? [] : [...paragraphs, [verdict]];
 }

@@ -19,7 +19,7 @@ export interface Summary {
 }
 
 /** Longer than a manager waits for a leader, so that its own refusal arrives first. */
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = 10_000;
 
 /** After a start and around an election, an empty list is no proof that all is well. */
 export function isUndecided({ problems, settling }: ProblemList): boolean {

@@ -1,7 +1,7 @@
 /** Words a cluster's status: the verdict, then the problems or a summary. */
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { plainLine } from "../../shared/plain-text.ts";
-import { type ProblemList, SEVERITIES } from "../../shared/problems/problem.ts";
+import { SEVERITIES } from "../../shared/problems/problem.ts";
 import type { ApiNode, ApiService } from "../commands/api-types.ts";
 import {
   labelled,
@@ -28,13 +28,16 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
   const doubt = isDoubtful
     ? ["After a start or an election, the list may be some seconds old."]
     : [];
-  return [verdictLine(list, style), ...doubt, ...facts, ...problems];
+  return [verdictLine(status, style), ...doubt, ...facts, ...problems];
 }
 
-export function verdictLine(list: ProblemList, style: Style): string {
+export function verdictLine({ list, summary }: ClusterStatus, style: Style): string {
   const { cluster, problems } = list;
   const name = `cluster ${plainLine(cluster)}`;
   if (isUndecided(list)) return `? No verdict yet in ${name}, after a start or an election.`;
+  if (summary?.nodes.some(isSilent) === true) {
+    return `? No problem so far in ${name}, but a node is not answering.`;
+  }
   const counts = SEVERITIES.map((severity) => ({
     severity,
     count: problems.filter((problem) => problem.severity === severity).length,
@@ -47,6 +50,12 @@ export function verdictLine(list: ProblemList, style: Style): string {
   const mark = worst.severity === "critical" ? "✘" : "!";
   const verdict = `${mark} ${parts.join(" and ")} in ${name}.`;
   return painted(style, SEVERITY_COLOURS[worst.severity], verdict);
+}
+
+/** The list waits some seconds before it calls such a node a problem. */
+function isSilent({ Spec, Status, ManagerStatus }: ApiNode): boolean {
+  const isExpected = Spec.Availability === "drain" || Status.State === "down";
+  return !isExpected && (Status.State !== "ready" || ManagerStatus?.Reachability === "unreachable");
 }
 
 /** A drained node may be down without being a problem. */

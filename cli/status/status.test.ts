@@ -57,6 +57,13 @@ test("a calm cluster gets a verdict and a summary", () => {
   ]);
 });
 
+test("all is not well while a manager is silent, even before the list names it", () => {
+  const ManagerStatus = { Reachability: "unreachable" };
+  const nodes = [{ Spec: {}, Status: { State: "ready" }, ManagerStatus }];
+  const [verdict] = statusLines(statusOf([], { summary: { nodes, services: [] } }), PIPE);
+  expect(verdict).toBe("? No problem so far in cluster prod, but a node is not answering.");
+});
+
 test("a problem has its start, cause, evidence, consequences and next step", () => {
   expect(statusLines(statusOf([crash]), PIPE)).toEqual([
     "✘ 1 critical problem in cluster prod.",

@@ -146,7 +146,7 @@ describe.skipIf(unavailable("docker"))("managers whose states differ", () => {
 
   test("a repair is refused without a backup, and while a manager is away", async () => {
     const unsaved = await repair(right, "--backup-dir", join(cluster.folder, "pw"));
-    expect(unsaved.stderr).toContain("nothing was repaired: a backup failed: EEXIST");
+    expect(unsaved.stderr).toContain("nothing was repaired: a backup failed: file already exists");
     // It returns with the wrong state, which the majority then has.
     const away = wrong[1];
     await restart(away, async () => {

@@ -245,6 +245,18 @@ describe("skep", () => {
     const late = await skep(...stuck, "--timeout", "1s", "host", ...TALK);
     expect(late.code).toBe(5);
     expect(late.stderr).toContain("no suitable node");
+    const [problem] = await eventually("the service is a problem", 60_000, async () => {
+      const { problems } = JSON.parse((await skep("status", "--json")).stdout);
+      return problems.some(({ title }) => title.startsWith("stuck")) && problems;
+    });
+    const status = await skep("status");
+    expect(status.code).toBe(5);
+    for (const text of [problem.title, problem.cause, problem.next.text]) {
+      expect(status.stdout).toContain(text);
+    }
+    const onWorker = await at(1, "status");
+    expect(onWorker.code).toBe(4);
+    expect(onWorker.stderr).toContain(`on a manager (${cluster.node(0).plan.address})`);
     expect(await ok("service", "rm", "stuck")).toBe("stuck");
     expect((await skep("service", "rm", "stuck")).code).toBe(3);
     expect(await ok("service", "rm", "web")).toBe("web");

@@ -12,7 +12,8 @@ const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   wouldChange: "`plan` and `diff` with `--exit-code`: something would change.",
   notFound: "The object does not exist.",
   unavailable: "No skepd, manager or quorum is reachable. A retry may help.",
-  notConverged: "The change was accepted, but the service did not converge.",
+  notConverged:
+    "The change was accepted, but the service did not converge. `status`: the cluster has problems.",
   interrupted: "The command was interrupted.",
 };
 
