@@ -39,23 +39,23 @@ while :; do
 done
 `;
 
-const CHANGES = [
+export const CHANGES = [
   `ENV PATH=${HOME}/bin:/bin PGDATA=${DATA} PGUSER=postgres`,
   `USER ${USER}`,
   "STOPSIGNAL SIGINT",
   'CMD ["serve"]',
 ];
 
-/** @param more further programs and scripts, by their paths and names */
+/** @param more further programs, scripts and folders, and instructions in place of `CHANGES` */
 export function loadPostgresImage(
   hosts: readonly Host[],
-  more: Pick<DebianImage, "programs" | "scripts"> = { programs: [] },
+  more: Pick<DebianImage, "programs"> & Partial<DebianImage> = { programs: [] },
 ): Promise<void> {
   return loadDebianImage(hosts, "pg", {
     programs: [...PROGRAMS.map((program) => `${HOME}/${program}`), ...more.programs],
     files: FOLDERS,
     scripts: { serve: SERVE, "write-rows": WRITE_ROWS, ...more.scripts },
-    folders: { [DATA]: USER },
-    changes: CHANGES,
+    folders: { [DATA]: USER, ...more.folders },
+    changes: more.changes ?? CHANGES,
   });
 }

@@ -6,6 +6,7 @@ import type { NodeId } from "../../../shared/ids.ts";
 import { isKept, isUnnamed, mountsOf, targetOf } from "../../../shared/migration/kept-mounts.ts";
 import type { ApiTask } from "../../commands/api-types.ts";
 import {
+  type ClusterName,
   type Container,
   containersWith,
   type Facts,
@@ -92,36 +93,34 @@ function mounts({ Mounts }: Container, volume: string): boolean {
   return Mounts.some(({ Name }) => Name === volume);
 }
 
-export function keepVolumes(facts: Facts): Step | undefined {
-  const writes = facts.members.flatMap(({ name: service, migration }) =>
-    migration.places.flatMap(({ nodeId, volumes }) =>
-      volumes.flatMap(({ name: volume }): Write[] => {
-        const users = nodeOf(facts, nodeId)?.containers.filter((one) => mounts(one, volume)) ?? [];
-        const image = users[0]?.ImageID;
-        if (image === undefined || users.some(({ Labels }) => KEEPER_LABEL in Labels)) return [];
-        return [{ kind: "keep", nodeId, service, image, volume }];
-      }),
-    ),
-  );
+/** Gives a keeper to each kept volume that a task still writes in the cluster that the group leaves. */
+export function keepVolumes(facts: Facts, left: ClusterName): Step | undefined {
+  const writes = facts.members.flatMap((member) => {
+    const { name: service } = member;
+    const writers = containersWith(facts, SERVICE_ID_LABEL, member[left].id).filter(mayWrite);
+    const keepers = containersWith(facts, KEEPER_LABEL, service);
+    return keptBy(member).flatMap((volume): Write[] => {
+      const writer = writers.find((one) => mounts(one, volume));
+      if (writer === undefined || keepers.some((one) => mounts(one, volume))) return [];
+      return [{ kind: "keep", nodeId: writer.node.id, service, image: writer.ImageID, volume }];
+    });
+  });
   return writing(writes, "keeping the anonymous volumes");
 }
 
-/** A stopped task's container goes first, because its cluster would remove it with its volumes. */
-export function releaseVolumes(facts: Facts, left: (member: Member) => Side): Step | undefined {
-  const owners = facts.members.flatMap((member) => {
-    const kept = member.migration.places.flatMap(({ volumes }) => volumes);
-    return containersWith(facts, SERVICE_ID_LABEL, left(member).id).filter(
-      (one) => !mayWrite(one) && kept.some(({ name }) => mounts(one, name)),
-    );
-  });
+/** The Swarm's ended containers go first, because it would remove them later with their volumes. */
+export function releaseVolumes(facts: Facts): Step | undefined {
+  const owners = facts.members.flatMap((member) =>
+    containersWith(facts, SERVICE_ID_LABEL, member.swarm.id).filter(
+      (one) => one.State === "exited" && keptBy(member).some((name) => mounts(one, name)),
+    ),
+  );
   const keepers = facts.members.flatMap(({ name }) => containersWith(facts, KEEPER_LABEL, name));
   const isKeeper = owners.length === 0;
-  return writing(
-    (isKeeper ? keepers : owners).map(({ node, Id }) => ({
-      kind: "remove",
-      nodeId: node.id,
-      id: Id,
-      isKeeper,
-    })),
-  );
+  const going = isKeeper ? keepers : owners;
+  return writing(going.map(({ node, Id }) => ({ kind: "remove", nodeId: node.id, id: Id, isKeeper })));
+}
+
+function keptBy({ migration }: Member): readonly string[] {
+  return migration.places.flatMap(({ volumes }) => volumes.map(({ name }) => name));
 }

@@ -59,7 +59,7 @@ export function nextToSkep(facts: Facts, waited: Waited): Step {
     begin(facts) ??
     pauseAllBut(facts, undefined) ??
     failing(firstOf(members, (member) => whyNotGoOn(facts, member))) ??
-    keepVolumes(facts) ??
+    keepVolumes(facts, "swarm") ??
     awaitPrepared(facts) ??
     inWaves(facts, "skep", waited, (wave) => start(facts, wave)) ??
     awaitHealth(facts, busy, "skep", waited) ??
@@ -71,7 +71,7 @@ export function nextToSkep(facts: Facts, waited: Waited): Step {
     stop(facts, overlapping.filter(hasMeshPorts)) ??
     stop(facts, overlapping) ??
     releaseIdle(facts) ??
-    releaseVolumes(facts, ({ swarm }) => swarm) ??
+    releaseVolumes(facts) ??
     staged(members, atRest);
   return step ?? { kind: "done" };
 }

@@ -48,7 +48,7 @@ export function nextToSwarm(facts: Facts, waited: Waited): Step {
   const step =
     begin(facts) ??
     staged(inStage(members, "prepared"), toStage("held")) ??
-    keepVolumes(facts) ??
+    keepVolumes(facts, "skep") ??
     firstOf(members, (member) => stopStray(facts, member)) ??
     inWaves(facts, "swarm", waited, (wave) => start(facts, wave)) ??
     pauseAllBut(facts, undefined) ??
@@ -60,7 +60,7 @@ export function nextToSwarm(facts: Facts, waited: Waited): Step {
     stop(facts, overlapping.filter(hasMeshPorts)) ??
     stop(facts, members) ??
     writing(returning.map((member) => updated(member, settled(member.swarm.spec)))) ??
-    releaseVolumes(facts, ({ skep }) => skep) ??
+    releaseVolumes(facts) ??
     staged(members, atRest);
   return step ?? { kind: "done" };
 }
