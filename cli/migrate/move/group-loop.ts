@@ -12,8 +12,8 @@ export interface GroupPorts {
   readonly sleep: (ms: number) => Promise<void>;
   /** Milliseconds on a clock that never jumps. */
   readonly now: () => number;
-  /** Gets a line of progress, which may repeat the last one. */
-  readonly say: (text: string) => void;
+  /** Gets a line of progress. The lines of one wait have the same `phase`. */
+  readonly say: (text: string, phase?: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -73,7 +73,7 @@ export async function drive(
     if (waited(step.key) >= timeoutMs + (step.extraMs ?? 0)) {
       return `it has waited ${formatAge(waited(step.key))} for ${step.text}`;
     }
-    ports.say(`waiting for ${step.text}`);
+    ports.say(`waiting for ${step.text}`, step.key);
     await ports.sleep(POLL_MS);
     waits.set(step.key, waited(step.key) + ports.now() - began);
   }

@@ -118,7 +118,9 @@ export function releaseVolumes(facts: Facts): Step | undefined {
   const keepers = facts.members.flatMap(({ name }) => containersWith(facts, KEEPER_LABEL, name));
   const isKeeper = owners.length === 0;
   const going = isKeeper ? keepers : owners;
-  return writing(going.map(({ node, Id }) => ({ kind: "remove", nodeId: node.id, id: Id, isKeeper })));
+  return writing(
+    going.map(({ node, Id }) => ({ kind: "remove", nodeId: node.id, id: Id, isKeeper })),
+  );
 }
 
 function keptBy({ migration }: Member): readonly string[] {

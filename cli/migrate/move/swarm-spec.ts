@@ -120,5 +120,6 @@ function withConstraints(spec: ServiceSpec, Constraints: readonly string[]): Ser
 }
 
 function withReplicas(spec: ServiceSpec, Replicas: number | undefined): ServiceSpec {
-  return Replicas === undefined ? spec : { ...spec, Mode: { Replicated: { Replicas } } };
+  if (Replicas === undefined || spec.Mode?.Replicated === undefined) return spec;
+  return { ...spec, Mode: { Replicated: { Replicas } } };
 }

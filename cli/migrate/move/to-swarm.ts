@@ -30,6 +30,7 @@ import {
   busyOf,
   hasMeshPorts,
   inWaves,
+  silentNodeOf,
   WARM_UP_MS,
   WATCH_MS,
   withWay,
@@ -45,13 +46,16 @@ export function nextToSwarm(facts: Facts, waited: Waited): Step {
   // The others have never stopped in the Swarm, or have recovered.
   const returning = busyOf(facts).filter(({ swarm }) => isNoted(swarm.spec));
   const warming = serving.filter((member) => returning.includes(member));
+  // A node that does not answer holds up only the services that have data there.
+  const free = members.filter((member) => silentNodeOf(facts, member) === undefined);
   const step =
     begin(facts) ??
     staged(inStage(members, "prepared"), toStage("held")) ??
     keepVolumes(facts, "skep") ??
     firstOf(members, (member) => stopStray(facts, member)) ??
-    inWaves(facts, "swarm", waited, (wave) => start(facts, wave)) ??
+    inWaves({ ...facts, members: free }, "swarm", waited, (wave) => start(facts, wave)) ??
     pauseAllBut(facts, undefined) ??
+    stop(facts, withWay(members, "restart")) ??
     awaitHealth(facts, returning, "swarm", waited) ??
     awaitCalm(warming, "swarm", waited, { forMs: WARM_UP_MS, what: "the tasks' warm-up" }) ??
     staged(serving, toStage("standby"), `the Swarm takes over ${namesOf(serving)}`) ??

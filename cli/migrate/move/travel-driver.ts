@@ -33,6 +33,9 @@ const ARRIVED: Readonly<Record<ClusterName, readonly State[]>> = {
   swarm: ["swarm", "changed", "not-imported", "removed"],
 };
 
+/** A wait whose details keep changing gets a line this often. */
+const LINE_MS = 5_000;
+
 export async function travel(context: CliContext, asked: Travel): Promise<void> {
   const { to, engine: swarm } = asked;
   const skep = context.api();
@@ -58,6 +61,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   await announce(context, clusters, groups, asked);
   for (const group of groups) {
     const began = performance.now();
+    context.note(`${group.name}:\n`);
     await take(portsFor(context, clusters, group, asked.signal), group, asked);
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     context.write(`${group.name} runs in ${TITLES[to]} (after ${seconds} s).\n`);
@@ -119,16 +123,18 @@ function portsFor(
     const known = asCliError(error);
     throw known && isBrokenOff(error) ? new CliError(EXIT.unavailable, known.message) : error;
   };
-  let last = "";
+  let last = { text: "", phase: "", at: 0 };
   return {
     signal,
     look: () => look(clusters, group).catch(rethrow),
     write: async (one) => void (await write(clusters, one).catch(rethrow)),
     sleep: (ms) => pause(ms),
     now: () => performance.now(),
-    say: (text) => {
-      if (text !== last) context.note(`${plainLine(`${group.name}: ${text}`)}\n`);
-      last = text;
+    say: (text, phase = text) => {
+      const at = performance.now();
+      if (text === last.text || (phase === last.phase && at - last.at < LINE_MS)) return;
+      context.note(`  ${plainLine(text)}\n`);
+      last = { text, phase, at };
     },
   };
 }

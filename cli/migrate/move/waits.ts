@@ -11,6 +11,7 @@ import {
   type Member,
   mayComplete,
   mayWrite,
+  type NodeFacts,
   namesOf,
   nodeOf,
   SERVICE_ID_LABEL,
@@ -93,14 +94,19 @@ function whyNotEnded(facts: Facts, member: Member, cluster: ClusterName): string
     (task) => isLive(task) && task.NodeID && !(isPrepared && task.DesiredState === "ready"),
   );
   const writers = containersWith(facts, SERVICE_ID_LABEL, side.id).filter(mayWrite);
-  if (wayOf(member) === "restart") {
-    const ids = [...member.migration.places.map(({ nodeId }) => nodeId), ...live.map(nodeIdOf)];
-    const silent = ids.map((id) => nodeOf(facts, id)).find((node) => node?.trouble !== undefined);
-    if (silent !== undefined) return `${subject}: ${silent.hostname} ${silent.trouble}`;
-  } else if (live.every(({ NodeID }) => nodeOf(facts, NodeID)?.trouble !== undefined)) {
-    return writers.length > 0 ? subject : undefined;
-  }
-  return live.length + writers.length > 0 ? subject : undefined;
+  const silent = silentNodeOf(facts, member);
+  if (silent !== undefined) return `${subject}: ${silent.hostname} ${silent.trouble}`;
+  const isSeen = ({ NodeID }: ApiTask): boolean => nodeOf(facts, NodeID)?.trouble === undefined;
+  return live.some(isSeen) || writers.length > 0 ? subject : undefined;
+}
+
+/** Returns a node that may run a writer of the member's data, and does not answer. */
+export function silentNodeOf(facts: Facts, member: Member): NodeFacts | undefined {
+  if (wayOf(member) !== "restart") return undefined;
+  const live = [...member.swarm.tasks, ...member.skep.tasks].filter(isLive);
+  return [...member.migration.places.map(({ nodeId }) => nodeId), ...live.map(nodeIdOf)]
+    .map((id) => nodeOf(facts, id))
+    .find((node) => node?.trouble !== undefined);
 }
 
 function nodeIdOf({ NodeID = "" }: ApiTask): string {
@@ -168,8 +174,10 @@ export function neededTasks(member: Member, cluster: ClusterName): number {
 
 function upTasks(member: Member, cluster: ClusterName): readonly ApiTask[] {
   const side = member[cluster];
+  // A server that has exited with 0 must not take a port.
+  const mayEnd = mayComplete(side.spec) && (wayOf(member) !== "overlap" || !hasMeshPorts(member));
   const isDone = ({ Status, DesiredState }: ApiTask): boolean =>
-    Status.State === "complete" && DesiredState !== "remove" && mayComplete(side.spec);
+    Status.State === "complete" && DesiredState !== "remove" && mayEnd;
   const running = wantedTasks(side).filter(({ Status }) => Status.State === "running");
   return [...running, ...side.tasks.filter(isDone)];
 }

@@ -26,7 +26,10 @@ async function tryRefusals({ hosts, migrator }: Scene): Promise<void> {
   assert.match(await migrator.succeeds("import"), /Nothing has changed/);
   const last = hosts.node(hosts.nodes.length - 1);
   await last.stop();
-  assert.match(await migrator.fails("move", "--yes"), new RegExp(`${last.name} (is down|does not)`));
+  assert.match(
+    await migrator.fails("move", "--yes"),
+    new RegExp(`${last.name} (is down|does not)`),
+  );
   await last.start();
   await eventually("the node is back", 60_000, async () => {
     const state = ["node", "inspect", "--format", "{{.Status.State}}", last.name];
@@ -50,7 +53,10 @@ async function failInSkep({ witness, migrator }: Scene): Promise<void> {
 }
 
 async function killMidway({ migrator }: Scene): Promise<void> {
-  const [move, back] = [["move", "--yes", "shop"], ["back", "--yes", "shop"]];
+  const [move, back] = [
+    ["move", "--yes", "shop"],
+    ["back", "--yes", "shop"],
+  ];
   await migrator.killedAt(/stopping .*shop_db.* in the Swarm/, ...move);
   await migrator.killedAt(/waiting for health in Skep/, ...move);
   assert.match(await migrator.succeeds("status"), /shop_db +on its way to Skep/);

@@ -95,7 +95,9 @@ async function checkAll(scene: Scene, cluster: Cluster, when: string): Promise<v
   await witness.checkAndWriteFiles(when);
   await witness.checkSecrets();
   const sinceMs = Date.now();
-  await eventually("a client writes a row", WAIT_MS, () => writeTimes(scene).some((at) => at > sinceMs));
+  await eventually("a client writes a row", WAIT_MS, () =>
+    writeTimes(scene).some((at) => at > sinceMs),
+  );
   const lives = records.lives.map((life) => ({ ...life, rows: new Map(life.rows) }));
   assert.deepEqual(lostRows(lives, await witness.storedRows()), []);
   assert.deepEqual([...secondServers(lives), ...secondServers(lives, "notes_keeper")], []);
@@ -104,7 +106,11 @@ async function checkAll(scene: Scene, cluster: Cluster, when: string): Promise<v
   await eventually("Traefik routes", WAIT_MS, () => hosts.client.curl(proxyUrl(hosts)));
   if (cluster === "Swarm") return;
   for (const url of meshUrls(hosts)) {
-    await eventually(`Skep has ${url}`, WAIT_MS, async () => (await hosts.client.curl(url)) === "skep");
+    await eventually(
+      `Skep has ${url}`,
+      WAIT_MS,
+      async () => (await hosts.client.curl(url)) === "skep",
+    );
   }
 }
 
@@ -147,7 +153,9 @@ async function travel(scene: Scene, to: Cluster, command: string): Promise<void>
   for (const name of [...new Set(records.running().map(({ service }) => service))].sort()) {
     const lives = records.lives.filter(({ service }) => service === name);
     const absentMs = longestAbsence(lives, fromMs, toMs);
-    note(`  ${name.padEnd(13)} no container for ${seconds(absentMs).padStart(6)}  ${remarks[name] ?? ""}`);
+    note(
+      `  ${name.padEnd(13)} no container for ${seconds(absentMs).padStart(6)}  ${remarks[name] ?? ""}`,
+    );
     if (["client", "web", "front_site"].includes(name)) assert.equal(absentMs, 0, name);
   }
   assert.deepEqual(failed(MESH_PORT), []);
@@ -158,7 +166,10 @@ async function finish({ hosts, records, migrator }: Scene): Promise<void> {
   const before = records.running();
   await migrator.succeeds("finish", "--yes", "--output", file);
   assert.equal(statSync(file).mode & 0o777, 0o600);
-  assert.match(await hosts.first.runOk("tar", "-tzf", file), /swarm\/raft\/wal-v3-encrypted\/.*\.wal/);
+  assert.match(
+    await hosts.first.runOk("tar", "-tzf", file),
+    /swarm\/raft\/wal-v3-encrypted\/.*\.wal/,
+  );
   for (const host of hosts.nodes) {
     assert.equal(await host.engine("info", "--format", "{{.Swarm.LocalNodeState}}"), "inactive");
     assert.equal(await host.engine("ps", "-aq", "--filter", "label=skep.migrate.keeps"), "");

@@ -1,12 +1,11 @@
 /** Fills a Docker Swarm with what its users have. README.md lists the services. */
-import { cpSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHANGES, loadPostgresImage } from "../../entrusted/postgres-image.ts";
 import { WEB_IMAGE } from "../../lib/engine.ts";
 import { condaProgram } from "../../lib/hosts/conda.ts";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";
 import type { Hosts } from "../../lib/hosts.ts";
-import { findCommand } from "../../lib/machine.ts";
 import { startHostsRegistry } from "../../lib/registry.ts";
 
 export const BINARY = Buffer.from(Array.from({ length: 512 }, (_, at) => (at * 7) % 256));
@@ -55,7 +54,12 @@ function shop(privateImage: string, secret: (name: string, data: string | Buffer
     web: {
       image: privateImage,
       secrets: ["binary", "password", "templated"],
-      deploy: { ...BY_NAME, labels, replicas: 2, placement: { constraints: ["node.labels.web==on"] } },
+      deploy: {
+        ...BY_NAME,
+        labels,
+        replicas: 2,
+        placement: { constraints: ["node.labels.web==on"] },
+      },
     },
     shards: {
       ...RESTS,
@@ -100,7 +104,11 @@ const SITE = { image: WEB_IMAGE, ports: [`${MESH_PORT}:8080`], deploy: { replica
 
 const KEEPER = {
   ...RESTS,
-  command: ["sh", "-c", `grep -qs . /named/only-on && ! grep -q "$$NODE" /named/only-on || exec sleep infinity; exit 7`],
+  command: [
+    "sh",
+    "-c",
+    `grep -qs . /named/only-on && ! grep -q "$$NODE" /named/only-on || exec sleep infinity; exit 7`,
+  ],
   environment: { NODE: "{{.Node.ID}}" },
   volumes: ["/srv/notes:/named", "/anonymous"],
   deploy: { ...BY_NAME, restart_policy: { delay: "1s" } },
@@ -122,7 +130,10 @@ export async function fillSwarm(hosts: Hosts, isWhole: boolean): Promise<void> {
     await first.engine("node", "update", "--label-add", "web=on", name);
   }
   const stack = shop(privateImage, (name, data) => ({ file: write(name, data) }));
-  await deploy("shop", { ...stack, services: { ...stack.services, ...(isWhole && { proxy: PROXY }) } });
+  await deploy("shop", {
+    ...stack,
+    services: { ...stack.services, ...(isWhole && { proxy: PROXY }) },
+  });
   const job = ["--name", "shop_job", "--mode", "replicated-job", "--network", "shop_default"];
   const quietly = ["--detach", "--no-resolve-image", "--endpoint-mode", "dnsrr"];
   await first.engine("service", "create", ...quietly, ...job, WEB_IMAGE, "true");
@@ -141,9 +152,6 @@ async function loadImages(hosts: Hosts, isWhole: boolean): Promise<string> {
   const volume = { folders: { "/wal": 1000 }, changes };
   await loadPostgresImage(nodes, { programs: [], scripts: { serve: SERVE }, ...volume });
   if (isWhole) await loadProgramImage([first], "traefik", [condaProgram("traefik")]);
-  // The hosts with Docker 20.10 lack the registry's package.
-  const program = findCommand("docker-registry") ?? "";
-  for (const host of nodes) cpSync(program, host.file("/usr/local/bin/docker-registry"));
   const image = `${(await startHostsRegistry(hosts)).address}/private:1`;
   const made = await first.engine("create", WEB_IMAGE);
   await first.engine("commit", "--change", "LABEL private=yes", made, image);

@@ -90,7 +90,9 @@ export class Witness {
 }
 
 async function runningOn(host: Host): Promise<readonly Running[]> {
-  const listed = await new ApiClient(targetFrom(host.engineAddress)).call<Listed[]>("/containers/json");
+  const listed = await new ApiClient(targetFrom(host.engineAddress)).call<Listed[]>(
+    "/containers/json",
+  );
   return listed.flatMap(({ Id: id, Labels, Status }) => {
     const [service = "", slot = ""] = Labels["com.docker.swarm.task.name"]?.split(".") ?? [];
     if (service === "" || Status.includes("starting")) return [];
