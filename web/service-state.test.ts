@@ -45,6 +45,7 @@ test.each([
   ["Down critical 0 of 1", {}, [failed], []],
   ["Down critical 0 of 1", {}, [{ ...runs, outOfTouch: true }], []],
   ["Down critical 0 of 1", {}, [pending], [lostNode]],
+  ["Running good 1 of 1", {}, [runs], [lostNode]],
   ["Degraded warning 1 of 2", { replicas: 2 }, [runs, pending], [problem("waiting-tasks")]],
   ["Waiting critical 0 of 1", {}, [pending], [problem("waiting-tasks")]],
   ["Waiting busy 0 of 1", { waitsFor: "db" }, [pending], []],

@@ -57,9 +57,11 @@ export function serviceState(
   const wanted = (service.mode === "replicated" ? service.replicas : undefined) ?? placed.length;
   const counted = { service, tasks, running, wanted };
   const own = isJob(service) ? jobVerdict(counted) : verdict(counted);
+  // A lost node also names the services whose tasks run elsewhere by now.
+  const isTouched = problems.some(({ kind }) => kind !== "lost-node" && kind !== "quorum");
   const [word, tone] =
     problems.map((problem) => problemVerdict(problem, counted)).find(Boolean) ??
-    (problems.length > 0 && TONES.indexOf(own[1]) > 1 ? [own[0], "warning"] : own);
+    (isTouched && TONES.indexOf(own[1]) > 1 ? [own[0], "warning"] : own);
   const count = isJob(service) && wanted === 0 ? "" : `${running} of ${wanted}`;
   return { word, tone, running, wanted, count, problems };
 }

@@ -1,6 +1,6 @@
 /** Lets a view fetch data from the API that the live state does not include. */
 import { useEffect, useState } from "preact/hooks";
-import { api } from "../api-client.ts";
+import { ApiError, api } from "../api-client.ts";
 
 export interface Answer<T> {
   /** The latest answer. It stays while a newer one is being fetched. */
@@ -10,6 +10,8 @@ export interface Answer<T> {
 
 /** A path is fetched again only after `changed` has stayed the same for this long. */
 const SETTLE_MS = 300;
+/** A manager that could not answer is asked again after this time. It may have a leader by then. */
+const RETRY_MS = 5_000;
 
 /**
  * Fetches the path if it is defined, and fetches it again whenever `changed` changes.
@@ -28,12 +30,14 @@ export function useAnswer<T>(
     const stop = new AbortController();
     const { signal } = stop;
     const ask = async (): Promise<void> => {
+      let againMs = everyMs;
       try {
         setAnswer({ path, value: await api<T>("GET", path, { signal }) });
       } catch (error) {
         if (!signal.aborted) setAnswer({ path, problem: reasonOf(error) });
+        if (!(error instanceof ApiError) || error.status >= 500) againMs ??= RETRY_MS;
       }
-      if (everyMs !== undefined && !signal.aborted) timer = setTimeout(() => void ask(), everyMs);
+      if (againMs !== undefined && !signal.aborted) timer = setTimeout(() => void ask(), againMs);
     };
     let timer = setTimeout(() => void ask(), answer.path === path ? SETTLE_MS : 0);
     return () => {

@@ -154,7 +154,7 @@ function LastRun({ schedule }: { readonly schedule: Schedule }): JSX.Element {
       </Badge>
       <div class="detail">
         <Ago at={timeOf(last)} />
-        {took !== "" && `, took ${took}`}
+        {took !== "" && <span class="wide-only">, took {took}</span>}
       </div>
       {tone === "critical" && schedule.LastSuccess !== undefined && (
         <div class="detail">

@@ -108,6 +108,9 @@ function Route({ row }: { readonly row: SiteRow }): JSX.Element {
     <tr>
       <th scope="row">
         {Protocol === "h2c" ? <span>{place}</span> : <SiteLink place={place} />}
+        <div class="detail narrow-only">
+          <ServiceLink name={Service} />
+        </div>
         {RedirectTo !== undefined && <div class="detail">Redirects to {RedirectTo}</div>}
       </th>
       <td>

@@ -108,7 +108,7 @@ function Row({ stack, summary }: RowProps): JSX.Element {
       <th scope="row">
         <a href={link(stackPath(name))}>{name}</a>
         {summary?.UpdatedAt !== undefined && (
-          <div class="detail">
+          <div class="detail nowrap">
             Version {summary.Version}, <Ago at={summary.UpdatedAt} />
           </div>
         )}

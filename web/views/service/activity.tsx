@@ -32,7 +32,6 @@ const SPANS: ReadonlyMap<string, number> = new Map([
 ]);
 /** The chart of a young service starts with the service, but is never shorter than this. */
 const LEAST_SPAN_MS = 5 * 60_000;
-const REFRESH_MS = 10_000;
 const NOT_MEASURED = "Not measured";
 const POINTS = 160;
 /** The managers record at least this often. */
@@ -91,18 +90,29 @@ export function Activity({ service, state }: ActivityProps): JSX.Element {
   );
 }
 
+/** A long chart costs the manager more, and changes more slowly. */
+function refreshOf(spanMs: number): number {
+  return spanMs <= HOUR_MS ? 10_000 : spanMs <= 24 * HOUR_MS ? 60_000 : 600_000;
+}
+
 /** The last charts stay while the next ones load, so that the card does not blink. */
 function useCharts(
   { id, createdMs }: LiveService,
   spanMs: number,
 ): readonly [charts: Charts | undefined, problem: string | undefined] {
-  const toMs = moment.value ?? Math.ceil(shownAt.value / REFRESH_MS) * REFRESH_MS;
-  const fromMs = Math.max(0, toMs - spanMs, Math.min(createdMs, toMs - LEAST_SPAN_MS));
+  const isLive = moment.value === undefined;
+  // In the past, this time changes only once a drag over the timeline has rested.
+  const at = shownAt.value;
+  const everyMs = refreshOf(Math.min(spanMs, at - createdMs));
+  const endMs = isLive ? at - (at % everyMs) : at;
+  const fromMs = Math.floor(
+    Math.max(0, endMs - spanMs, Math.min(createdMs, endMs - LEAST_SPAN_MS)),
+  );
+  const toMs = Math.ceil(isLive ? endMs + everyMs : at);
   const query = `service=${id}&from=${fromMs}&to=${toMs}&points=${POINTS}`;
   const activity = useAnswer<ActivityChart>(`/skep/v1/live/activity?${query}`, undefined);
   const usage = useAnswer<UsageChart>(`/skep/v1/live/usage?${query}`, undefined);
-  // The question is asked at the start of its last interval, so the lines end there.
-  const range = { fromMs, toMs: moment.value ?? toMs - REFRESH_MS };
+  const range = { fromMs, toMs: endMs };
   const last = useRef<readonly [Charts | undefined, string | undefined]>([undefined, undefined]);
   const problem = activity.problem ?? usage.problem;
   if (problem !== undefined) last.current = [undefined, problem];
@@ -186,7 +196,7 @@ function trafficOf({ timesMs, traffic }: ActivityChart): readonly Trend[] {
       name: "Errors (5xx)",
       ...(totalErrors > 0 && { kind: "errors" }),
       series: { timesMs, values: errors },
-      summary: totalErrors === 0 ? "None" : `${formatAmount(totalErrors)} in all, ${share}%`,
+      summary: totalErrors === 0 ? "None" : `${formatAmount(totalErrors)} (${share}%)`,
     },
   ];
 }

@@ -7,7 +7,7 @@ import { Badge } from "../../parts/badge.tsx";
 import { Table } from "../../parts/table.tsx";
 import { problems } from "../../problems.ts";
 import { Ago, None, ServiceLink, useFirst } from "../lists.tsx";
-import { type ServiceRow, type Summary, summaryOf } from "../overview/summary.ts";
+import { isTrouble, type ServiceRow, type Summary, summaryOf } from "../overview/summary.ts";
 import { Addresses } from "./addresses.tsx";
 import { capitalized, shortImage } from "./change-words.ts";
 
@@ -51,7 +51,7 @@ export function ServiceTable({ rows }: { readonly rows: readonly ServiceRow[] })
 function Row({ service, ...state }: ServiceRow): JSX.Element {
   const { id, name, image, nextRunMs, waitsFor } = service;
   const [cpu, bytes] = usageOf("services", id) ?? [];
-  const [problem] = state.problems;
+  const [problem] = isTrouble(state) ? state.problems : [];
   // The title of the service's own problem would only repeat the row's name and state.
   const reason =
     (problem?.title.startsWith(`${name} `) ? problem.cause : problem?.title) ?? waitsFor;
@@ -59,7 +59,9 @@ function Row({ service, ...state }: ServiceRow): JSX.Element {
     <tr>
       <th scope="row">
         <ServiceLink name={name} />
-        <div class="detail mono">{shortImage(image)}</div>
+        <div class="detail mono clip" title={shortDigests(image)}>
+          {shortImage(image)}
+        </div>
       </th>
       <td>
         <Badge tone={state.tone} plain>
@@ -77,7 +79,7 @@ function Row({ service, ...state }: ServiceRow): JSX.Element {
             <None />
           ) : (
             <span class="muted">
-              runs <Ago at={nextRunMs} from={shownAt.value} />
+              <span class="wide-only">runs</span> <Ago at={nextRunMs} from={shownAt.value} />
             </span>
           ))}
       </td>

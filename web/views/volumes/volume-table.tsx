@@ -59,7 +59,7 @@ export function VolumeTable({ rows }: { readonly rows: readonly VolumeRow[] }): 
           "State",
           ["Home", "wide-only"],
           ["Used by", "wide-only"],
-          "Last backup",
+          "Backup",
           ["Size", "number wide-only"],
         ]}
       >
@@ -81,6 +81,7 @@ function Row({ row }: { readonly row: VolumeRow }): JSX.Element {
       <tr class={hasNotes ? "continued" : undefined}>
         <th scope="row">
           <strong>{Name}</strong>
+          {Node !== "" && <div class="detail narrow-only">On {Node}</div>}
         </th>
         <td>
           <Badge tone={state.tone} plain>
@@ -138,12 +139,12 @@ function OldCopy({ copy: { Node, KeptUntil } }: { readonly copy: OldCopyReport }
 }
 
 function LastBackup({ backup }: { readonly backup: BackupSummary | undefined }): JSX.Element {
-  if (backup === undefined) return <None>Not backed up</None>;
+  if (backup === undefined) return <None>Not set up</None>;
   const { Last, Schedule, IsRunning } = backup;
   return (
     <>
       {Last === undefined ? "None yet" : <Ago at={Last.Time} />}
-      <div class="detail">
+      <div class="detail wide-only">
         {IsRunning
           ? "A backup is running"
           : Schedule === ""
