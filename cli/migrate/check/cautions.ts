@@ -1,8 +1,10 @@
 /** Finds what can move, but needs a look first. */
+import { whyIdle } from "../swarm/choice.ts";
 import { subnetCaution } from "../swarm/network-spec.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import {
   hostnameOf,
+  isJob,
   isLive,
   liveTasksOf,
   type SwarmNetwork,
@@ -52,14 +54,17 @@ function serviceCautions(swarm: SwarmSnapshot, service: SwarmService): readonly 
   const state = UpdateStatus?.State ?? "completed";
   const wanted = service.ServiceStatus?.DesiredTasks ?? 0;
   const running = liveTasksOf(swarm, service).filter(({ Status }) => Status.State === "running");
+  const isBusy = whyIdle(swarm, service) === undefined;
   const constraints = Spec.TaskTemplate?.Placement?.Constraints ?? [];
   return [
     !state.endsWith("completed") &&
       `has an update that is ${state.replace("_", " ")}. Finish it or roll it back: ` +
         "Skep would run the newest spec in all tasks",
-    service.JobStatus === undefined &&
+    isBusy && isJob(service) && "is a job that still runs. Its group moves only after its end",
+    isBusy &&
+      !isJob(service) &&
       running.length < wanted &&
-      `runs ${running.length} of ${wanted} tasks. Its group goes back unless it becomes healthy`,
+      `runs ${running.length} of ${wanted} tasks. Mend it, remove it or scale it to 0`,
     constraints.some((text) => /^\s*node\.id\b/i.test(text)) &&
       "has a constraint on node.id. The import rewrites it; your stack file needs the new id too",
   ];

@@ -1,5 +1,6 @@
 /** `skep migrate import` */
 import type { Command } from "commander";
+import { MIGRATING_PATH } from "../../../shared/migration/api.ts";
 import { plainLine } from "../../../shared/plain-text.ts";
 import { type CliContext, gather } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
@@ -18,6 +19,10 @@ export function registerImport(migrate: Command, context: CliContext): void {
     .action(async (options: EngineOption & { readonly subnet?: readonly string[] }) => {
       const subnets = new Map(Object.entries(parsePairs(options.subnet ?? [], "--subnet")));
       const skep = context.api();
+      if ((await skep.find(MIGRATING_PATH)) === undefined) {
+        const message = `${skep.target.name} is no skepd of 0.3.0 or later. Name skepd with -H`;
+        throw new CliError(EXIT.failed, message);
+      }
       const { changes, left, warnings } = await locked(skep, (lost) =>
         runImport({
           skep,

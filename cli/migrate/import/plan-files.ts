@@ -51,6 +51,7 @@ function planFile(sides: Sides, source: Source): Partial<Plan> {
   // From its first move on, the file belongs to Skep, where a deploy may replace its labels.
   if (hasMoved && (from === undefined || from === file.ID)) return {};
   if (from === file.ID) return labelling(source, ours, "has new labels");
+  const freed = freeing(skep, users);
   if (from === undefined) {
     const isSameKind = (ours.Spec.Templating?.Name ?? "") === (file.Spec.Templating?.Name ?? "");
     if (isSameKind && data === undefined) return labelling(source, ours, "taken as you gave it");
@@ -58,15 +59,15 @@ function planFile(sides: Sides, source: Source): Partial<Plan> {
     const text = isSameKind
       ? "is in Skep already, and does not come from the Swarm. Remove it there"
       : "is in Skep already, but only one of the two is a template. Remove it there";
-    return { left: [about(source, text)] };
+    // Held services show that an import made the file, and that a deploy has replaced its labels.
+    if (!freed?.length) return { left: [about(source, text)] };
   }
-  const freed = freeing(skep, users);
   if (freed === undefined) {
     const names = users.map(({ Spec }) => Spec.Name).join(", ");
     return { left: [about(source, `differs from Skep's ${kind} of that name, used by ${names}`)] };
   }
   const remove: Step = {
-    ...about(source, "removed: the Swarm has replaced it"),
+    ...about(source, "removed: it is not the one that the Swarm has"),
     path: `/${kind}s/${ours.ID}`,
     request: { method: "DELETE" },
   };

@@ -72,6 +72,11 @@ describe("a secret", () => {
     expect(planServices(sides, left).steps).toEqual([]);
   });
 
+  test("that lost its labels in a deploy is imported again while its services are held", () => {
+    const plan = planFiles(sidesOf(swarm, { ...ours({}), migrating: [imported(user)] }, readable));
+    expect(requests(plan).at(-1)).toBe("POST /secrets/create");
+  });
+
   test("that the Swarm has replaced is replaced, unless a service may run with it", () => {
     const planWith = (skep) => planFiles(sidesOf(swarm, { ...from("old"), ...skep }, readable));
     expect(requests(planWith({ migrating: [imported(user)] }))).toEqual([

@@ -40,10 +40,8 @@ export function chooseWay(swarm: SwarmSnapshot, service: SwarmService): Choice {
   const common = { service, hasData: data.length > 0 };
   const { Mode, UpdateConfig } = service.Spec;
   const replicas = Mode?.Replicated?.Replicas;
-  if (liveTasksOf(swarm, service).length === 0 && (isJob(service) || replicas === 0)) {
-    const reason = isJob(service) ? "is a job that has ended" : "has 0 replicas";
-    return { ...common, way: "idle", reasons: [reason], gap: NO_GAP };
-  }
+  const idle = whyIdle(swarm, service);
+  if (idle !== undefined) return { ...common, way: "idle", reasons: [idle], gap: NO_GAP };
   const isSeveral = (replicas ?? 0) > 1;
   const reasons = [...data, ...exclusiveNeedsOf(swarm, service)];
   if (isJob(service)) reasons.unshift("is a job that still runs");
@@ -53,6 +51,21 @@ export function chooseWay(swarm: SwarmSnapshot, service: SwarmService): Choice {
   if (reasons.length > 0) return { ...common, way: "restart", reasons, gap: gapOf(swarm, service) };
   const reason = `has no data, and ${isSeveral ? `${replicas} replicas` : "start-first"}`;
   return { ...common, way: "overlap", reasons: [reason], gap: NO_GAP };
+}
+
+/** Returns undefined if a task of the service runs, or should run. */
+export function whyIdle(swarm: SwarmSnapshot, service: SwarmService): string | undefined {
+  if (liveTasksOf(swarm, service).length > 0) return undefined;
+  if (isJob(service)) return "is a job that has ended";
+  const { Mode, TaskTemplate } = service.Spec;
+  const replicas = Mode?.Replicated?.Replicas;
+  if (replicas === 0) return "has 0 replicas";
+  const tasks = swarm.tasks.filter(({ ServiceID }) => ServiceID === service.ID);
+  const completed = tasks.filter(({ Status }) => Status.State === "complete");
+  const places = new Set(completed.map(({ Slot, NodeID }) => Slot || NodeID));
+  const restarts = (TaskTemplate?.RestartPolicy?.Condition ?? DEFAULTS.restart.Condition) === "any";
+  if (!restarts && places.size >= (replicas ?? 1)) return "has run to its end";
+  return Mode?.Global && service.ServiceStatus?.DesiredTasks === 0 ? "fits no node" : undefined;
 }
 
 /** The paths at which the engine makes an anonymous volume. Undefined if the image is unknown. */

@@ -73,6 +73,7 @@ describe("a service", () => {
   const mounting = (mount) => ({ Mode, container: { Mounts: [{ Target: "/data", ...mount }] } });
   const image = (...volumes) => ({ images: { "web-id": { volumes } } });
   const job = { Mode: { ReplicatedJob: {} } };
+  const restarting = (Condition) => ({ task: { RestartPolicy: { Condition } } });
   const hostPort = { Ports: [{ PublishMode: "host", PublishedPort: 80 }] };
 
   test.each([
@@ -92,6 +93,9 @@ describe("a service", () => {
     ["network host", "restart", { Mode, networks: ["host"] }, {}],
     ["still runs", "restart", job, {}],
     ["has ended", "idle", job, { tasks: [task("web", "complete")] }],
+    ["to its end", "idle", restarting("none"), { tasks: [task("web", "complete")] }],
+    ["one replica", "restart", restarting("any"), { tasks: [task("web", "complete")] }],
+    ["one replica", "restart", restarting("none"), { tasks: [task("web", "failed")] }],
     ["0 replicas", "idle", { Mode: { Replicated: { Replicas: 0 } } }, { tasks: [] }],
   ])("with the reason '%s' gets the way %s", (reason, way, spec, more) => {
     const web = service("web", spec);
