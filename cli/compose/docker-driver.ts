@@ -13,13 +13,15 @@ export interface Run {
   readonly shown?: boolean;
   /** Instead of what docker says. */
   readonly failure?: string;
+  /** Follows what docker says of a failure. */
+  readonly nextStep?: string;
 }
 
 /** Returns its output. Ends docker with this process, so that no later step follows. */
 export async function runDocker(
   context: CliContext,
   args: readonly string[],
-  { input = "", env, shown = false, failure }: Run = {},
+  { input = "", env, shown = false, failure, nextStep = "" }: Run = {},
 ): Promise<string> {
   const { signal } = context;
   const output = shown ? "inherit" : "pipe";
@@ -44,6 +46,6 @@ export async function runDocker(
   ]);
   if (failure === undefined && errors !== "") context.note(errors);
   // Without a failure of ours, docker has said why.
-  if (code !== 0) throw new CliError(EXIT.failed, failure ?? "");
+  if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep);
   return printed;
 }

@@ -95,5 +95,7 @@ export function fromManager(
     return { verdict, path: ["services", name, "labels", label], message: rest };
   }
   const [, field = []] = SPEC_FIELDS.find(([pattern]) => pattern.test(Message)) ?? [];
-  return { verdict, path: ["services", name, ...field], message: Message };
+  // The file's own field takes the place of the spec's.
+  const message = field.length === 0 ? Message : Message.replace(/^TaskTemplate\.\S+: /, "");
+  return { verdict, path: ["services", name, ...field], message };
 }

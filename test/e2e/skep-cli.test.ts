@@ -278,6 +278,10 @@ describe("skep", () => {
     await node.crash();
     await node.start();
     await eventually("it is locked", 10_000, async () => /Swarm: +locked/.test(await ok("info")));
+    expect(await skep("status")).toMatchObject({
+      code: 4,
+      stderr: expect.stringContaining("`skep unlock`"),
+    });
     const wrong = await skep("unlock", "SWMKEY-1-AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA");
     expect(wrong.code).not.toBe(0);
     await ok("unlock", key);

@@ -29,6 +29,8 @@ export interface ResolvedProject extends Pick<Input, "project" | "folder" | "fil
 const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 const CONFIG = ["config", "--format", "json"];
 const STDIN = "-";
+const UNREADABLE =
+  "Compose cannot read the project. Mend what it names above, or name a file with --compose-file.";
 
 /** @param stack without one, Compose names the project */
 export async function resolveProject(
@@ -47,7 +49,7 @@ export async function resolveProject(
   ];
   const compose: ResolvedProject["compose"] = (args, run) =>
     runDocker(context, ["compose", ...flags, ...args], { ...run, input });
-  const printed = await compose(CONFIG);
+  const printed = await compose(CONFIG, { nextStep: UNREADABLE });
   const probe = async (folder: string, variables: readonly string[]): Promise<Probed> => {
     const where = ["--project-name", "probe", "--project-directory", folder, "--file", STDIN];
     const args = ["compose", ...where, ...envFlags, ...CONFIG];
