@@ -4,7 +4,7 @@ import { type Problem, SEVERITIES } from "../shared/problems/problem.ts";
 import { moment } from "./address-client.ts";
 import { connection, hasLeader, past, problemList } from "./cluster.ts";
 import { lastedAt, type Verdict, verdictOf } from "./verdict.ts";
-import { timeline, timelineProblems } from "./views/timeline/timeline-client.ts";
+import { fetchedFromMs, timeline, timelineProblems } from "./views/timeline/timeline-client.ts";
 import { isRecorded } from "./views/timeline/window.ts";
 
 const known: ReadonlySignal<readonly Problem[] | undefined> = computed(() => {
@@ -13,6 +13,7 @@ const known: ReadonlySignal<readonly Problem[] | undefined> = computed(() => {
   const record = timeline.value;
   if (record === undefined || !isRecorded(record, at) || past.value.kind === "failed")
     return undefined;
+  if (at < fetchedFromMs.value) return undefined;
   return timelineProblems.value
     .filter((problem) => lastedAt(problem, at))
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -27,7 +28,11 @@ export const isStale: ReadonlySignal<boolean> = computed(
 export const problems: ReadonlySignal<readonly Problem[]> = computed(() => known.value ?? []);
 
 export const verdict: ReadonlySignal<Verdict> = computed(() => {
-  if (moment.value !== undefined) return verdictOf(known.value, true);
+  if (moment.value !== undefined) {
+    // A record from before an upgrade has no problems, so the past is never "all is well".
+    const then = verdictOf(known.value, true);
+    return then.kind === "ok" ? { ...then, text: "No problem recorded" } : then;
+  }
   const { kind } = connection.value;
   // A manager that has just started, or has just been elected, may not have found them all yet.
   const isChecking =

@@ -48,6 +48,16 @@ describe.skipIf(unavailable("chromium"))("the overview", () => {
     }
   });
 
+  test("of many problems it shows the first ten in short, and all on demand", async () => {
+    for (let i = 0; i < 12; i++) server.stage("crash-loop");
+    await page.getByRole("heading", { name: "12 problems" }).waitFor();
+    const counts = () =>
+      Promise.all(["[data-problem]", "[data-problem] pre"].map((one) => page.locator(one).count()));
+    expect(await counts()).toEqual([10, 2]);
+    await page.getByRole("button", { name: "Show all 12 problems" }).click();
+    await expect.poll(counts).toEqual([12, 12]);
+  });
+
   test("a solved problem leaves the list, and stays in the timeline and in the past", async () => {
     const { title } = server.stage("waiting-tasks");
     await page.locator('[data-verdict="warning"]').waitFor();

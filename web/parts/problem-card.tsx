@@ -17,7 +17,9 @@ import { Icon } from "./icon.tsx";
 
 /** With more problems than this, each shows less evidence, so that four fit on the first screen. */
 const MOST_IN_FULL = 2;
-const MOST_AT_FIRST = 8;
+/** With more than this, only the first ones show evidence, so that more of them are in sight. */
+const MOST_WITH_EVIDENCE = 4;
+const MOST_AT_FIRST = 10;
 const LOG_LINES = { full: 6, brief: 3 } as const;
 const CONSEQUENCES = { full: 5, brief: 3 } as const;
 type Size = keyof typeof LOG_LINES;
@@ -28,14 +30,20 @@ export function ProblemCards(props: { readonly problems: readonly Problem[] }): 
   if (problems.length === 0) return null;
   const shown = showsAll ? problems : problems.slice(0, MOST_AT_FIRST);
   const size = problems.length > MOST_IN_FULL ? "brief" : "full";
+  const isCut = !showsAll && problems.length > MOST_WITH_EVIDENCE;
   return (
     <section class={`problem-cards ${size}`} aria-label="Problems">
-      {shown.map((problem) => (
-        <ProblemCard key={problem.id} problem={problem} size={size} />
+      {shown.map((problem, i) => (
+        <ProblemCard
+          key={problem.id}
+          problem={problem}
+          size={size}
+          isBare={isCut && i >= MOST_IN_FULL}
+        />
       ))}
-      {shown.length < problems.length && (
+      {isCut && (
         <button type="button" onClick={() => setShowsAll(true)}>
-          Show {formatCount(problems.length - shown.length, "more problem")}
+          Show all {formatCount(problems.length, "problem")} with their evidence
         </button>
       )}
     </section>
@@ -47,7 +55,11 @@ interface ProblemProps {
   readonly size: Size;
 }
 
-function ProblemCard({ problem, size }: ProblemProps): JSX.Element {
+function ProblemCard({
+  problem,
+  size,
+  isBare,
+}: ProblemProps & { readonly isBare: boolean }): JSX.Element {
   const { kind, severity, cause, evidence, next } = problem;
   const title = shortDigests(problem.title);
   const path = pathOf(problem);
@@ -60,7 +72,7 @@ function ProblemCard({ problem, size }: ProblemProps): JSX.Element {
           <Since problem={problem} />
         </header>
         <p class="problem-cause">{shortDigests(cause)}</p>
-        {evidence.deploy !== undefined && <Deploy deploy={evidence.deploy} />}
+        {!isBare && evidence.deploy !== undefined && <Deploy deploy={evidence.deploy} />}
         <div class="problem-next">
           <p>
             <strong>Next step:</strong> {next.text}
@@ -68,7 +80,7 @@ function ProblemCard({ problem, size }: ProblemProps): JSX.Element {
           {next.command !== undefined && <Command text={next.command} />}
         </div>
       </div>
-      <EvidenceColumn problem={problem} size={size} />
+      {!isBare && <EvidenceColumn problem={problem} size={size} />}
     </article>
   );
 }
@@ -148,8 +160,8 @@ function Consequences(props: { readonly all: readonly Consequence[]; readonly mo
   const { all, most } = props;
   const list = (some: readonly Consequence[]) => (
     <ul>
-      {some.map(({ text }) => (
-        <li key={text}>{shortDigests(text)}</li>
+      {some.map(({ text }, i) => (
+        <li key={i}>{shortDigests(text)}</li>
       ))}
     </ul>
   );

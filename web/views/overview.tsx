@@ -1,7 +1,6 @@
 /** The overview says whether all is well. If not, it says what is wrong, why, and what to do. */
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
-import { moment } from "../address-client.ts";
 import { nodes, services, shownAt, tasks, usageOf } from "../cluster.ts";
 import { formatBytes, formatCount, formatShare } from "../format.ts";
 import { Stat, Stats } from "../parts/facts.tsx";
@@ -59,7 +58,7 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
   return (
     <header class="overview-head" data-tone={tone}>
       <Icon name={tone} tone={tone} />
-      <h1>{kind === "ok" && moment.value !== undefined ? "All was well" : text}</h1>
+      <h1>{text}</h1>
       <p class="muted">{sentenceOf(summary)}</p>
     </header>
   );
@@ -70,7 +69,10 @@ function sentenceOf({ services, nodes }: Summary): string {
   const size = `${formatCount(services.length, "service")} on ${formatCount(nodes.length, "node")}`;
   if (problems.value.length === 0 || services.length === 0) return size;
   const affected = services.filter(isTrouble).length;
-  if (affected === 0) return `${size}. None is affected so far.`;
+  if (affected === 0)
+    return services.length === 1
+      ? "The service is healthy."
+      : `All ${formatCount(services.length, "service")} are healthy.`;
   return `${affected} of ${formatCount(services.length, "service")} ${affected === 1 ? "is" : "are"} affected.`;
 }
 

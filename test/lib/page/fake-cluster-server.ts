@@ -129,7 +129,7 @@ export class FakePage {
   /** Puts the cluster in trouble, and tells all open pages. */
   stage(kind: Trouble): Problem {
     const staged = TROUBLES[kind](this.cluster, Date.now());
-    const problem = { ...staged.problem, id: kind, kind };
+    const problem = { ...staged.problem, id: `${kind}-${this.#problems.length}`, kind };
     this.#problems = [...this.#problems, problem];
     if (kind === "quorum") this.hasLeader = false;
     this.tell(staged.changes);

@@ -47,7 +47,7 @@ export function SolvedCard({ week }: { readonly week: Week }): JSX.Element {
             <Icon name="check" tone="idle" />
             <div class="grow">
               <a
-                class="entry-name"
+                class="solved"
                 href={formatAddress({ path: "/", params: { at: String(endedMs - 1) } })}
               >
                 {shortDigests(title)}

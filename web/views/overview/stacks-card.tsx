@@ -81,7 +81,9 @@ function Service({ row }: { readonly row: ServiceRow }): JSX.Element {
         {name.startsWith(`${stack}_`) ? name.slice(`${stack}_`.length) : name}
       </span>
       <span class="chip-note">
-        {[word !== "Running" && word, count].filter(Boolean).join(", ")}
+        {[word === "Running" ? isTrouble(row) && "Affected" : word, count]
+          .filter(Boolean)
+          .join(", ")}
       </span>
     </a>
   );

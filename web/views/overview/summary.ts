@@ -90,10 +90,20 @@ export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Su
   };
 }
 
-/** A stack is as well as its worst service, and borrows that service's word. */
+/** A stack is as well as its worst service. It says "Down" if all services are, else "1 down". */
 function stackRow([name, services]: readonly [string, readonly ServiceRow[]]): StackRow {
   const telling = services.find(isTrouble) ?? services.find(({ tone }) => tone === "busy");
-  if (telling !== undefined) return { name, services, word: telling.word, tone: telling.tone };
+  if (telling !== undefined) {
+    const { word, tone } = telling;
+    const alike = services.filter((one) => one.word === word && one.tone === tone).length;
+    if (alike === services.length || tone === "busy") return { name, services, word, tone };
+    return {
+      name,
+      services,
+      tone,
+      word: `${alike} ${word === "Running" ? "affected" : word.toLowerCase()}`,
+    };
+  }
   const runs = services.some(({ tone }) => tone === "good");
   return { name, services, word: runs ? "Healthy" : "Idle", tone: runs ? "good" : "idle" };
 }

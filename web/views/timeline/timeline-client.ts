@@ -1,5 +1,6 @@
 /** Fetches the timeline of the shown period, and adds live events to it. */
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { Instant } from "../../../shared/clock.ts";
 import type { Timeline } from "../../../shared/live/protocol.ts";
 import type { Problem } from "../../../shared/problems/problem.ts";
 import { moment, setParams } from "../../address-client.ts";
@@ -45,6 +46,11 @@ export const timeline: ReadonlySignal<Timeline | undefined> = computed(() => {
   if (fetched.value === undefined) return undefined;
   return withNewEvents(fetched.value.timeline, fetched.value.window, recentEvents.value);
 });
+
+/** The fetched timeline says nothing about the time before this. */
+export const fetchedFromMs: ReadonlySignal<Instant> = computed(
+  () => fetched.value?.window.fromMs ?? 0,
+);
 
 /** The problems of the shown period, ended or not. */
 export const timelineProblems: ReadonlySignal<readonly Problem[]> = computed(() =>
