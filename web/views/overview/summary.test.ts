@@ -22,7 +22,9 @@ test("healthy stacks are in the order of their names, before the services withou
 });
 
 test("a crashing service and its stack come first, also while its task runs", () => {
-  const problems = [liveProblem({ services: [{ id: "s3", name: "shop_web" }] })];
+  const problems = [
+    liveProblem({ services: [{ id: "s3", name: "shop_web" }], evidence: { exitCode: 3 } }),
+  ];
   const [first] = summaryOf({ ...calm, problems }).stacks;
   expect(first).toMatchObject({ name: "shop", word: "1 crashing", tone: "critical" });
   expect(first?.services.map(({ service }) => service.name)).toEqual(["shop_web", "shop_api"]);
