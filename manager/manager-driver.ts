@@ -1,4 +1,5 @@
 /** Starts and stops one manager: Raft drives the store, and the services stand on the store. */
+import { setMaxListeners } from "node:events";
 import type { Clock } from "../shared/clock.ts";
 import { messageOf } from "../shared/errors.ts";
 import type { ClusterId, NodeId } from "../shared/ids.ts";
@@ -79,6 +80,8 @@ class Manager implements RunningManager {
   #certificates: CertificateReloads | undefined;
 
   constructor(options: ManagerOptions, identity: ManagerIdentity) {
+    // Every part of the manager listens, and Node.js would take more than ten for a leak.
+    setMaxListeners(0, this.#life.signal);
     this.#options = options;
     this.#identity = identity;
     this.nodeId = identity.nodeId;
