@@ -1,5 +1,5 @@
 /** The page, the CLI and a message say what is wrong. See test/troubles/README.md. */
-import { afterAll, afterEach, beforeAll, describe, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { PICTURES } from "../troubles/pictures.ts";
@@ -23,4 +23,8 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
   for (const trouble of TROUBLES.filter(({ isShort }) => LONG || isShort)) {
     test(`explains ${trouble.name}`, () => runTrial(world, trouble), 600_000);
   }
+
+  test("leaves no warning of Node.js in a log", () => {
+    for (const host of world.hosts.nodes) expect(host.log()).not.toMatch(/^\(node:\d+\) .*/m);
+  });
 });

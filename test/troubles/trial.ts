@@ -33,7 +33,7 @@ export async function runTrial(world: TroubleWorld, trouble: Trouble): Promise<v
       ended: ended.map(({ id }) => id),
     }));
   await eventually("the end is told", WAIT_MS, () => told().some(({ ended }) => ended.length > 0));
-  expect(told()).toEqual([
+  expect(told(), JSON.stringify(messages.slice(earlier))).toEqual([
     { started: [problem.id], ended: [] },
     { started: [], ended: [problem.id] },
   ]);

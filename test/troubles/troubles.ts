@@ -141,7 +141,7 @@ const OF_SERVICES: readonly Trouble[] = [
   {
     name: "a backup that fails",
     kind: "failed-backup",
-    says: ["shop_data", "/proc/backups"],
+    says: ["shop_data", "no such file or directory"],
     async cause(world) {
       await world.setSecret("backup_url", "/proc/backups");
       await world.setSecret("backup_password", "not a real password");
@@ -203,7 +203,10 @@ const OF_MACHINES: readonly Trouble[] = [
     kind: "quorum",
     says: ["host-1", "host-2", /quorum/],
     async cause(world) {
-      for (const name of ["host-1", "host-2"]) world.hosts.named(name).powerOff();
+      const both = [world.hosts.named("host-1"), world.hosts.named("host-2")];
+      // Powering off takes a while, in which the first would be a lost node of its own.
+      for (const host of both) host.plug(false);
+      for (const host of both) host.powerOff();
     },
     heal: (world) => powerOn(world, "host-1", "host-2"),
   },
