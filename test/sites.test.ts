@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { networkFor } from "../manager/allocator/testing.ts";
 import { NetworkView } from "../manager/dispatcher/network-view.ts";
+import { EDGE_REPORTS } from "../manager/http/edge-reports.ts";
 import { reportHttp } from "../manager/http/report.ts";
 import { checkFirstSite } from "../manager/http/site-check.ts";
 import { REPLACEMENT_MS } from "../manager/http/site-order.ts";
@@ -9,7 +10,7 @@ import { startSites } from "../manager/http/sites-loop.ts";
 import { DutyViews } from "../manager/topics/duty-views.ts";
 import type { ServiceSpec } from "../shared/domain/spec.ts";
 import { isWanted } from "../shared/domain/task-state.ts";
-import { EDGE_KEY, type SiteOrder, tasksKey } from "../shared/http/sites-topic.ts";
+import { EDGE_KEY, loadKey, type SiteOrder, tasksKey } from "../shared/http/sites-topic.ts";
 import { silentLogger } from "../shared/logger.ts";
 import { member, OrderCluster } from "./lib/order-cluster.ts";
 
@@ -85,6 +86,15 @@ async function serving(spec = site(1)) {
 }
 
 describe("edges", () => {
+  test("have their requests counted, and other nodes do not", async () => {
+    const { cluster, views, report } = await serving();
+    const { id } = cluster.service("web");
+    const count = () => views.read(EDGE_REPORTS).countRequests().services;
+    expect(count()).toEqual({ [id]: [0, 0] });
+    for (const node of ["a", "b"]) report(node, loadKey(id), { kind: "load", total: 9, errors: 2 });
+    expect(count()).toEqual({ [id]: [9, 2] });
+  });
+
   test("get orders and an address only while a site exists", async () => {
     const { cluster, edges, onIngress } = await world();
     await cluster.run(1);

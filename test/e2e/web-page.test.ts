@@ -71,6 +71,11 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     expect(state.trim()).toBe("completed");
   });
 
+  test("shows a service's spec and charts from the managers", async () => {
+    await page.getByRole("region", { name: "Spec" }).getByText("skep.update.canary").waitFor();
+    await page.getByRole("region", { name: "Activity" }).getByText("Lowest").waitFor();
+  });
+
   test("shows the logs of all tasks, ended ones included", async () => {
     await page.goto(`${origin}/logs/app`);
     const log = page.getByRole("log");

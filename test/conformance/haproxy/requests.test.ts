@@ -48,6 +48,9 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (_version, release) => {
     const smuggled = await visit(edge, "part.test/x", { headers: { host: "part.test/api" } });
     expect(smuggled.task).toBeUndefined();
     expect((await visit(edge, "idle.test")).body).toMatch(/^503 Service Unavailable\nThis site/);
+    const errorsOf = (site: string) => edge.reports.sites.get(`load/${site}`)?.errors;
+    await edge.until("both 503s are reported as errors", () => errorsOf("idle") === 2);
+    expect(errorsOf("shop")).toBe(0);
   });
 
   test("replaces what a client claims about its address", async () => {
