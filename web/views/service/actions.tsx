@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import type { Schedule, ServiceVersion } from "../../../shared/domain/service-report.ts";
 import type { LiveService } from "../../../shared/live/protocol.ts";
-import { formatDuration } from "../../format.ts";
+import { formatDuration, formatMoment } from "../../format.ts";
 import { isScheduled } from "../../service-state.ts";
 import { useAnswer } from "../answer-client.ts";
 import { ActionButton } from "./action-button.tsx";
@@ -16,6 +16,7 @@ import {
   explainReplacement,
   explainScale,
   templateOf,
+  versionBefore,
   withReplicas,
   withTemplate,
 } from "./spec-change.ts";
@@ -175,7 +176,7 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
   if (spec === undefined || history.value === undefined)
     return <Unready problem={problem ?? history.problem} close={close} />;
   const others = history.value.filter((one) => one.Version !== version);
-  const to = chosen.value ?? others[0]?.Version;
+  const to = chosen.value ?? versionBefore(history.value) ?? others[0]?.Version;
   if (to === undefined)
     return <Unready problem="No earlier version is kept: this is the first one." close={close} />;
   return (
@@ -197,7 +198,8 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
         >
           {others.map((one) => (
             <option key={one.Version} value={one.Version}>
-              version {one.Version}: {shortImage(one.Image)}
+              version {one.Version}: {shortImage(one.Image)}, of{" "}
+              {formatMoment(Date.parse(one.CreatedAt))}
             </option>
           ))}
         </select>

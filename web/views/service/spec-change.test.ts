@@ -4,6 +4,7 @@ import {
   explainReplacement,
   explainScale,
   templateOf,
+  versionBefore,
   withReplicas,
   withTemplate,
 } from "./spec-change.ts";
@@ -76,4 +77,11 @@ test.each<[Partial<ServiceSpec>, string]>([
   [{ Mode: { GlobalJob: {} }, Labels: { "skep.cron": "@daily" } }, "The next run uses it."],
 ])("%j: %s", (fields, words) => {
   expect(explainReplacement({ ...web, ...fields }, 4)).toBe(words);
+});
+
+test("a rollback offers the version before the last change that was no scaling", () => {
+  const changes = [["Replicas 2 → 3"], ["Replicas 1 → 2", "Env"], ["Env"], []];
+  const versions = changes.map((Changes, at) => ({ Version: 4 - at, Changes }));
+  expect(versionBefore(versions)).toBe(2);
+  expect(versionBefore([versions[0], versions[3]])).toBeUndefined();
 });

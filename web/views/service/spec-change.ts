@@ -2,6 +2,7 @@
 
 import { taggedImage } from "../../../shared/domain/image-name.ts";
 import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
+import type { ServiceVersion } from "../../../shared/domain/service-report.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import { formatCount, formatDuration } from "../../format.ts";
@@ -42,6 +43,18 @@ export function withReplicas(spec: ServiceSpec, replicas: number): ServiceSpec {
   return job === undefined
     ? { ...spec, Mode: { Replicated: { ...replicated, Replicas: replicas } } }
     : { ...spec, Mode: { ReplicatedJob: { ...job, TotalCompletions: replicas } } };
+}
+
+/**
+ * Returns the version before the last change that a rollback can undo, which no scaling is.
+ *
+ * @param versions the newest first
+ */
+export function versionBefore(versions: readonly ServiceVersion[]): number | undefined {
+  const at = versions.findIndex(({ Changes }) =>
+    Changes.some((one) => !one.startsWith("Replicas ")),
+  );
+  return at < 0 ? undefined : versions[at + 1]?.Version;
 }
 
 export function explainScale(from: number, to: number): string {
