@@ -1,27 +1,24 @@
 /** Says why a task failed, and what to do about that. */
-import { hostnameOf } from "../../shared/domain/hostname.ts";
-import { foundPortTaken } from "../../shared/domain/taken-port.ts";
 import type { NextStep } from "../../shared/problems/problem.ts";
 import { formatBytes } from "../../shared/size.ts";
+import { cannotStart } from "./start-errors.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { gistOf, printedIn, reasonText, spanOf } from "./wording.ts";
+import { reasonText, spanOf } from "./wording.ts";
 
-export type FailureCause = Omit<Trouble, "sinceMs">;
+type FailureCause = Omit<Trouble, "sinceMs">;
 
 /** These match the errors that agents report, which are in Swarm's words. */
 const UNHEALTHY = /unhealthy container/;
 const OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
 const EXITED = /^task: non-zero exit \(\d+\)$/;
-const NO_IMAGE = /no such image|pull access denied|manifest unknown|failed to resolve reference/i;
 
 export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
   const { taskId, nodeId, specVersion, exitCode, err, state } = failure;
   const isOutOfMemory = OUT_OF_MEMORY.test(err);
   const hasRun = isOutOfMemory || state === "complete" || EXITED.test(err) || UNHEALTHY.test(err);
   if (!hasRun && failure.upMs === undefined) {
-    const evidence = { task: taskId, ...printedIn(err) };
-    return { ...cannotStart(scene, failure), nodeId, specVersion, evidence };
+    return { ...cannotStart(scene, failure), nodeId, specVersion };
   }
   // Skep stops an unhealthy task, so its exit code says nothing.
   const hasExited = exitCode !== undefined && !UNHEALTHY.test(err);
@@ -94,35 +91,4 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
       : `Its task fails ${when}: ${reasonText(err || "no reason given")}`,
     next: readLogs(scene, "Read its log."),
   };
-}
-
-function cannotStart({ tx, word }: ServiceScene, { err, nodeId }: Failure): FailureCause {
-  const node = tx.get("node", nodeId);
-  const where = node === undefined ? "its node" : hostnameOf(node);
-  const said = reasonText(err || "no reason given");
-  const showTasks = `skep service ps --no-trunc ${word}`;
-  const base = {
-    kind: "rejected-tasks",
-    sharedKey: `start ${gistOf(err)}`,
-    says: ["cannot start", "cannot start"],
-  } as const;
-  if (NO_IMAGE.test(err)) {
-    const text = "Check the image's name and tag, and that the nodes may pull it.";
-    const cause = `The node cannot get the image: ${said}`;
-    return { ...base, cause, next: { text, command: showTasks } };
-  }
-  if (foundPortTaken({ err })) {
-    const port = /(?:[\d\]]:|port |\s:)(\d{1,5})(?![\d.])/.exec(err)?.[1];
-    const taken = port === undefined ? "A published port" : `Port ${port}`;
-    return {
-      ...base,
-      cause: `${taken} is already in use on ${where}.`,
-      next: {
-        text: `On ${where}, find the program that has the port and stop it, or publish another port.`,
-        command: port === undefined ? "ss -lntup" : `ss -lntup 'sport = :${port}'`,
-      },
-    };
-  }
-  const cause = `Its task does not start on ${where}: ${said}`;
-  return { ...base, cause, next: { text: "Mend what the error names.", command: showTasks } };
 }

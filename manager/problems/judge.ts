@@ -24,6 +24,7 @@ import { receiverFindings } from "./receivers.ts";
 import { checkService, type ServiceVerdict } from "./service-check.ts";
 import {
   type EvidenceScene,
+  isTroubled,
   serviceFindings,
   type TaskOutput,
   type Troubled,
@@ -91,9 +92,9 @@ export class Judge {
     this.#isSettled ||= this.#patience.heldMs("judging") >= SETTLE_MS;
     this.#tally.followNodes(tx);
     const verdicts = this.#checkServices(scene);
-    const troubled = verdicts.filter((one): one is Troubled => one.trouble !== undefined);
+    const troubled = verdicts.filter(isTroubled);
     const findings = [
-      ...serviceFindings(scene, troubled),
+      ...serviceFindings(scene, verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),
       ...diskFindings(scene, this.#disks),

@@ -50,7 +50,7 @@ export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
   const trouble =
     updateTrouble(scene, ofTasks) ?? ofTasks ?? stuckHoldTrouble(scene) ?? noTasksTrouble(scene);
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
-  if (isWell && service.hold?.isStuck !== true && !lacksTasks(scene)) return undefined;
+  if (isWell && !isWaiting(service) && !lacksTasks(scene)) return undefined;
   const awaited = lostNodes.filter((id) => id !== undefined);
   const lostTo =
     awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
@@ -58,6 +58,11 @@ export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
   const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
   const homes = held.flatMap((task) => awaitedHomes(scene, task));
   return { service, trouble, lostTo, homes, ...shortageOf(scene) };
+}
+
+/** True while the service's first start or its update waits for other services. */
+export function isWaiting({ hold, waitsFor }: Service): boolean {
+  return hold !== undefined || waitsFor !== undefined;
 }
 
 /** A task in a crash loop does not count while it runs, or the severity would change with each. */
@@ -74,7 +79,7 @@ function shortageOf(scene: ServiceScene): Pick<ServiceVerdict, "shortage" | "isO
       : wantedReplicas(service);
   if (sound >= wanted) return { shortage: undefined, isOut: false };
   const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
-    ? `${name} keeps ${sound} of ${wanted} replicas running`
+    ? `${name} has ${sound} of ${wanted} replicas that stay up`
     : `${name} runs ${sound} of ${wanted} replicas`;
   return { shortage, isOut: sound === 0 };
 }

@@ -33,7 +33,7 @@ describe("a crash loop", () => {
         severity: "critical",
         cause: expect.stringMatching(/^Its process exits with code 3 after about 3\d s\.$/),
         evidence: { exitCode: 3, logLines: ["web says no"], deploy: { version: 1 } },
-        consequences: [{ text: "web keeps 0 of 1 replicas running" }],
+        consequences: [{ text: "web has 0 of 1 replicas that stay up" }],
         next: { command: "skep service logs --tail 100 web" },
         nodes: [{ name: "host-d" }],
       },
@@ -152,7 +152,9 @@ describe("tasks that cannot start", () => {
     for (const name of ["v", "w", "x", "y", "z"]) await cluster.create(name, on("d"));
     await cluster.run(60);
     expect(cluster.news).toEqual(["+ v, w and 3 more cannot start"]);
-    expect(cluster.problems()[0].cause).toMatch(/^Port 80\d\d is already in use on host-d\.$/);
+    expect(cluster.problems()[0].cause).toMatch(
+      /^Ports 80\d\d, 80\d\d and 3 more are already in use on host-d\.$/,
+    );
   });
 
   test("end as a problem once the image is there", async () => {
@@ -161,11 +163,50 @@ describe("tasks that cannot start", () => {
     await cluster.create("web", on("d"));
     await cluster.run(15);
     expect(cluster.problems()).toMatchObject([
-      { kind: "rejected-tasks", cause: "The node cannot get the image: No such image." },
+      { kind: "rejected-tasks", cause: "Its task does not start on host-d: No such image." },
     ]);
     cluster.machine("d").lacksImages = false;
     await cluster.run(25);
     expect(cluster.news).toEqual(["+ web cannot start", "- web cannot start"]);
+  });
+
+  test.each([
+    ["manifest for app not found: manifest unknown", "its registry has no such name or tag"],
+    ["pull access denied for app, repository does not exist", "its registry refuses the pull"],
+    ["Get https://r.test/v2/: dial tcp: lookup r.test: no such host", "cannot reach its registry"],
+  ])("say what the engine means by %s", async (words, why) => {
+    const cluster = await ProblemCluster.withManagers();
+    const error = `No such image: app:1@sha256:${"0".repeat(64)} (${words})`;
+    cluster.machine("d").prepare = () => Promise.reject(new TaskRejected(error));
+    await cluster.create("web", on("d"));
+    await cluster.run(15);
+    const [{ cause, evidence }] = cluster.problems();
+    expect(cause).toContain(`The node does not have the image app:1, and ${why}`);
+    expect(evidence.logLines).toEqual([error]);
+  });
+
+  test.each(["stop-first", "start-first"])("say that a %s update is stuck", async (Order) => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("web", on("d", { UpdateConfig: { Order } }));
+    await cluster.update("web", on("nowhere"));
+    await cluster.run(15);
+    expect(cluster.problems()[0].consequences.at(-1).text).toBe("The update of web is stuck");
+  });
+
+  test("list the services that wait for them, and a service that does not exist", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    const after = (name: string) => on("a", { Labels: { "skep.after": name } });
+    await cluster.create("db", on("nowhere"));
+    await cluster.create("app", after("db"));
+    await cluster.create("proxy", after("app"));
+    await cluster.create("orphan", after("typo"));
+    await cluster.run(65);
+    expect(cluster.news).toEqual(["+ db waits for a node", "+ orphan cannot start yet"]);
+    expect(cluster.problems()[0].consequences.map(({ text }) => text)).toEqual([
+      "db runs 0 of 1 replicas",
+      "app waits with its start",
+      "proxy waits with its start",
+    ]);
   });
 
   test("show a hook's output only as evidence", async () => {
@@ -229,7 +270,8 @@ describe("a failed update", () => {
 
   test("is one problem while it is paused", async () => {
     const cluster = await updated("pause");
-    const cause = "Version 2 does not work. The node cannot get the image: No such image: bad.";
+    const cause =
+      "Version 2 does not work. The node does not have the image bad, and cannot pull it.";
     expect(cluster.problems()).toMatchObject([
       { kind: "update", cause, evidence, next: { command: "skep update abort web" } },
     ]);

@@ -20,6 +20,8 @@ export interface Trouble {
   readonly evidence?: Evidence;
   /** The task whose log and health check are evidence. */
   readonly witness?: TaskId;
+  /** The published port that another program has. */
+  readonly port?: string;
   readonly nodeId?: NodeId;
   /** The version of the spec that has the trouble, if that is not the newest. */
   readonly specVersion?: number;

@@ -1,11 +1,13 @@
 /** Finds updates that a failure has stopped or undone, and the deploy before a trouble. */
 import type { Instant } from "../../shared/clock.ts";
+import { dependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import type { RecentDeploy } from "../../shared/problems/problem.ts";
 import { rollbackOf } from "../orchestrator/next-spec.ts";
 import { changedFields } from "../orchestrator/spec-changes.ts";
+import { nameKey } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 import { causeOf } from "./failure-cause.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -16,6 +18,8 @@ const ROLLED_BACK_MS = 3_600_000;
 const JUST_BEFORE_MS = 1_800_000;
 /** A job that is deployed beside the held service may be about to run again. */
 const STUCK_MS = 10_000;
+/** A person may create services one by one, in any order. */
+const ABSENT_MS = 60_000;
 const MAX_CHANGES = 8;
 const MAX_CHANGE = 200;
 /** The messages of `failUpdate`. Pauses by a user or a canary have others. */
@@ -85,14 +89,31 @@ function failedBecause(
 
 /** The service waits for others, and only a person can end that. */
 export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
-  const { id, hold, waitsFor } = scene.service;
+  const { tx, service, word } = scene;
+  const { id, hold, waitsFor } = service;
+  const awaited = waitsFor === undefined ? [] : dependenciesOf(service.spec);
+  const absent = awaited.find((one) => tx.by("service", "name", nameKey(one.service)).length === 0);
+  if (absent !== undefined) {
+    if (!scene.hasLasted("waiting-tasks", id, ABSENT_MS)) return undefined;
+    return {
+      kind: "waiting-tasks",
+      sharedKey: `absent ${absent.service}`,
+      says: ["cannot start yet", "cannot start yet"],
+      cause: sentence(`it waits for the service ${absent.service}, which does not exist`),
+      sinceMs: service.meta.updatedMs,
+      next: {
+        text: "Create that service, or change the label skep.after.",
+        command: `skep service inspect ${word}`,
+      },
+    };
+  }
   if (hold?.isStuck !== true || !scene.hasLasted("update", id, STUCK_MS)) return undefined;
   return {
     kind: "update",
     says: [waitsFor === undefined ? "cannot go on with its update" : "cannot start yet"],
     cause: sentence(`it ${hold.reason}`),
     sinceMs: hold.sinceMs,
-    next: { text: "Mend the service that it waits for.", command: `skep why ${scene.word}` },
+    next: { text: "Mend the service that it waits for.", command: `skep why ${word}` },
   };
 }
 
@@ -115,8 +136,7 @@ export function deployBefore(
   const wentBack = service.specVersion === version + 1 && earlier.length === 0;
   const previous = version === service.specVersion ? service.previousSpec : undefined;
   const before = previous ?? earlier.at(-1)?.spec ?? (wentBack ? service.spec : undefined);
-  const fields =
-    version === 1 ? ["created"] : changedFields(before ?? revision.spec, revision.spec);
+  const fields = version === 1 || before === undefined ? [] : changedFields(before, revision.spec);
   return {
     version,
     atMs,

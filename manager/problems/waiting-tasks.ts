@@ -25,6 +25,8 @@ const START_MS = 600_000;
 const PREPARE_MS = 1_800_000;
 const NO_TASKS_MS = 60_000;
 const MAX_CONSTRAINTS = 200;
+/** The task before it may hold what such a task lacks. */
+const ENDS_WITH_A_STOP = /insufficient resources|port already in use|max replicas|no available IPs/;
 /** The scheduler says this of nodes that are not ready, or not active. */
 const UNAVAILABLE = "not available for new tasks";
 
@@ -68,7 +70,7 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   const kind = homes.length > 0 ? "waiting-volume" : "waiting-tasks";
   const { returning } = scene.tally;
   const isHandover =
-    task.desiredState === "ready" ||
+    (task.desiredState === "ready" && ENDS_WITH_A_STOP.test(err)) ||
     /^waits (a moment|for the end of)/.test(err) ||
     homes.some(({ nodeId }) => returning.has(nodeId)) ||
     (returning.size > 0 && err.includes(UNAVAILABLE));

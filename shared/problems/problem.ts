@@ -63,7 +63,7 @@ export interface Evidence {
   readonly outOfMemory?: true;
   /** What the failed health check printed. */
   readonly healthOutput?: string;
-  /** The task's last lines, oldest first. */
+  /** The task's last lines, oldest first. Without a task that ran: a hook's, or the engine's error. */
   readonly logLines?: readonly string[];
   /** The deploy just before the problem began. */
   readonly deploy?: RecentDeploy;
@@ -73,7 +73,7 @@ export interface RecentDeploy {
   readonly version: number;
   readonly atMs: Instant;
   readonly by?: string;
-  /** What it changed, like "image shop:4 → shop:5". Never the value of a variable. */
+  /** What it changed, like "Image shop:4 → shop:5", but no variable's value. Empty for version 1. */
   readonly changed: readonly string[];
 }
 
