@@ -37,7 +37,13 @@ export function lastedAt({ startedMs, endedMs }: Problem, at: Instant): boolean 
   return startedMs <= at && (endedMs === undefined || at < endedMs);
 }
 
-const NODE_KINDS: readonly ProblemKind[] = ["lost-node", "quorum", "disk", "mixed-versions"];
+const NODE_KINDS: readonly ProblemKind[] = [
+  "lost-node",
+  "quorum",
+  "engine",
+  "disk",
+  "mixed-versions",
+];
 
 export function isOfNodes({ kind }: Pick<Problem, "kind">): boolean {
   return NODE_KINDS.includes(kind);

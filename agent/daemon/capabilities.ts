@@ -6,6 +6,7 @@ import { containerAttachments } from "../attachments/capability.ts";
 import type { Capability } from "../capability/capability.ts";
 import { disks } from "../disks/capability.ts";
 import { edge } from "../edge/capability.ts";
+import { engineCheck } from "../engine-check/capability.ts";
 import { imageExchange } from "../images/capability.ts";
 import type { Images } from "../images/images-driver.ts";
 import { loadSignals } from "../load-signals/capability.ts";
@@ -31,6 +32,7 @@ export function listCapabilities(
     taskNeeds,
     usage,
     disks,
+    engineCheck,
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),

@@ -72,6 +72,11 @@ export class EngineClient {
     return (await this.#api(signal)).docker;
   }
 
+  /** Rejects unless the engine answers now. */
+  async ping(signal: AbortSignal): Promise<void> {
+    await this.#negotiate(signal);
+  }
+
   /** True if the engine is Podman, which also serves paths that begin with `/libpod/`. */
   async isPodman(signal: AbortSignal): Promise<boolean> {
     return (await this.#api(signal)).libpod !== "";

@@ -150,6 +150,8 @@ export interface Runtime {
   readonly name: RuntimeName;
   /** The caller adds the certificates. */
   describe(signal: AbortSignal): Promise<Omit<NodeDescription, "tls" | "skepVersion">>;
+  /** Rejects unless the engine answers. Absent if the runtime has no engine. */
+  ping?(signal: AbortSignal): Promise<void>;
   prepare(task: RunnableTask, signal: AbortSignal): Promise<Observed>;
   /** Pulls an image that a task will need. Absent if the runtime has no images. */
   pull?(image: string, registryAuth: Uint8Array | undefined, signal: AbortSignal): Promise<void>;

@@ -199,6 +199,19 @@ test("a failed backup shows its command's output only as evidence, until one suc
   expect(signs(cluster)).toBe("+-");
 });
 
+test("an engine that stays silent is one problem, also when its node then goes down", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  const { silentEngines } = cluster.manager("a");
+  silentEngines.add("c").add("d");
+  await cluster.run(10);
+  silentEngines.delete("c");
+  await cluster.run(10);
+  await cluster.setState("d", "down");
+  await cluster.run(20);
+  expect(cluster.news).toEqual(["+ The container engine of host-d does not answer"]);
+  expect(cluster.problems()).toMatchObject([{ kind: "lost-node" }]);
+});
+
 test("a receiver is a problem from its fifth failure, until it is removed", async () => {
   const cluster = await ProblemCluster.withManagers();
   const failed = { atMs: cluster.clock.now(), reason: "it answered 404" };

@@ -3,6 +3,7 @@ import { conform, object, string } from "../../shared/document.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { gauge, type MetricFamily } from "../../shared/metrics.ts";
 import { DISKS_TOPIC, type DiskList } from "../../shared/problems/disks-topic.ts";
+import { SILENT_ENGINE_TOPIC } from "../../shared/problems/engine-topic.ts";
 import { PROBLEM_KINDS, type Problem, SEVERITIES } from "../../shared/problems/problem.ts";
 import type { ClusterAction } from "../api/action.ts";
 import { asking } from "../api/ask-leader.ts";
@@ -35,14 +36,22 @@ const listDisks: ClusterAction =
   };
 
 /** A node's last report stands while it has no session. */
-function followDisks({ topics, views }: ActingPorts, signal: AbortSignal): void {
+function followNodes({ topics, views }: ActingPorts, signal: AbortSignal): void {
   const keeper = views.read(PROBLEMS_VIEW);
   if (keeper === undefined) return;
   const topic = topics.open(DISKS_TOPIC, (nodeId) => {
     const disks = [...(topic.reportsOf(nodeId)?.values() ?? [])];
     if (disks.length > 0) keeper.noteDisks(nodeId, disks);
   });
-  signal.addEventListener("abort", () => keeper.disks.clear(), { once: true });
+  const engines = topics.open(SILENT_ENGINE_TOPIC, (nodeId) => {
+    const reports = engines.reportsOf(nodeId);
+    if (reports?.size === 0) keeper.silentEngines.delete(nodeId);
+    else if (reports !== undefined) keeper.silentEngines.add(nodeId);
+  });
+  signal.addEventListener("abort", () => {
+    keeper.disks.clear();
+    keeper.silentEngines.clear();
+  });
 }
 
 function problemsFamily(problems: readonly Problem[]): MetricFamily {
@@ -56,7 +65,7 @@ function problemsFamily(problems: readonly Problem[]): MetricFamily {
 }
 
 export const PROBLEMS: ManagerFeature = {
-  actingDuty: followDisks,
+  actingDuty: followNodes,
   clusterActions: { [COPY_PROBLEMS]: copyProblems, "list-disks": listDisks },
   routes: [
     {

@@ -17,7 +17,13 @@ import {
 import { type Finding, serviceSubject } from "./finding.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { lostNodeFindings } from "./lost-nodes.ts";
-import { diskFindings, edgeFindings, isNearlyFull, versionFindings } from "./node-checks.ts";
+import {
+  diskFindings,
+  edgeFindings,
+  engineFindings,
+  isNearlyFull,
+  versionFindings,
+} from "./node-checks.ts";
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
 import { receiverFindings } from "./receivers.ts";
@@ -37,6 +43,7 @@ export interface Observations {
   readonly now: Instant;
   readonly members: readonly RaftMember[];
   readonly views: ViewReader;
+  readonly silentEngines: ReadonlySet<NodeId>;
   readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
   readonly validityOf: ValidityOf;
 }
@@ -97,6 +104,7 @@ export class Judge {
       ...serviceFindings(scene, verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),
+      ...engineFindings(scene, seen.silentEngines),
       ...diskFindings(scene, this.#disks),
       ...this.#surveyed(tx, seen),
     ];
@@ -129,9 +137,10 @@ export class Judge {
       keyOf: (serviceId) => keys.get(serviceId),
       hasLasted(kind, subject, graceMs, detail = "") {
         const heldMs = patience.heldMs(`${kind} ${subject} ${detail}`);
-        // An unreachable manager whose node goes down stays one problem.
         const isOpen = (one: string): boolean => open.has(`${one} ${subject}`);
-        return heldMs >= graceMs || isOpen(kind) || (kind === "lost-node" && isOpen("quorum"));
+        // A node that goes down after its manager or its engine has failed stays one problem.
+        const goesOn = kind === "lost-node" && (isOpen("quorum") || isOpen("engine"));
+        return heldMs >= graceMs || isOpen(kind) || goesOn;
       },
     };
   }

@@ -46,6 +46,7 @@ const MAX_ENDED = 30;
 const ORDER: readonly ProblemKind[] = [
   "quorum",
   "lost-node",
+  "engine",
   "disk",
   "edge",
   "crash-loop",

@@ -1,4 +1,4 @@
-/** Finds full disks, broken edges and mixed versions. */
+/** Finds full disks, silent engines, broken edges and mixed versions. */
 import { compareNames } from "../../shared/compare-names.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
@@ -21,6 +21,8 @@ const FULL_PERCENT = 98;
 /** A large disk has time left at any percentage. */
 const PLENTY_BYTES = 100 * 2 ** 30;
 const DISK_MS = 4_000;
+/** An engine may restart while its containers run. */
+const ENGINE_MS = 15_000;
 const EDGE_MS = 10_000;
 const VERSIONS_MS = 60_000;
 const MAX_VERSION = 40;
@@ -79,6 +81,37 @@ function diskFinding({ now }: Scene, node: Node, disk: NodeDisk): Finding {
     services: [],
     nodes: [nodeSubject(node)],
   };
+}
+
+/** If the engine's containers have ended too, the node is down and has that problem. */
+export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): readonly Finding[] {
+  const nodes = [...silent]
+    .flatMap((id) => scene.tx.get("node", id) ?? [])
+    .filter(
+      ({ id, status }) => status.state !== "down" && scene.hasLasted("engine", id, ENGINE_MS),
+    );
+  if (nodes.length === 0) return [];
+  const names = namesOf(nodes.map(hostnameOf));
+  const finding: Finding = {
+    key: "engine",
+    aliases: nodes.map(({ id }) => id),
+    kind: "engine",
+    severity: "critical",
+    title: `The container engine of ${names} does not answer`,
+    cause: "skepd runs there, but the engine has crashed or hangs.",
+    startedMs: scene.now - ENGINE_MS,
+    evidence: {},
+    consequences: [
+      { text: "Tasks there may run on, but none starts or stops, and none is watched" },
+    ],
+    next: {
+      text: `On ${names}, see what happened to the engine, and start it again.`,
+      command: "systemctl status docker",
+    },
+    services: [],
+    nodes: nodes.map(nodeSubject),
+  };
+  return [finding];
 }
 
 /** An edge that is down belongs to that node's problem. */

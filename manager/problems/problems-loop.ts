@@ -51,6 +51,7 @@ const RESTORE_MS = 5_000;
 
 export class ProblemsLoop implements ProblemKeeper {
   readonly disks: Map<NodeId, readonly NodeDisk[]> = new Map();
+  readonly silentEngines: Set<NodeId> = new Set();
   readonly #ports: ProblemsPorts;
   readonly #signal: AbortSignal;
   readonly #listeners = new Set<() => void>();
@@ -197,7 +198,8 @@ export class ProblemsLoop implements ProblemKeeper {
     const now = clock.now();
     const { members } = consensus.status();
     const validityOf = this.#validities.reader();
-    const seen = { now, members, views, outputs: outputs.known, validityOf };
+    const { silentEngines } = this;
+    const seen = { now, members, views, silentEngines, outputs: outputs.known, validityOf };
     this.#take(store.view((tx) => judge.pass(tx, seen)));
     outputs.want(judge.witnesses);
     this.#isSettled = judge.isSettled;

@@ -195,11 +195,10 @@ describe("tasks that cannot start", () => {
 
   test("list the services that wait for them, and a service that does not exist", async () => {
     const cluster = await ProblemCluster.withManagers();
-    const after = (name: string) => on("a", { Labels: { "skep.after": name } });
     await cluster.create("db", on("nowhere"));
-    await cluster.create("app", after("db"));
-    await cluster.create("proxy", after("app"));
-    await cluster.create("orphan", after("typo"));
+    await cluster.createAfter("app", "db");
+    await cluster.createAfter("proxy", "app");
+    await cluster.createAfter("orphan", "typo");
     await cluster.run(65);
     expect(cluster.news).toEqual(["+ db waits for a node", "+ orphan cannot start yet"]);
     expect(cluster.problems()[0].consequences.map(({ text }) => text)).toEqual([
@@ -343,7 +342,7 @@ describe("no problem is", () => {
       async (cluster) => {
         cluster.machine("d").prepare = () => new Promise(() => {});
         await cluster.create("slow", on("d"));
-        await cluster.create("app", on("a", { Labels: { "skep.after": "slow" } }));
+        await cluster.createAfter("app", "slow");
       },
     ],
     [

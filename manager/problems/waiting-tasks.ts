@@ -61,7 +61,8 @@ export function lostNodeOf(scene: ServiceScene, task: Task): NodeId | undefined 
 
 export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undefined {
   const { state, err } = task.status;
-  if (isTerminal(state)) return undefined;
+  // A service that awaits others has pending tasks on purpose.
+  if (isTerminal(state) || scene.service.waitsFor !== undefined) return undefined;
   if (err === NOT_HEALTHY_YET) return notHealthy(scene, task);
   const isUnplaced = state === "new" || state === "pending";
   if (!isUnplaced || err === undefined) return slowStart(scene, task);

@@ -12,6 +12,7 @@ export const PROBLEM_KINDS = [
   "update",
   "lost-node",
   "quorum",
+  "engine",
   "disk",
   "failed-job",
   "failed-backup",

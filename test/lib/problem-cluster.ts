@@ -1,8 +1,10 @@
 /** A VolumeCluster with three managers' lists of problems. The managers share its store. */
 import { onTestFinished } from "vitest";
+import { newService } from "../../manager/orchestrator/next-spec.ts";
 import { ProblemsLoop } from "../../manager/problems/problems-loop.ts";
 import type { KeptProblems } from "../../manager/problems/source.ts";
 import type { RaftStatus } from "../../manager/raft/consensus.ts";
+import { admit } from "../../manager/start-order/writes.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { silentLogger } from "../../shared/logger.ts";
@@ -45,6 +47,17 @@ export class ProblemCluster extends MoveCluster {
       if (cluster.#errors.length > 0) throw new Error(JSON.stringify(cluster.#errors));
     });
     return cluster;
+  }
+
+  /** Creates a service whose first start waits for the other one. */
+  async createAfter(name: string, other: string): Promise<void> {
+    const now = this.clock.now();
+    const spec = { ...on("a", { Labels: { "skep.after": `${other}:healthy` } }), Name: name };
+    const { service, revision } = newService(name, spec, undefined, now);
+    await this.store.update((tx) => {
+      tx.create("service", admit(tx, { service, stored: undefined, isRollback: false, now }));
+      tx.create("specRevision", revision);
+    });
   }
 
   manager(id = "c"): ProblemsLoop {

@@ -150,6 +150,10 @@ export class DockerRuntime implements Runtime {
     return { ...descriptionFrom(info, plugins ?? []), hostNetworks, devices };
   }
 
+  ping(signal: AbortSignal): Promise<void> {
+    return this.#client.ping(signal);
+  }
+
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
     const { id } = runnable.task;
     if (this.#containerIds.has(id)) {

@@ -68,7 +68,13 @@ async function measure(what: string, passes: number, between = async (_at: numbe
   for (const at of range(passes)) {
     await between(at);
     await clock.advance(1_000);
-    const seen = { now: clock.now(), members: [], views: NO_VIEWS, outputs: new Map() };
+    const seen = {
+      now: clock.now(),
+      members: [],
+      views: NO_VIEWS,
+      outputs: new Map(),
+      silentEngines: new Set(),
+    };
     times.push(
       timed(() => (ledger = store.view((tx) => judge.pass(tx, { ...seen, validityOf() {} })))),
     );
