@@ -108,8 +108,9 @@ async function probe(): Promise<void> {
 }
 
 async function followChanges(): Promise<void> {
-  const { ID, Version, Spec } = JSON.parse(await manager.engine("service", "inspect", "job"))[0];
-  await new ApiClient(targetFrom(manager.engineAddress)).call(`/services/${ID}/update`, {
+  const swarm = new ApiClient(targetFrom(manager.engineAddress));
+  const { ID, Version, Spec } = await swarm.call("/services/pinned");
+  await swarm.call(`/services/${ID}/update`, {
     method: "POST",
     query: { version: Version.Index },
     headers: { "X-Registry-Auth": btoa('{"username":"new"}') },
@@ -125,7 +126,7 @@ async function followChanges(): Promise<void> {
     "service agent: removed",
     "service shop_db: updated",
     "unused: created",
-    "job: has a new login",
+    "pinned: has a new login",
   ]) {
     assert.ok(said.includes(line), line);
   }

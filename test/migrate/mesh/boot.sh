@@ -4,6 +4,7 @@ echo "Linux $(uname -r) has booted"
 mount -t cgroup2 none /sys/fs/cgroup
 mkdir -p /dev/shm && mount -t tmpfs none /dev/shm
 hostname debian
+echo "nameserver 127.0.0.1" >/etc/resolv.conf
 modprobe -a overlay br_netfilter veth vxlan ip_vs ip_vs_rr xt_ipvs
 
 # The client is in a network namespace, as another machine would be.
@@ -16,12 +17,9 @@ ip route add default via 203.0.113.100
 ip -n client addr add 203.0.113.100/24 dev eth0
 ip -n client link set eth0 up
 
-# dockerd gives its own containerd too little time on an emulated processor.
-containerd >/var/log/containerd.log 2>&1 &
-until [ -S /run/containerd/containerd.sock ]; do sleep 1; done
-dockerd --containerd /run/containerd/containerd.sock >/var/log/dockerd.log 2>&1 &
+dockerd >/var/log/dockerd.log 2>&1 &
 engine=$!
-until grep -q 'API listen' /var/log/dockerd.log || ! kill -0 $engine; do sleep 2; done
+until grep -q 'API listen' /var/log/dockerd.log || ! kill -0 $engine; do sleep 0.5; done
 tail -n 1 /var/log/dockerd.log
 node /mnt/skep/cli/bin/skepd.js --host unix:///run/skep/skep.sock --log-format text \
   --raft-port 7950 --wireguard-port 7950 >/var/log/skepd.log 2>&1 &

@@ -38,7 +38,6 @@ function makeTrialDisk(folder: string): void {
   layOutBusybox(files, join(root, "bin/busybox"));
   cpSync(process.execPath, join(files, "node"), { dereference: true });
   cpSync(here("boot.sh"), join(files, "boot.sh"));
-  cpSync(here("../../lib/requests/client.mjs"), join(files, "client.mjs"));
   cpSync(bundle(new URL("trial.ts", import.meta.url)), join(files, "trial.mjs"));
   for (const path of ["dist", "cli/bin", "proto", "package.json"]) {
     cpSync(packageFile(path), join(files, "skep", path), { recursive: true });
@@ -58,6 +57,8 @@ const drive = (file: string): string[] => ["-drive", `file=${file},format=raw,if
 // The machine has no network device, so nothing in it reaches anything else.
 const qemu = [
   ...["qemu-system-x86_64", "-machine", "q35", "-accel", "tcg", "-cpu", "qemu64,+rdrand"],
+  // The machine's clock counts instructions, so that no timeout sees how slow the emulation is.
+  ...["-icount", "shift=0"],
   ...["-smp", "1", "-m", "2048", "-nic", "none", "-snapshot", "-no-reboot"],
   ...["-display", "none", "-monitor", "none", "-serial", "stdio"],
   ...["-kernel", "/vmlinuz", "-initrd", "/initrd.img"],
