@@ -1,42 +1,41 @@
 /**
- * Measures event loop delays with two histograms: one alone would miss a block that begins right
- * after its reset.
+ * Measures the event loop's delays by how late a timer fires. Node's own monitor can't keep a
+ * sliding window, and at its usual resolution it wakes an idle process 100 times a second.
  */
-import {
-  type EventLoopUtilization,
-  type IntervalHistogram,
-  monitorEventLoopDelay,
-  performance,
-} from "node:perf_hooks";
+import { type EventLoopUtilization, performance } from "node:perf_hooks";
 import { gauge, type MetricFamily, type MetricLabels } from "../../metrics.ts";
 
-const RESOLUTION_MS = 10;
+const PERIOD_MS = 250;
 const TURN_MS = 15_000;
 const QUANTILES = [0.5, 0.9, 0.99] as const;
 
-export class EventLoopLag {
-  /** Covers one to two turns. */
-  #older: IntervalHistogram = start();
-  #younger: IntervalHistogram = start();
-  #utilization: EventLoopUtilization = performance.eventLoopUtilization();
-  readonly #timer: NodeJS.Timeout;
+/** What the timer saw in one turn. */
+interface Turn {
+  readonly sinceMs: number;
+  readonly utilization: EventLoopUtilization;
+  readonly delaysMs: number[];
+  longestPauseMs: number;
+}
 
-  constructor() {
-    this.#timer = setInterval(() => this.#turn(), TURN_MS);
-    this.#timer.unref();
-  }
+export class EventLoopLag {
+  #older: Turn = beginTurn();
+  #younger: Turn = beginTurn();
+  #firedMs = performance.now();
+  #activeMs = performance.eventLoopUtilization().active;
+  readonly #timer: NodeJS.Timeout = setInterval(() => this.#sample(), PERIOD_MS).unref();
 
   /** The worst pause of the last 15 to 30 seconds. */
   worstMs(): number {
-    return beyondResolution(this.#older.max);
+    return Math.max(this.#older.longestPauseMs, this.#younger.longestPauseMs);
   }
 
   families(labels: MetricLabels): readonly MetricFamily[] {
+    const delaysMs = [...this.#older.delaysMs, ...this.#younger.delaysMs].sort((a, b) => a - b);
     const quantiles = QUANTILES.map((quantile) => ({
       labels: { quantile: String(quantile), ...labels },
-      value: beyondResolution(this.#older.percentile(quantile * 100)) / 1000,
+      value: (delaysMs[Math.floor(delaysMs.length * quantile)] ?? 0) / 1000,
     }));
-    const since = performance.eventLoopUtilization(this.#utilization);
+    const since = performance.eventLoopUtilization(this.#younger.utilization);
     return [
       {
         name: "skep_event_loop_lag_seconds",
@@ -57,26 +56,26 @@ export class EventLoopLag {
 
   close(): void {
     clearInterval(this.#timer);
-    this.#older.disable();
-    this.#younger.disable();
   }
 
-  #turn(): void {
-    this.#older.disable();
-    this.#older = this.#younger;
-    this.#younger = start();
-    this.#utilization = performance.eventLoopUtilization();
+  #sample(): void {
+    const now = performance.now();
+    const { active } = performance.eventLoopUtilization();
+    const delayMs = Math.max(0, now - this.#firedMs - PERIOD_MS);
+    // A pause begins before the timer is due. After a long delay, the loop's work tells how early.
+    const pauseMs = delayMs < PERIOD_MS ? delayMs : Math.max(delayMs, active - this.#activeMs);
+    this.#firedMs = now;
+    this.#activeMs = active;
+    if (now - this.#younger.sinceMs >= TURN_MS) {
+      this.#older = this.#younger;
+      this.#younger = beginTurn();
+    }
+    this.#younger.delaysMs.push(delayMs);
+    this.#younger.longestPauseMs = Math.max(this.#younger.longestPauseMs, pauseMs);
   }
 }
 
-function start(): IntervalHistogram {
-  const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
-  delay.enable();
-  return delay;
-}
-
-/** The histogram's nanoseconds include its interval; without values it returns 0 or NaN. */
-function beyondResolution(nanoseconds: number): number {
-  const milliseconds = nanoseconds / 1e6 - RESOLUTION_MS;
-  return Number.isFinite(milliseconds) ? Math.max(0, milliseconds) : 0;
+function beginTurn(): Turn {
+  const utilization = performance.eventLoopUtilization();
+  return { sinceMs: performance.now(), utilization, delaysMs: [], longestPauseMs: 0 };
 }

@@ -5,6 +5,9 @@ import { EventLoopLag } from "./event-loop.ts";
 
 export type ProcessName = "agent" | "manager";
 
+/** prom-client's monitor of the event loop can't be turned off, so it wakes the process rarely. */
+const UNUSED_MONITOR_MS = 3_600_000;
+
 export class ProcessMetrics {
   readonly lag: EventLoopLag = new EventLoopLag();
   readonly #registry: Registry = new Registry();
@@ -12,7 +15,11 @@ export class ProcessMetrics {
 
   constructor(process: ProcessName) {
     this.#process = process;
-    collectDefaultMetrics({ register: this.#registry, labels: { process } });
+    collectDefaultMetrics({
+      register: this.#registry,
+      labels: { process },
+      eventLoopMonitoringPrecision: UNUSED_MONITOR_MS,
+    });
     // These metrics reset at every scrape and miss pauses; EventLoopLag replaces them.
     for (const { name } of this.#registry.getMetricsAsArray()) {
       if (name.startsWith("nodejs_eventloop_lag")) this.#registry.removeSingleMetric(name);
