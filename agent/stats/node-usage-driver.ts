@@ -1,5 +1,5 @@
 /** Reads the machine's usage from /proc. */
-import { readFile } from "node:fs/promises";
+import { readKernelFile } from "../runtime/usage/kernel-file-driver.ts";
 import { type CpuTicks, coresUsed, parseCpuTicks, parseMemInfo } from "../runtime/usage/proc.ts";
 import type { NodeUsage } from "./container-metrics.ts";
 
@@ -9,8 +9,8 @@ export class NodeUsageReader {
   /** Measures the cores in use since the last call. */
   async read(): Promise<NodeUsage> {
     const [stat, memInfo] = await Promise.all([
-      readFile("/proc/stat", "utf8"),
-      readFile("/proc/meminfo", "utf8"),
+      readKernelFile("/proc/stat"),
+      readKernelFile("/proc/meminfo"),
     ]);
     const ticks = parseCpuTicks(stat);
     const cpuRatio = this.#last === undefined ? 0 : coresUsed(this.#last, ticks);

@@ -1,5 +1,4 @@
 /** Reads a task's usage from its cgroup, which is much cheaper than asking an engine. */
-import { access, readFile } from "node:fs/promises";
 import type { TaskId } from "../../../shared/ids.ts";
 import type { UsageSample } from "../runtime.ts";
 import {
@@ -14,6 +13,7 @@ import {
   parseProcCgroup,
   usageFiles,
 } from "./cgroup.ts";
+import { readKernelFile } from "./kernel-file-driver.ts";
 
 const CGROUP_ROOT = "/sys/fs/cgroup";
 
@@ -28,10 +28,10 @@ export async function readUsage(
 ): Promise<UsageSample | null> {
   if (pid <= 0) return null;
   const [own, network] = await Promise.all([
-    readFile(`/proc/${pid}/cgroup`, "utf8").catch(() => null),
+    readOptional(`/proc/${pid}/cgroup`),
     readOptional(`/proc/${pid}/net/dev`),
   ]);
-  if (own === null || !own.includes(marker)) return null;
+  if (!own.includes(marker)) return null;
   const paths = containerPaths(parseProcCgroup(own), marker);
   const sample = await readCgroupUsage(taskId, paths);
   const { rx, tx } = parseNetworkBytes(network);
@@ -44,16 +44,12 @@ export async function readCgroupUsage(
 ): Promise<UsageSample | null> {
   const files = usageFiles(CGROUP_ROOT, paths);
   if (files === null) return null;
-  try {
-    await access(files.memory);
-  } catch {
-    return null;
-  }
   const [cpu, memory, stat, limit, io, pids] = await Promise.all(
     [files.cpu, files.memory, files.memoryStat, files.memoryLimit, files.io, files.pids].map(
       readOptional,
     ),
   );
+  if (memory === "") return null; // the cgroup is gone
   const { read, write } = parseIo(io ?? "");
   return {
     taskId,
@@ -71,10 +67,6 @@ export async function readCgroupUsage(
 /**
  * Returns "" for a file that cannot be read. A disabled controller has no file, and counts as 0.
  */
-async function readOptional(path: string): Promise<string> {
-  try {
-    return await readFile(path, "utf8");
-  } catch {
-    return "";
-  }
+function readOptional(path: string): Promise<string> {
+  return readKernelFile(path).catch(() => "");
 }
