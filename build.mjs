@@ -24,7 +24,7 @@ const requireBuiltins = {
   },
 };
 
-const { metafile } = await build({
+const { metafile, outputFiles } = await build({
   ...common,
   entryPoints: PROGRAMS,
   outdir: "dist/bundles",
@@ -46,6 +46,7 @@ const { metafile } = await build({
   sourcemap: "linked",
   sourcesContent: false,
   metafile: true,
+  write: false,
 });
 await build({ ...common, entryPoints: ["shared/node/code-cache.ts"], outfile: CODE_CACHE });
 // Few managers need this library, so it is no part of their bundle: see acme-library.ts.
@@ -65,6 +66,23 @@ function write(file, text) {
   built.add(file);
   mkdirSync(dirname(file), { recursive: true });
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
+}
+
+/**
+ * V8 keeps a text with one character beyond Latin-1 in two bytes a character, which is megabytes
+ * for each thread. esbuild escapes such characters in strings, but not in regular expressions.
+ */
+function inAscii(file, text) {
+  if (/String\.raw`[^`]*[\u0080-\uffff]/.test(text)) {
+    throw new Error(`${file}: a String.raw template must be in ASCII`);
+  }
+  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/[\u0080-\uffff]/g, escaped);
+}
+
+for (const { path, text } of outputFiles) {
+  const file = relative(".", path);
+  write(file, file.endsWith(".js") ? inAscii(file, text) : text);
 }
 
 // So that no thread has to start Node's loader for ES modules.
