@@ -346,6 +346,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       "bridge fdb show dev DEV | while read mac rest; do",
       "bridge fdb del $mac dev DEV master || bridge fdb del $mac dev DEV self; done 2>/dev/null",
     ];
+    const OTHER_HARDWARE = [
+      "for n in $(ip -o link show type veth | sed -E 's/^[0-9]+: eth([0-9]+)@.*/\\1/'); do",
+      "ip link set dev eth$n address 02:00:00:00:09:0$n; done",
+    ].join(" ");
     const faults: Readonly<Record<string, (host: Host) => Promise<unknown>>> = {
       "iptables -F": (host) => host.runOk("sh", "-c", "iptables -F; iptables -X"),
       "nft flush ruleset": (host) => host.runOk("nft", "flush", "ruleset"),
@@ -362,6 +366,12 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
           "nsenter",
           `--net=/proc/${await pidOf(host, "probe")}/ns/net`,
           ...["nft", "delete", "table", "inet", "skep"],
+        ),
+      "a container's hardware addresses": async (host) =>
+        host.runOk(
+          "nsenter",
+          `--net=/proc/${await pidOf(host, "probe")}/ns/net`,
+          ...["sh", "-c", OTHER_HARDWARE],
         ),
       "kill -9 of skepd": async (host) => {
         await host.crash();

@@ -312,6 +312,7 @@ export class KernelNetwork implements NodeNetwork {
     void watchForeign(watching, signal);
     watchContainers({
       containers: this.#containers,
+      commands: this.#commands,
       passes: this.#reconciler,
       clock,
       logger,

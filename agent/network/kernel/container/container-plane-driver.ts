@@ -35,6 +35,8 @@ interface Container {
   /** `words` are what LOOK must print for the plan `key`. This is undefined while unknown. */
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
   stopping: boolean;
+  /** True if the namespace may have changed since LOOK last ran in it. */
+  isSuspect: boolean;
   /** Serializes changes to the namespace. */
   readonly turns: SerialQueue;
 }
@@ -48,6 +50,17 @@ export interface InForce {
 
 /** Prints a container's devices and routes. It fails if our table's balancing rules are gone. */
 const LOOK = `ip link show; ip -4 route show; ip -6 route show; nft list chain ${TABLE} balance | grep -q vmap`;
+
+/**
+ * Prints the pids among its arguments whose balancing rules are gone. One shell asks many
+ * containers, because a start of a program costs the agent more than it costs a shell.
+ */
+const WITHOUT_TABLE = [
+  "for pid; do",
+  `case $(nsenter --net=/proc/$pid/ns/net nft list chain ${TABLE} balance) in`,
+  '*vmap*) ;; *) echo "$pid";; esac; done',
+].join(" ");
+const CONTAINERS_A_SHELL = 32;
 
 /**
  * If a container connects to a virtual address before our table exists, TCP waits for a hardware
@@ -97,6 +110,7 @@ export class ContainerPlane {
       plan: NO_VIRTUAL,
       table: null,
       interfaces: undefined,
+      isSuspect: true,
       turns: new SerialQueue(),
     };
     const tasks = new Set([taskId]);
@@ -142,24 +156,43 @@ export class ContainerPlane {
     return this.#containers.size;
   }
 
-  /**
-   * Looks for changes that nothing reports, such as another default route. Returns true if `apply`
-   * has work.
-   */
+  /** Makes the next `verify` read the devices and routes of all containers. */
+  suspectAll(): void {
+    for (const container of this.#containers.values()) container.isSuspect = true;
+  }
+
+  /** Looks for foreign changes, such as another default route. Returns true if `apply` has work. */
   async verify(signal: AbortSignal): Promise<boolean> {
+    await this.#suspectThoseWithoutTable(signal);
     let missing = false;
     await this.#each(async (container) => {
+      if (!container.isSuspect) return;
       // The check waits in the queue, because the table is null while a change is being written.
       if (await container.turns.run(() => this.#isDamaged(container, signal))) missing = true;
     });
     return missing;
   }
 
+  async #suspectThoseWithoutTable(signal: AbortSignal): Promise<void> {
+    const waiting = [...this.#containers.values()].filter(({ isSuspect }) => !isSuspect);
+    while (waiting.length > 0) {
+      const asked = waiting.splice(0, CONTAINERS_A_SHELL);
+      const words = ["-c", WITHOUT_TABLE, "sh", ...asked.map(({ pid }) => String(pid))];
+      const { code, stdout } = await new NetCommands([]).run("sh", words, signal);
+      const pids = stdout.split("\n").map(Number);
+      for (const one of asked) one.isSuspect ||= code !== 0 || pids.includes(one.pid);
+    }
+  }
+
   async #isDamaged(container: Container, signal: AbortSignal): Promise<boolean> {
     const { table, interfaces, commands } = container;
     const known = table !== null && interfaces !== undefined;
     if (!known || container.stopping || !this.#alive(container)) return false;
-    const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal);
+    container.isSuspect = false;
+    const { code, stdout } = await commands.run("sh", ["-c", LOOK], signal).catch((error) => {
+      container.isSuspect = true;
+      throw error;
+    });
     if (container.stopping || !this.#alive(container)) return false;
     if (code !== 0) container.table = null;
     if (!interfaces.words.every((one) => stdout.includes(one))) container.interfaces = undefined;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ip, mac } from "../../../../test/lib/network-values.ts";
 import { identifier as word } from "../commands/command-text.ts";
-import { type MonitorEvent, toldBy, touchedBy } from "./monitor-line.ts";
+import { isOfOtherNamespace, type MonitorEvent, toldBy, touchedBy } from "./monitor-line.ts";
 
 test.each<[string, MonitorEvent]>([
   [
@@ -46,4 +46,13 @@ test.each([
   ["delete rule ip raw PREROUTING handle 12", undefined],
 ])("nft monitor: %s", (line, touched) => {
   expect(touchedBy(line)).toBe(touched);
+});
+
+test.each([
+  ["[nsid 0]Deleted default via 10.0.0.2 dev eth0 ", true],
+  ["[nsid 12]2: eth0@if3: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN", true],
+  ["[nsid current]fe80::/64 dev veth1 proto kernel metric 256 pref medium", false],
+  ["    link/ether 02:00:00:00:00:09 brd ff:ff:ff:ff:ff:ff link-netnsid 0", false],
+])("ip monitor all-nsid: %s", (line, isOther) => {
+  expect(isOfOtherNamespace(line)).toBe(isOther);
 });

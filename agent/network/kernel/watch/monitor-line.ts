@@ -1,4 +1,4 @@
-/** Parses lines of `ip monitor link address neigh` and of `nft monitor`. */
+/** Parses lines of `ip monitor` and of `nft monitor`. */
 import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
 import { type MacAddress, parseMac } from "../../../../shared/network/mac.ts";
 import { type CommandText, identifier } from "../commands/command-text.ts";
@@ -40,6 +40,11 @@ export function toldBy(line: string): MonitorEvent {
   // A removed port needs no work.
   if (line.endsWith(" event FEATURE CHANGE ") || /^Deleted \d+: veth/.test(line)) return "nothing";
   return /sk[bnx]/.test(line) ? "look" : "nothing";
+}
+
+/** True for a line of `ip monitor all-nsid` that tells of another namespace, such as a container's. */
+export function isOfOtherNamespace(line: string): boolean {
+  return /^\[nsid \d/.test(line);
 }
 
 const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp)?\b/;
