@@ -24,6 +24,8 @@ export interface SkepdConfig {
   readonly historySize: number;
   readonly raftPort: string;
   readonly registryPort: string;
+  /** The time is in milliseconds. */
+  readonly unusedImageLife: number;
   readonly wireguardPort: string;
   /** The period is in milliseconds. */
   readonly wireguardKeyPeriod: number;
@@ -75,6 +77,8 @@ export interface OptionSchema {
   readonly default: OptionValue;
   /** A duration may be at most this many hours. The default is 1. */
   readonly mostHours?: number;
+  /** A duration may also be 0, which turns its feature off. */
+  readonly mayBeOff?: boolean;
   readonly choices?: readonly string[];
   readonly help: string;
 }
@@ -179,6 +183,17 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     "TCP port on 127.0.0.1 where the engine gets the cluster's images; 0: a free one",
     { form: "port or 0", placeholder: "port", default: "0" },
   ),
+  unusedImageLife: {
+    ...flag(
+      "unused-image-life",
+      "Time after which an unused image that Skep pulled leaves this node; 0: never",
+    ),
+    kind: "duration",
+    placeholder: "duration",
+    default: 24 * 3_600_000,
+    mostHours: 8760,
+    mayBeOff: true,
+  },
   wireguardPort: flag(
     "wireguard-port",
     "UDP port of encrypted networks; key rotation also uses the next port",

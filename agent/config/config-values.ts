@@ -34,11 +34,12 @@ export function parseValue(schema: OptionSchema, value: unknown, where: string):
       return isOn;
     }
     case "duration": {
-      const { mostHours = 1 } = schema;
+      const { mostHours = 1, mayBeOff = false } = schema;
       const ms = parseDuration(word.replaceAll(" ", ""));
+      if (mayBeOff && (ms === 0 || ["0", "off", "never"].includes(word))) return 0;
       if (ms !== undefined && ms >= 100 && ms <= mostHours * 3_600_000) return Math.round(ms);
       const expected = `a duration of 100ms to ${mostHours}h with its unit, like 5s or 1m30s`;
-      throw refusal(where, value, expected);
+      throw refusal(where, value, mayBeOff ? `${expected}, or 0` : expected);
     }
     case "size": {
       const bytes = parseSize(word.replace(/^([\d.]+) ?([kmgt]?)(?:i?b)?$/, "$1$2"));

@@ -40,6 +40,16 @@ describe("precedence", () => {
   });
 });
 
+test.each(["0", "0s", "off", "Never", 0])("the life of unused images is off with %j", (value) => {
+  const result = parseConfig({
+    argv: [],
+    env: {},
+    readFile: file({ "unused-image-life": value }),
+    version: "0",
+  });
+  expect(result).toMatchObject({ kind: "config", config: { unusedImageLife: 0 } });
+});
+
 describe("refusals name the option, the value and what was expected", () => {
   test.each<[string, Partial<Parameters<typeof parseConfig>[0]>, RegExp]>([
     ["unknown flag", { argv: ["--data-rot", "/x"] }, /--data-rot.*[\s\S]*Did you mean --data-root/],
@@ -50,6 +60,7 @@ describe("refusals name the option, the value and what was expected", () => {
     ["bad size", { argv: ["--history-size", "much"] }, /--history-size.*"much".*size, like 64m/],
     ["long duration", { argv: ["--usage-interval", "2h"] }, /"2h".*100ms to 1h/],
     ["too long between keys", { argv: ["--wireguard-key-period", "721h"] }, /100ms to 720h/],
+    ["bad life of images", { argv: ["--unused-image-life", "7"] }, /"7".*with its unit.*, or 0/],
     ["bad raft port", { argv: ["--raft-port", "0"] }, /raft-port.*"0".*1 to 65535/],
     ["bad port", { argv: ["--wireguard-port", "65535"] }, /wireguard-port.*"65535".*1 to 65534/],
     ["bad label", { argv: ["--label", "novalue"] }, /label.*"novalue".*key=value/],

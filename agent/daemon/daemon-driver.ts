@@ -231,6 +231,7 @@ async function openMachine(config: SkepdConfig, logger: Logger): Promise<Machine
     dataRoot: config.dataRoot,
     hostname: host.hostname,
     registryPort: Number(config.registryPort),
+    unusedLifeMs: config.unusedImageLife,
     clock,
     logger: logger.child({ part: "images" }),
   });

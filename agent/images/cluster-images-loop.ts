@@ -13,6 +13,7 @@ import type { Images, KeptImage } from "./images-driver.ts";
 import { type ApiNode, hostOf, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
+import { sweepNodes } from "./sweep-loop.ts";
 
 export interface ClusterImagesOptions {
   readonly images: Images;
@@ -70,6 +71,7 @@ export class ClusterImages {
       onFailure: (error) => logger.debug({ error: messageOf(error) }, "image maintenance failed"),
     });
     reconciler.wake();
+    sweepNodes({ ...this.#options, nodes: this.#nodes });
   }
 
   /** Removes what no service uses, from all nodes. */

@@ -19,7 +19,8 @@ import { type Content, ContentStore, imagesIn } from "../../shared/node/images/c
 import { Slots } from "../../shared/node/slots.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
-import type { ClusterImageSource } from "../runtime/docker/pull-driver.ts";
+import type { ClusterImageSource, PullRecords } from "../runtime/docker/pull-driver.ts";
+import { BroughtImages } from "./brought-driver.ts";
 import type { ClusterContent } from "./cluster-content-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";
 import { ownName } from "./image-names.ts";
@@ -53,6 +54,8 @@ export interface ImagesOptions {
   readonly hostname: string;
   /** Absent or 0: a free port. */
   readonly registryPort?: number;
+  /** An image that Skep pulled leaves the engine after this time without use. Absent or 0: never. */
+  readonly unusedLifeMs?: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -68,6 +71,7 @@ export class Images implements ClusterImageSource {
   readonly #registry: Registry;
   /** Undefined where tasks are processes. */
   #engine: EngineImages | undefined;
+  #brought: BroughtImages | undefined;
   readonly #origins: Origins;
   /** Held during a push, which leaves out the layers that are here, and while content is removed. */
   readonly #pushes = new Slots(1);
@@ -81,7 +85,12 @@ export class Images implements ClusterImageSource {
   constructor(options: ImagesOptions) {
     const { dataRoot, clock, logger } = options;
     this.#options = options;
-    this.#origins = new Origins({ file: join(dataRoot, "image-origins.json"), clock, logger });
+    this.#origins = new Origins({
+      file: join(dataRoot, "image-origins.json"),
+      onEvents: (events) => this.#brought?.note(events),
+      clock,
+      logger,
+    });
     this.#store = new ContentStore(imagesIn(join(dataRoot, "swarm")));
     this.#registry = new Registry({
       store: this.#store,
@@ -94,7 +103,29 @@ export class Images implements ClusterImageSource {
   /** @param engine must reach this machine's loopback */
   exchangeWith(engine: EngineClient): void {
     this.#engine = new EngineImages(engine);
+    const { dataRoot, clock, logger } = this.#options;
+    this.#brought = new BroughtImages({
+      engine,
+      file: join(dataRoot, "pulled-images.json"),
+      lifeMs: this.unusedLifeMs,
+      catchUp: (signal) => this.#origins.catchUp(signal),
+      clock,
+      logger,
+    });
     this.#origins.follow(engine);
+  }
+
+  get pulls(): PullRecords | undefined {
+    return this.#brought;
+  }
+
+  get unusedLifeMs(): number {
+    return this.#options.unusedLifeMs ?? 0;
+  }
+
+  /** Removes the unused images that Skep pulled, and returns their number: see brought.ts. */
+  async sweep(needed: readonly string[], signal: AbortSignal): Promise<number> {
+    return (await this.#brought?.sweep(needed, signal)) ?? 0;
   }
 
   /** @param cluster undefined after leaving it */

@@ -44,6 +44,14 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     },
   ],
   [
+    "POST /sweep",
+    async (images, _, request, signal) => {
+      const { document } = await readDocument(request);
+      if (!Array.isArray(document)) refuse("body", "expected a list of digests and tags");
+      return images.sweep(document.map(String), signal);
+    },
+  ],
+  [
     "POST /prune",
     async (images, query, request, signal) => {
       const { document } = await readDocument(request);

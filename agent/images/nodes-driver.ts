@@ -19,6 +19,7 @@ export interface ApiNode {
   readonly Spec: { readonly Role: string; readonly Labels: Readonly<Record<string, string>> };
   readonly Description: { readonly Hostname?: string };
   readonly Status: { readonly State: string };
+  readonly ManagerStatus?: { readonly Leader?: boolean };
 }
 
 const API_TIMEOUT_MS = 20_000;

@@ -32,6 +32,8 @@ import {
 
 export interface OriginsOptions {
   readonly file: string;
+  /** Gets each event once, before the book has it. */
+  readonly onEvents?: (events: readonly EngineImageEvent[]) => Promise<void> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -86,6 +88,17 @@ export class Origins {
     if (image === undefined || record.image?.id !== image.Id) return { record };
     const digests = digestsOf(image, key);
     return { record, details: { digests, mayBePushed: mayBePushed(book, key, record.image) } };
+  }
+
+  /** Records everything that the engine did before this call. */
+  async catchUp(signal: AbortSignal): Promise<void> {
+    const engine = this.#engine;
+    if (engine === undefined) return;
+    const caughtUp = this.#changes.run(async () => {
+      await this.#readPastEvents(engine, await this.#open());
+      if (this.#pending.size > 0) await this.#record(engine);
+    });
+    await untilAborted(caughtUp, signal);
   }
 
   noteSighting(name: string, sighting: Sighting): Promise<void> {
@@ -160,6 +173,7 @@ export class Origins {
     }
     const next = applyEvents(book, events, { images, isPodman: await engine.isPodman(signal) });
     for (const event of events) this.#pending.delete(timeOf(event));
+    await this.#options.onEvents?.(events);
     await this.#save(next);
     return next;
   }

@@ -52,6 +52,8 @@ describe("services", () => {
     }
     const { json } = await client.ask("GET", "/skep/v1/used-images");
     expect(json.sort()).toEqual(["nginx:1", "nginx:2", "nginx:3"]);
+    const current = await client.ask("GET", "/skep/v1/used-images?current=true");
+    expect(current.json.sort()).toEqual(["nginx:2", "nginx:3"]);
   });
 
   it("list their versions with what changed and who asked, newest first", async () => {

@@ -147,14 +147,19 @@ const serviceHistory: Handler = (request, ports) =>
     json(renderHistory(tx, lookUp(tx, "service", idOf(request)))),
   );
 
-/** Lists the images of the services, and of the versions that they or their stacks can go back to. */
+/**
+ * Lists the images of the services, and of the versions that they or their stacks can go back to.
+ * With `current`, the only earlier version is that of `docker service rollback`.
+ */
 const usedImages: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
-    const specs = [...tx.all("service")].flatMap(({ id, spec, previousSpec }) => [
-      ...[spec, previousSpec],
-      ...tx.by("specRevision", "service", id).map((revision) => revision.spec),
-    ]);
-    for (const { services } of tx.all("stackVersion")) specs.push(...services.map((s) => s.spec));
+    const specs = [...tx.all("service")].flatMap(({ spec, previousSpec }) => [spec, previousSpec]);
+    if (!strictBooleanOf(request.query, "current")) {
+      for (const { id } of tx.all("service")) {
+        specs.push(...tx.by("specRevision", "service", id).map((revision) => revision.spec));
+      }
+      for (const { services } of tx.all("stackVersion")) specs.push(...services.map((s) => s.spec));
+    }
     const images = specs.map((spec) => spec?.TaskTemplate?.ContainerSpec?.Image ?? "");
     return json([...new Set(images)].filter((image) => image !== ""));
   });

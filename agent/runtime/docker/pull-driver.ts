@@ -45,6 +45,16 @@ export interface ClusterImageSource {
   has(image: string, signal: AbortSignal): Promise<boolean>;
   /** The value of X-Registry-Auth. */
   readonly credentials: string;
+  /** Undefined where Skep never removes an image by itself. */
+  readonly pulls?: PullRecords | undefined;
+}
+
+/** Tells the images that tasks have brought to the engine from those of its users. */
+export interface PullRecords {
+  /** After this, the image does not go for a while. Waits for a removal that is under way. */
+  willUse(image: string, signal: AbortSignal): Promise<void>;
+  /** Runs `pull`, and records the image if the engine did not have it. */
+  record(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void>;
 }
 
 export interface ImageRequest {
@@ -83,6 +93,7 @@ export class ImagePuller {
   /** @returns the name under which the engine has the image now */
   async ensure(request: ImageRequest, signal: AbortSignal): Promise<string> {
     const { image, registryAuth, onProgress } = request;
+    await this.#cluster?.pulls?.willUse(image, signal);
     const present = await this.#isPresent(image, signal);
     const pinned = isImageId(image) || parseImageReference(image).digest !== null;
     if (present && (pinned || this.#failedLately(image))) return image;
@@ -150,7 +161,8 @@ export class ImagePuller {
       const onProgress = (text: string): void => {
         for (const listener of listeners) listener(text);
       };
-      const result = this.#pull({ ...wanted, onProgress }, abort.signal);
+      const run = (): Promise<void> => this.#pull({ ...wanted, onProgress }, abort.signal);
+      const result = this.#cluster?.pulls?.record(wanted.image, run, abort.signal) ?? run();
       pull = { result, abort, listeners, waiting: 0 };
       this.#underway.set(key, pull);
       const forget = (): void => void this.#underway.delete(key);

@@ -1,0 +1,67 @@
+/** On the leader's node: tells every node which images the services need, so that the others can go. */
+import type { Clock, Instant } from "../../shared/clock.ts";
+import { messageOf } from "../../shared/errors.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { Reconciler } from "../../shared/node/reconciler.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { NodeLife } from "../membership/lifecycle.ts";
+import { neededKeys } from "./brought.ts";
+import type { Images } from "./images-driver.ts";
+import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+
+export interface SweepsOptions {
+  readonly images: Pick<Images, "kept" | "unusedLifeMs">;
+  readonly nodes: Pick<Nodes, "api" | "ask">;
+  readonly life: Pick<NodeLife, "status">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const MOST_PERIOD_MS = 3_600_000;
+const LEAST_PERIOD_MS = 1_000;
+const SWEEP_TIMEOUT_MS = 5 * 60_000;
+/** A round over thousands of nodes takes a while, so it reads the services again after this time. */
+const LIST_LIFE_MS = 10_000;
+
+/** Runs until the signal aborts. The first round comes after one period. */
+export function sweepNodes(options: SweepsOptions): void {
+  const { images, life, clock, logger, signal } = options;
+  const wishedMs = Math.max(LEAST_PERIOD_MS, images.unusedLifeMs / 4);
+  const periodMs = images.unusedLifeMs === 0 ? MOST_PERIOD_MS : Math.min(wishedMs, MOST_PERIOD_MS);
+  let isFirst = true;
+  const pass = async (): Promise<Instant> => {
+    if (!isFirst && life.status().controlAvailable) await sweepAll(options);
+    isFirst = false;
+    return clock.now() + periodMs;
+  };
+  const onFailure = (error: unknown): void =>
+    logger.debug({ error: messageOf(error) }, "cannot look for unused images");
+  new Reconciler({ clock, signal, pass, onFailure, retryMs: periodMs }).wake();
+}
+
+async function sweepAll(options: SweepsOptions): Promise<void> {
+  const { nodes, life, clock, logger, signal } = options;
+  const own = await nodes.api<ApiNode>(`/nodes/${life.status().nodeId}`);
+  if (own.ManagerStatus?.Leader !== true) return;
+  let list = { atMs: Number.NEGATIVE_INFINITY, body: "" };
+  for (const node of (await nodes.api<readonly ApiNode[]>("/nodes")).filter(isReady)) {
+    if (Math.abs(clock.now() - list.atMs) > LIST_LIFE_MS) {
+      list = { atMs: clock.now(), body: JSON.stringify(await readNeeded(options)) };
+    }
+    try {
+      await nodes.ask(node.ID, "POST", "/sweep", withTimeout(signal, SWEEP_TIMEOUT_MS), list.body);
+    } catch (error) {
+      // A node of 0.2.0 does not have the call. Any other logs its own failure.
+      logger.debug({ node: hostOf(node), error: messageOf(error) }, "a node keeps its images");
+    }
+  }
+}
+
+async function readNeeded({ nodes, images }: SweepsOptions): Promise<readonly string[]> {
+  return neededKeys({
+    all: await nodes.api("/skep/v1/used-images"),
+    current: await nodes.api("/skep/v1/used-images?current=true"),
+    kept: new Set(images.kept.map(({ digest }) => digest)),
+  });
+}
