@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand } from "../cluster.ts";
 import { findCommand } from "../machine.ts";
-import { CONDA, type CondaName } from "./conda-packages.ts";
+import { CONDA, type CondaName, type CondaPackage } from "./conda-packages.ts";
 import { CACHE } from "./debian.ts";
 
 const INSTALL_TIMEOUT_MS = 600_000;
@@ -28,11 +28,17 @@ export async function installCondaPackages(): Promise<void> {
     return;
   }
   // One after the other: micromamba locks its package cache.
-  for (const { spec, folder } of missing.map((name) => CONDA[name])) {
-    const create = ["create", "-y", "-p", join(CACHE, folder), "-c", "conda-forge", spec];
-    const { code, stderr } = await runCommand("micromamba", create, {
-      timeoutMs: INSTALL_TIMEOUT_MS,
-    });
-    if (code !== 0) throw new Error(`${spec} was not installed: ${stderr.slice(-2000)}`);
-  }
+  for (const name of missing) await installConda(CONDA[name]);
+}
+
+/** Installs the package unless the cache has it. @returns the path of its program */
+export async function installConda({ spec, folder, command }: CondaPackage): Promise<string> {
+  const program = join(CACHE, folder, "bin", command);
+  if (existsSync(program)) return program;
+  const create = ["create", "-y", "-p", join(CACHE, folder), "-c", "conda-forge", spec];
+  const { code, stderr } = await runCommand("micromamba", create, {
+    timeoutMs: INSTALL_TIMEOUT_MS,
+  });
+  if (code !== 0) throw new Error(`${spec} was not installed: ${stderr.slice(-2000)}`);
+  return program;
 }
