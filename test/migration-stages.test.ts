@@ -89,6 +89,7 @@ test("a held service takes another spec, and keeps none to roll back to", async 
 test("stages follow in order, and none follows once the engines leave", async () => {
   const { stage } = await holding(member("web", 1));
   await expect(stage({ stage: "standby" })).rejects.toThrow("is held, and can't become standby");
+  await expect(stage({ stage: "serving" }, { Version: 1 })).rejects.toThrow("out of sequence");
   await expect(stage(undefined)).rejects.toThrow("may yet go back");
   await stage({ stage: "serving", heading: "out" });
   await expect(stage({ stage: "held" })).rejects.toThrow("the engines are leaving");

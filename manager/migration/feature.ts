@@ -12,8 +12,18 @@ import { changeStages } from "./stages.ts";
 const listMigrating: Handler = (request, ports) =>
   read(ports, request.signal, (tx) =>
     json(
-      [...tx.all("service")].flatMap(({ id, spec, migration }): MigratingService[] =>
-        migration ? [{ ID: id, Name: spec.Name ?? id, Spec: spec, Migration: migration }] : [],
+      [...tx.all("service")].flatMap(({ id, meta, spec, migration }): MigratingService[] =>
+        migration
+          ? [
+              {
+                ID: id,
+                Name: spec.Name ?? id,
+                Version: meta.versionIndex,
+                Spec: spec,
+                Migration: migration,
+              },
+            ]
+          : [],
       ),
     ),
   );

@@ -9,6 +9,7 @@ import {
   string,
   type TypeOf,
   uint32,
+  uint64,
 } from "../../shared/document.ts";
 import {
   HEADINGS,
@@ -34,7 +35,9 @@ const MIGRATION = object({
   places: list(PLACE),
   skepDigest: string,
 });
-const CHANGES = list(object({ ID: string, Migration: MIGRATION, HasEnded: boolean }));
+const CHANGES = list(
+  object({ ID: string, Version: uint64, Migration: MIGRATION, HasEnded: boolean }),
+);
 
 /** Each stage may also follow itself. */
 const NEXT_STAGES: Readonly<Record<MigrationStage, readonly MigrationStage[]>> = {
@@ -47,8 +50,12 @@ const NEXT_STAGES: Readonly<Record<MigrationStage, readonly MigrationStage[]>> =
 export function changeStages(document: unknown): ClusterAct {
   const changes = conform(document, CHANGES, "");
   return (tx) => {
-    for (const { ID = "", Migration: asked, HasEnded = false } of changes) {
-      const service = changed(find(tx, "service", ID as ServiceId), asked);
+    for (const { ID = "", Version, Migration: asked, HasEnded = false } of changes) {
+      const stored = find(tx, "service", ID as ServiceId);
+      if (Version !== undefined && Version !== stored.meta.versionIndex) {
+        refuse("", "update out of sequence", "FAILED_PRECONDITION");
+      }
+      const service = changed(stored, asked);
       tx.update("service", HasEnded ? { ...service, spentVersion: service.specVersion } : service);
     }
     return [];

@@ -28,6 +28,7 @@ export interface HeldService {
 export interface MigratingService {
   readonly ID: string;
   readonly Name: string;
+  readonly Version: number;
   readonly Spec: ServiceSpec;
   readonly Migration: Migration;
 }
@@ -35,6 +36,8 @@ export interface MigratingService {
 /** The leader writes all changes of one request together. */
 export interface StageChange {
   readonly ID: string;
+  /** The version that the change was decided on. A killed run's request may arrive late. */
+  readonly Version?: number;
   /** Without it, the service becomes an ordinary one. */
   readonly Migration?: Migration;
   /** The service has run to its end in the Swarm, so its present spec gets no tasks. */

@@ -1,4 +1,6 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -9,6 +11,7 @@ import {
 import type { ApiClient } from "../../api-client.ts";
 import type { ApiNode, ApiTask } from "../../commands/api-types.ts";
 import { asCliError, CliError, EXIT } from "../../exit.ts";
+import { framesOf } from "../../frames.ts";
 import { type ConnectedNode, engineOfNode } from "../nodes-driver.ts";
 import type { Group } from "../swarm/groups.ts";
 import type { SwarmNode, SwarmService } from "../swarm/snapshot.ts";
@@ -18,6 +21,7 @@ import {
   type Facts,
   type Member,
   type NodeFacts,
+  type PlacedContainer,
   SERVICE_ID_LABEL,
 } from "./facts.ts";
 import { KEEPER_LABEL } from "./places.ts";
@@ -31,6 +35,7 @@ export interface Clusters {
 }
 
 const NODE_TIMEOUT_MS = 20_000;
+const LOG_LINES = 10;
 
 const filtered = (filters: object): { query: { filters: string } } => ({
   query: { filters: JSON.stringify(filters) },
@@ -45,7 +50,10 @@ export async function look(clusters: Clusters, group: Group): Promise<Facts> {
   const swarmIds = group.members.map(({ service }) => service.ID);
   const [imported, services, swarmNodes, skepNodes] = await Promise.all([
     skep.call<readonly MigratingService[]>(MIGRATING_PATH),
-    swarm.call<readonly SwarmService[]>("/services", filtered({ id: swarmIds })),
+    swarm.call<readonly (SwarmService & { UpdatedAt?: string })[]>(
+      "/services",
+      filtered({ id: swarmIds }),
+    ),
     swarm.call<readonly SwarmNode[]>("/nodes"),
     skep.call<readonly ApiNode[]>("/nodes"),
   ]);
@@ -65,12 +73,18 @@ export async function look(clusters: Clusters, group: Group): Promise<Facts> {
       name: own.Name,
       choice: way,
       migration: own.Migration,
-      skep: { id: own.ID, spec: own.Spec, tasks: skepTasks.filter((t) => t.ServiceID === own.ID) },
+      skep: {
+        id: own.ID,
+        version: own.Version,
+        spec: own.Spec,
+        tasks: skepTasks.filter((t) => t.ServiceID === own.ID),
+      },
       swarm: {
         id: theirs.ID,
         version: theirs.Version.Index,
         spec: theirs.Spec,
-        isUpdating: ["updating", "rollback_started"].includes(theirs.UpdateStatus?.State ?? ""),
+        updatedAt: theirs.UpdatedAt,
+        isUpdating: !(theirs.UpdateStatus?.State ?? "completed").endsWith("completed"),
         tasks: swarmTasks.filter(({ ServiceID }) => ServiceID === theirs.ID),
       },
     }),
@@ -105,6 +119,23 @@ async function lookAtNode(skep: ApiClient, node: ConnectedNode): Promise<NodeFac
     const known = asCliError(error);
     if (known === undefined) throw error;
     return troubled(node, `does not answer (${known.message})`);
+  }
+}
+
+export async function logOf({ skep }: Clusters, { node, Id }: PlacedContainer): Promise<string[]> {
+  const path = `${NODES_PATH}/${node.id}${NODE_CALLS.engine}/containers/${Id}/logs`;
+  const query = { stdout: true, stderr: true, tail: LOG_LINES };
+  try {
+    const signal = AbortSignal.timeout(NODE_TIMEOUT_MS);
+    const bytes = await buffer(await skep.stream(path, { query, signal }));
+    // Docker 20.10 does not say whether a log has frames. A frame begins with its stream's number.
+    const isFramed = bytes.length >= 8 && bytes.readUInt32LE(0) <= 2;
+    const parts: Buffer[] = [];
+    for await (const { data } of framesOf(Readable.from([bytes]), isFramed)) parts.push(data);
+    return Buffer.concat(parts).toString().split(/\r?\n/).filter(Boolean);
+  } catch (error) {
+    if (asCliError(error) === undefined) throw error;
+    return [];
   }
 }
 

@@ -12,15 +12,18 @@ export const TITLES: Readonly<Record<ClusterName, string>> = { swarm: "the Swarm
 /** A service in one of the two clusters. */
 export interface Side {
   readonly id: string;
+  readonly version: number;
   readonly spec: ServiceSpec;
   readonly tasks: readonly ApiTask[];
+  /** Failures before this time belong to an earlier start. */
+  readonly updatedAt?: string | undefined;
 }
 
 export interface Member {
   readonly name: string;
   /** How the service would move now. Once it is on its way, `migration.way` counts. */
   readonly choice: Way;
-  readonly swarm: Side & { readonly version: number; readonly isUpdating: boolean };
+  readonly swarm: Side & { readonly isUpdating: boolean };
   readonly skep: Side;
   readonly migration: Migration;
 }

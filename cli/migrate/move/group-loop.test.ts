@@ -117,6 +117,7 @@ describe("a group that does not become healthy", () => {
     world.fails = (cluster, name) => cluster === "skep" && name === failing;
     const { kind, reason } = await moveGroup(world.ports, TIMEOUT_MS);
     expect(kind).toBe("returned");
+    expect(world.said).toContain(`${failing} | its last words`);
     expect(reason).toMatch(new RegExp(`${failing} runs 0 of \\d \\(on [abc]: exit 1\\)`));
     expectAtRest(world, "swarm");
   });
@@ -192,6 +193,31 @@ test("a task that the Swarm replaces before its stop ends the move", async () =>
     "the Swarm has started another task of db meanwhile",
   ]);
   expect(world.member("db").swarm.version).toBe(1);
+});
+
+test("a database does not stop if its tag names another image by now", async () => {
+  const world = shop();
+  const home = world.nodes.find(({ volumes }) => volumes.has("data"));
+  home.containers.find(({ Mounts }) => Mounts[0]?.Name === "data").ImageID = "older";
+  const { kind, reason } = await moveGroup(world.ports, TIMEOUT_MS);
+  expect([kind, reason]).toEqual(["returned", expect.stringContaining("no longer the image")]);
+  expect(world.member("db").swarm.version).toBe(1);
+  expectAtRest(world, "swarm");
+});
+
+test("the Swarm's old failures neither place a slot nor end the way back", async () => {
+  const world = shop();
+  await go(world, "skep");
+  const Status = { State: "failed", Timestamp: "2026-01-01T00:00:00Z" };
+  const old = [1, 2, 3].map((Slot) => ({
+    Slot,
+    NodeID: "swarm-a",
+    DesiredState: "shutdown",
+    Status,
+  }));
+  Object.assign(world.member("shards").swarm, { tasks: old, updatedAt: "2026-01-02T00:00:00Z" });
+  expect(await go(world, "swarm")).toBeUndefined();
+  expectAtRest(world, "swarm");
 });
 
 test("a write whose answer is lost is not done twice", async () => {

@@ -1,14 +1,17 @@
 /** Takes one group to a cluster: looks, decides one step, and does it, until the group is there. */
 import { formatAge } from "../../../shared/age.ts";
 import { CliError, EXIT } from "../../exit.ts";
-import type { ClusterName, Facts } from "./facts.ts";
+import type { ClusterName, Facts, PlacedContainer } from "./facts.ts";
 import type { Step, Write } from "./steps.ts";
 import { nextToSkep } from "./to-skep.ts";
 import { nextToSwarm } from "./to-swarm.ts";
+import { unhealthyOf } from "./waits.ts";
 
 export interface GroupPorts {
   readonly look: () => Promise<Facts>;
   readonly write: (write: Write) => Promise<void>;
+  /** Returns the last lines of a container's log, or none if the node does not answer. */
+  readonly logOf: (container: PlacedContainer) => Promise<readonly string[]>;
   readonly sleep: (ms: number) => Promise<void>;
   /** Milliseconds on a clock that never jumps. */
   readonly now: () => number;
@@ -33,14 +36,15 @@ export async function moveGroup(ports: GroupPorts, timeoutMs: number): Promise<M
   const reason = await drive(ports, "skep", timeoutMs);
   if (reason === undefined) return { kind: "moved" };
   // A run that has not begun turns nothing round, also not an earlier run's way back.
-  const members = await ports.look().then(
-    (facts) => facts.members,
-    () => undefined,
-  );
-  if (members?.every(({ migration }) => migration.heading !== "skep")) {
+  const facts = await ports.look().catch(() => undefined);
+  if (facts?.members.every(({ migration }) => migration.heading !== "skep")) {
     return { kind: "refused", reason };
   }
   ports.say(`going back, because ${reason}`);
+  // The way back removes Skep's containers with their logs.
+  for (const { name, container } of facts === undefined ? [] : unhealthyOf(facts)) {
+    for (const line of await ports.logOf(container)) ports.say(`${name} | ${line}`);
+  }
   const after = await drive(ports, "swarm", timeoutMs);
   return after === undefined ? { kind: "returned", reason } : { kind: "stuck", reason, after };
 }
@@ -62,7 +66,7 @@ export async function drive(
     if (step.kind === "done") return undefined;
     if (step.kind === "fail") return step.reason;
     if (step.kind === "write") {
-      const key = JSON.stringify(step, (name, value) => (name === "version" ? 0 : value));
+      const key = JSON.stringify(step, (name, value) => (/^version$/i.test(name) ? 0 : value));
       const times = (repeats.get(key) ?? 0) + 1;
       if (times === MAX_REPEATS)
         return `this step has no lasting effect: ${step.text ?? step.writes[0]?.kind}`;

@@ -1,7 +1,17 @@
 /** Says why a group must not begin to move, or to go back. */
 import { mountsOf } from "../../../shared/migration/kept-mounts.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
-import { type Facts, type Member, mayComplete, nodeOf, wantedTasks } from "./facts.ts";
+import {
+  containersWith,
+  type Facts,
+  type Member,
+  mayComplete,
+  mayWrite,
+  nodeOf,
+  SERVICE_ID_LABEL,
+  wantedTasks,
+  wayOf,
+} from "./facts.ts";
 import { withoutKeptVolumes } from "./kept-volumes.ts";
 import { isSamePlaces, renumbered, survey } from "./places.ts";
 import { firstOf } from "./steps.ts";
@@ -36,6 +46,21 @@ export function whyOutOfStep({ name, swarm, migration }: Member): string | undef
   return `an earlier move has stopped ${name} in the Swarm: deploy it there again, or remove it`;
 }
 
+/** A tag without a digest may name another image by now, such as a database's next version. */
+export function changeOfImage(facts: Facts, member: Member): string | undefined {
+  const { name, swarm, skep } = member;
+  if (wayOf(member) !== "restart" || isNoted(swarm.spec)) return undefined;
+  const theirs = containersWith(facts, SERVICE_ID_LABEL, swarm.id).filter(mayWrite);
+  const other = containersWith(facts, SERVICE_ID_LABEL, skep.id)
+    .filter(({ State }) => State === "created")
+    .find(({ node, ImageID }) =>
+      theirs.some((one) => one.node === node && one.ImageID !== ImageID),
+    );
+  if (other === undefined) return undefined;
+  const image = swarm.spec.TaskTemplate?.ContainerSpec?.Image;
+  return `on ${other.node.hostname}, ${image} is no longer the image that ${name} runs: update the service in the Swarm to the image that you want`;
+}
+
 export function hasChangedInSkep({ skep, migration }: Member): boolean {
   return migration.stage !== "held" && specDigest(skep.spec) !== migration.skepDigest;
 }
@@ -57,7 +82,8 @@ export function whyNotMove(facts: Facts, member: Member): string | undefined {
   const { name, swarm } = member;
   if (isIdle(member)) return undefined;
   if (isJob(member)) return `the job ${name} still runs: let it end`;
-  if (swarm.isUpdating) return `the Swarm is updating ${name}: let it end`;
+  if (swarm.isUpdating)
+    return `the Swarm is updating ${name}, or has paused that: let it end, or roll it back`;
   const places = survey(facts, swarm);
   const running = wantedTasks(swarm).filter(({ Status }) => Status.State === "running");
   const needed = neededTasks(forgetPlaces(member), "swarm");

@@ -50,7 +50,11 @@ export function staged(
   change: (member: Member) => Migration,
   text?: string,
 ): Step | undefined {
-  const changes = members.map((member) => ({ ID: member.skep.id, Migration: change(member) }));
+  const changes = members.map((member) => ({
+    ID: member.skep.id,
+    Version: member.skep.version,
+    Migration: change(member),
+  }));
   return writing(changes.length === 0 ? [] : [{ kind: "stages", changes }], text);
 }
 

@@ -54,17 +54,17 @@ export function startedSpec(facts: Facts, member: Member, replicas?: number): Se
 export function isGrowing(member: Member): boolean {
   const { spec } = member.swarm;
   if (!isSpread(member) || !isNoted(spec)) return false;
-  const slots = new Set(member.swarm.tasks.filter(isPlaced).map(({ Slot }) => Slot));
-  return isStopped(spec) || slots.size < replicasOf(settled(spec));
+  return isStopped(spec) || placedSlots(member).size < replicasOf(settled(spec));
 }
 
-function isPlaced({ NodeID, DesiredState }: Member["swarm"]["tasks"][number]): boolean {
-  return !!NodeID && DesiredState !== "remove";
+/** The Swarm keeps a slot's ended tasks from before its stop. */
+function placedSlots({ swarm }: Member): ReadonlySet<number | undefined> {
+  return new Set(wantedTasks(swarm).flatMap(({ Slot, NodeID }) => (NodeID ? [Slot] : [])));
 }
 
 export function growBySlot(facts: Facts, member: Member): Step | undefined {
   const replicas = replicasOf(member.swarm.spec);
-  const hasNode = member.swarm.tasks.some((task) => task.Slot === replicas && isPlaced(task));
+  const hasNode = placedSlots(member).has(replicas);
   const slot = replicas === 0 || hasNode ? replicas + 1 : replicas;
   const node = nodeOf(facts, member.migration.places.find((one) => one.slot === slot)?.nodeId);
   const text = `${member.name}.${slot} on ${node?.hostname ?? "any node"} in the Swarm`;

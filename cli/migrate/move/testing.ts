@@ -74,6 +74,7 @@ export class FakeClusters {
         if (this.writesLeft-- === 0) throw new Killed();
         this.#write(write);
       },
+      logOf: async () => ["its last words"],
       sleep: async () => this.tick(1),
       now: () => this.#now,
       say: (text) => this.said.push(text),
@@ -155,6 +156,7 @@ export class FakeClusters {
     const desired = cluster === "skep" && stage === "prepared" ? "ready" : "running";
     for (const task of [...side.tasks]) {
       const isWanted = ["ready", "running"].includes(task.DesiredState);
+      if (cluster === "swarm" && task.Status.State === "failed") continue;
       if (!keys.includes(task.Slot || task.NodeID)) task.DesiredState = "remove";
       else if (isWanted) task.DesiredState = desired;
       this.#advance(member, cluster, task);

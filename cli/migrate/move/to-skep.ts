@@ -11,6 +11,7 @@ import {
 } from "./places.ts";
 import {
   changeInSwarm,
+  changeOfImage,
   forgetPlaces,
   isIdle,
   isJob,
@@ -148,7 +149,7 @@ function awaitPrepared(facts: Facts): Step | undefined {
     if (failed) return failing(`Skep can't prepare ${member.name} ${errorOf(facts, failed)}`);
     const ready = tasks.filter(({ Status }) => Status.State === "ready").length;
     const needed = neededTasks(member, "skep");
-    if (ready >= needed) return undefined;
+    if (ready >= needed) return failing(changeOfImage(facts, member));
     const held = tasks.find(({ Status }) => Status.Err);
     const why = held === undefined ? "" : ` (${errorOf(facts, held)})`;
     const text = `the containers of ${member.name}: ${ready} of ${needed} are ready${why}`;
@@ -183,6 +184,7 @@ function releaseIdle({ members }: Facts): Step | undefined {
     .filter(({ migration }) => migration.stage === "held")
     .map((member) => ({
       ID: member.skep.id,
+      Version: member.skep.version,
       Migration: toStage("serving")(member),
       HasEnded: isJob(member) || replicasOf(member.swarm.spec) > 0 || hasCompleted(member),
     }));

@@ -8,7 +8,7 @@ import { joinLines } from "../../output.ts";
 import { connectNodes } from "../nodes-driver.ts";
 import { type Group, groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
-import { type Clusters, look, write } from "./clusters-driver.ts";
+import { type Clusters, logOf, look, write } from "./clusters-driver.ts";
 import { confirm } from "./confirm-driver.ts";
 import { type ClusterName, TITLES } from "./facts.ts";
 import { drive, type GroupPorts, moveGroup } from "./group-loop.ts";
@@ -128,6 +128,7 @@ function portsFor(
     signal,
     look: () => look(clusters, group).catch(rethrow),
     write: async (one) => void (await write(clusters, one).catch(rethrow)),
+    logOf: (container) => logOf(clusters, container),
     sleep: (ms) => pause(ms),
     now: () => performance.now(),
     say: (text, phase = text) => {

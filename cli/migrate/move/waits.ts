@@ -14,6 +14,7 @@ import {
   type NodeFacts,
   namesOf,
   nodeOf,
+  type PlacedContainer,
   SERVICE_ID_LABEL,
   TITLES,
   wantedTasks,
@@ -194,11 +195,28 @@ function isHealthy(facts: Facts, member: Member, cluster: ClusterName): boolean 
   );
 }
 
+/** For each member that is not healthy in Skep, a container that has failed, or else still starts. */
+export function unhealthyOf(
+  facts: Facts,
+): readonly { readonly name: string; readonly container: PlacedContainer }[] {
+  return busyOf(facts).flatMap((member) => {
+    if (isHealthy(facts, member, "skep")) return [];
+    const starting = wantedTasks(member.skep).filter(({ Status }) => Status.State === "starting");
+    const containers = containersWith(facts, SERVICE_ID_LABEL, member.skep.id);
+    const container = firstOf([...failuresOf(member, "skep"), ...starting], ({ Status }) =>
+      containers.find(({ Id }) => Id === Status.ContainerStatus?.ContainerID),
+    );
+    return container === undefined ? [] : [{ name: member.name, container }];
+  });
+}
+
 /** The newest comes first. */
 function failuresOf(member: Member, cluster: ClusterName): readonly ApiTask[] {
+  const sinceMs = Date.parse(member[cluster].updatedAt ?? "");
   return member[cluster].tasks
     .filter(({ Status }) => ["failed", "rejected"].includes(Status.State))
     .filter(({ DesiredState }) => DesiredState !== "remove")
+    .filter(({ Status }) => !(Date.parse(Status.Timestamp ?? "") < sinceMs))
     .sort((a, b) => Date.parse(b.Status.Timestamp ?? "") - Date.parse(a.Status.Timestamp ?? ""));
 }
 

@@ -48,6 +48,7 @@ async function failInSkep({ witness, migrator }: Scene): Promise<void> {
   });
   assert.equal(code, 1);
   assert.match(output, /notes did not move, and runs in the Swarm: .*exit \(7\)/);
+  assert.match(output, /notes_keeper \| not here/);
   assert.match((await second) ?? "", /another `skep migrate` is running/);
   await host.runOk("rm", ONLY_ON);
 }

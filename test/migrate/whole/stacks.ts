@@ -107,7 +107,7 @@ const KEEPER = {
   command: [
     "sh",
     "-c",
-    `grep -qs . /named/only-on && ! grep -q "$$NODE" /named/only-on || exec sleep infinity; exit 7`,
+    `grep -qs . /named/only-on && ! grep -q "$$NODE" /named/only-on || exec sleep infinity; echo not here; exit 7`,
   ],
   environment: { NODE: "{{.Node.ID}}" },
   volumes: ["/srv/notes:/named", "/anonymous"],
@@ -151,7 +151,8 @@ async function loadImages(hosts: Hosts, isWhole: boolean): Promise<string> {
   const changes = [...CHANGES.filter((one) => !one.startsWith("STOPSIGNAL")), "VOLUME /wal"];
   const volume = { folders: { "/wal": 1000 }, changes };
   await loadPostgresImage(nodes, { programs: [], scripts: { serve: SERVE }, ...volume });
-  if (isWhole) await loadProgramImage([first], "traefik", [condaProgram("traefik")]);
+  // Traefik needs the dynamic loader, which ldd lists only for a program with libraries.
+  if (isWhole) await loadProgramImage([first], "traefik", [condaProgram("traefik"), "true"]);
   const image = `${(await startHostsRegistry(hosts)).address}/private:1`;
   const made = await first.engine("create", WEB_IMAGE);
   await first.engine("commit", "--change", "LABEL private=yes", made, image);
