@@ -10,7 +10,7 @@ const ID = "a".repeat(25);
 const DATA = { ContainerSpec: { Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] } };
 const DB = member("db", 1, "serve", {
   TaskTemplate: DATA,
-  EndpointSpec: { Ports: [{ TargetPort: 5432, PublishedPort: 5432 }] },
+  EndpointSpec: { Ports: [{ TargetPort: 5432, PublishedPort: 5432, PublishMode: "host" }] },
 });
 const ON_C = { heading: "skep", places: [{ slot: 1, nodeId: "c" }] };
 
@@ -26,7 +26,8 @@ async function holding(Spec) {
   return {
     cluster,
     hold,
-    stage: (Migration, more = {}) => act(changeStages([{ ID, Migration, ...more }])),
+    stage: (Migration, more = {}) =>
+      act(changeStages([{ ID, ...(Migration && { Migration }), ...more }])),
     service: () => cluster.service(Spec.Name.slice(2)),
     tasks: () => cluster.store.view((tx) => [...tx.all("task")]),
   };

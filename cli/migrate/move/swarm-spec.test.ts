@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { mountsOf, withKeptMounts } from "../../../shared/migration/kept-mounts.ts";
+import { obstaclesOf } from "../swarm/obstacles.ts";
+import { service, swarmOf } from "../swarm/testing.ts";
 import { withKeptVolumes } from "./kept-volumes.ts";
 import { withData } from "./places.ts";
 import { isSameSpec, isStopped, originalSpec, specDigest, started, stopped } from "./swarm-spec.ts";
@@ -41,6 +43,12 @@ test("only the slot, or the node, that had an anonymous volume gets its name", (
     '{{if eq .Task.Slot "1"}}v1{{end}}{{if eq .Task.Slot "2"}}v2{{end}}',
   );
   expect(sourceOf([at(0, "a", "v1")])).toBe('{{if eq .Node.ID "a!"}}v1{{end}}');
+});
+
+test("a global service that went back can be imported again", () => {
+  const agent = service("agent", { Mode: { Global: {} } });
+  const returned = { ...agent, Spec: withKeptVolumes(agent.Spec, [at(0, "a", "v1")], same) };
+  expect(obstaclesOf(swarmOf([returned]))).toEqual([]);
 });
 
 test("an update does not start first once the old and the new task would share a volume", () => {

@@ -10,6 +10,7 @@ import type {
   SwarmSpec,
 } from "../../../shared/domain/spec.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
+import { withoutKeptVolumes } from "../move/kept-volumes.ts";
 
 interface Versioned {
   readonly ID: string;
@@ -119,8 +120,9 @@ export function networksOf(swarm: SwarmSnapshot, { Spec }: SwarmService): readon
   );
 }
 
+/** As the user wrote them: a service that went back names the volumes that were anonymous. */
 export function mountsOf({ Spec }: SwarmService): readonly Mount[] {
-  return Spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
+  return withoutKeptVolumes(Spec).TaskTemplate?.ContainerSpec?.Mounts ?? [];
 }
 
 export function isEngineSocket(path: string): boolean {

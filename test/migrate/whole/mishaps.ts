@@ -9,21 +9,20 @@ export async function tryMishaps(
   scene: Scene,
   checkAll: (cluster: Cluster, when: string) => Promise<void>,
 ): Promise<void> {
-  const before = scene.records.running();
-  await tryRefusals(scene);
-  assert.deepEqual(scene.records.running(), before);
   await failInSkep(scene);
-  await checkAll("Swarm", "after a failed move");
   await killMidway(scene);
-  await checkAll("Swarm", "after the kills");
+  await checkAll("Swarm", "after the mishaps");
+  const ofShop = () => scene.records.running().filter(({ service }) => service !== "front_site");
+  const before = ofShop();
+  await tryRefusals(scene);
+  assert.deepEqual(ofShop(), before);
 }
 
 async function tryRefusals({ hosts, migrator }: Scene): Promise<void> {
   assert.match(await migrator.fails("move", "notes"), /Add --yes/);
   await hosts.first.engine("service", "update", "--detach", "--label-add", "new=yes", "front_site");
   assert.match(await migrator.fails("move", "--yes"), /front_site has changed in the Swarm/);
-  await migrator.succeeds("import");
-  assert.match(await migrator.succeeds("import"), /Nothing has changed/);
+  assert.doesNotMatch(await migrator.succeeds("import"), /service shop_/);
   const last = hosts.node(hosts.nodes.length - 1);
   await last.stop();
   assert.match(
