@@ -92,6 +92,14 @@ describe("the timeline", () => {
     expect(told(update({}))).toEqual([["shop is updated", deploy]]);
     expect(told(service({ version: 2 }))).toEqual([["shop was updated", deploy]]);
     expect(told(service({ version: 2 }), { ...deploy, changed: [] })).toEqual([]);
+    const scaled = "shop was scaled from 3 to 1 task";
+    const scaling = { ...deploy, changed: ["Replicas 3 → 1"] };
+    expect(told(service({ replicas: 1 }), scaling)).toEqual([[scaled, scaling]]);
+    const both = { ...deploy, changed: ["Image shop:1 → shop:2", "Replicas 3 → 1"] };
+    expect(told(service({ replicas: 1 }), both)).toEqual([
+      ["shop was updated", both],
+      [scaled, undefined],
+    ]);
   });
 
   it("does not blame a task whose service was removed", () => {

@@ -91,7 +91,13 @@ function withNote(
   note?: DeployNote,
 ): readonly What[] {
   if (note === undefined || (found.length === 0 && note.changed.length === 0)) return found;
-  const [first = deploy(service, "was updated", "changed"), ...others] = found;
+  const updated = deploy(service, "was updated", "changed");
+  const [first = updated, ...others] = found;
+  // "Was scaled" must not stand for a deploy that also brings another image.
+  const changesMore = note.changed.some((field) => !field.startsWith("Replicas "));
+  if (changesMore && first.group === `scaled-${service.id}`) {
+    return [{ ...updated, deploy: note }, ...found];
+  }
   return [{ ...first, deploy: note }, ...others];
 }
 
