@@ -19,7 +19,7 @@ const VIEWS = {
   stack: "/stacks/blog",
   node: "/nodes/host-2",
   volumes: "/volumes",
-  sites: "/sites",
+  routes: "/routes",
   schedules: "/schedules",
   logs: "/logs/blog_feeds",
   usage: "/usage",
@@ -52,10 +52,9 @@ export async function takeTour(world: TroubleWorld): Promise<void> {
 }
 
 async function deployBlog(world: TroubleWorld): Promise<void> {
-  await loadSiteImage(world.hosts.nodes);
-  for (const host of world.hosts.nodes) {
-    for (const tag of ["3.2.0", "3.3.0"]) await host.engine("tag", SITE_IMAGE, `blog/app:${tag}`);
-  }
+  const { manager } = world;
+  await loadSiteImage([manager]);
+  for (const tag of ["3.2.0", "3.3.0"]) await manager.engine("tag", SITE_IMAGE, `blog/app:${tag}`);
   await world.setSecret("session_key", "not a real key");
   await world.deploy(BLOG, "blog");
 }
