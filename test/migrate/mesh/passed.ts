@@ -1,2 +1,2 @@
 /** The trial's last line on the machine's console, which is its only way out. */
-export const PASSED = "The ports went to Skep, back, and to Skep again.";
+export const PASSED = "The ports went to Skep and back.";

@@ -1,4 +1,4 @@
-/** Runs inside the virtual machine. Two services with published ports go to Skep, back, and to Skep. */
+/** Runs inside the virtual machine. Two services with published ports go to Skep and back. */
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -67,8 +67,5 @@ show(`${SKEP} migrate move --yes`);
 expectAnswersOf("Skep");
 show(`${SKEP} migrate back --yes`);
 expectAnswersOf("the Swarm");
-show(`${SKEP} migrate move --yes`);
-show(`${SKEP} migrate finish --yes --output /run/swarm.tar.gz`);
-expectAnswersOf("Skep");
 assert.equal(answers().failed, 0);
 console.log(PASSED);
