@@ -188,8 +188,8 @@ describe("what a later release wrote", () => {
 
   test.each([
     ["a level", raisingEntry(4, known), "needs feature level 4, and this is Skep"],
-    // StoreBatch.actions { create { 15: "" } }
-    ["a kind", Uint8Array.of(...known, 0x0a, 4, 0x0a, 2, 0x7a, 0), "has an object of kind 15"],
+    // StoreBatch.actions { create { 99: "" } }
+    ["a kind", Uint8Array.of(...known, 0x0a, 5, 0x0a, 3, 0x9a, 6, 0), "has an object of kind 99"],
     // StoreBatch.actions { 5: "" }
     ["an action", Uint8Array.of(...known, 0x0a, 2, 0x2a, 0), "has an action of kind 5"],
   ])("an entry with such %s is neither applied nor skipped", (_what, data, words) => {
