@@ -66,6 +66,8 @@ test("skep presents a client certificate and checks skepd's against the host nam
   const call = (host: string, tls: ConnectionOptions): Promise<unknown> =>
     new ApiClient(targetFrom(`tcp://${host}:${port}`, tls)).call("/info");
   expect(await call(NAME, pair)).toEqual({ well: true });
-  await expect(call("127.0.0.1", pair)).rejects.toThrow(/does not match certificate/);
+  await expect(call("127.0.0.1", pair)).rejects.toThrow(
+    `is for another name. Give -H a name that the certificate has. It has ${NAME}`,
+  );
   await expect(call(NAME, { ca: root.certPem })).rejects.toThrow(/cannot reach skepd/);
 });

@@ -1,4 +1,5 @@
 /** Words the errors of files, ports and connections, without Node's codes. */
+import type { PeerCertificate } from "node:tls";
 import { getSystemErrorMap } from "node:util";
 import { messageOf } from "../../shared/errors.ts";
 
@@ -33,5 +34,11 @@ export function reasonOf(error: unknown): string {
 export function connectionFailure(address: string, error: NodeJS.ErrnoException): string {
   const known = CONNECTION_FAILURES.find(([codes]) => codes.test(error.code ?? ""))?.[1];
   const text = known ?? `${reasonOf(error).replace(/\.$/, "")}. ${IS_IT_RUNNING}`;
-  return `cannot reach skepd at ${address}: ${text}`;
+  return `cannot reach skepd at ${address}: ${text}${certifiedNames(error)}`;
+}
+
+/** Node adds the certificate to the error about a name that does not match. */
+function certifiedNames(error: Error): string {
+  const names = (error as { cert?: PeerCertificate }).cert?.subjectaltname;
+  return names ? ` It has ${names.replace(/\b(?:DNS|IP Address):/g, "")}.` : "";
 }
