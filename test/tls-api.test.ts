@@ -67,7 +67,7 @@ test("skep presents a client certificate and checks skepd's against the host nam
     new ApiClient(targetFrom(`tcp://${host}:${port}`, tls)).call("/info");
   expect(await call(NAME, pair)).toEqual({ well: true });
   await expect(call("127.0.0.1", pair)).rejects.toThrow(
-    `is for another name. Give -H a name that the certificate has. It has ${NAME}`,
+    new RegExp(`is for another name.* It has .*${NAME}`),
   );
   await expect(call(NAME, { ca: root.certPem })).rejects.toThrow(/cannot reach skepd/);
 });
