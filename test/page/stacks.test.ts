@@ -92,7 +92,8 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await region("Moves and restores").getByText("26 GiB of 41 GiB").waitFor();
     await press("Measure metrics_dashboards");
     await row("metrics_dashboards").getByText("256 MiB").waitFor();
-    expect(await page.locator(".volumes tbody").textContent()).toMatch(/^mail_spoolBackup failed/);
+    const first = page.locator(".volumes tbody tr").first();
+    expect(await first.textContent()).toMatch(/^mail_spool.*Backup failed/);
     expect(await seriousProblems(page)).toEqual([]);
   });
 
