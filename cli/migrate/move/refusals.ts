@@ -1,5 +1,7 @@
 /** Says why a group must not begin to move, or to go back. */
+
 import { mountsOf } from "../../../shared/migration/kept-mounts.ts";
+import { isJob as isJobSpec } from "../../stack/waiting/snapshot.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
 import {
   containersWith,
@@ -74,7 +76,7 @@ export function isIdle(member: Member): boolean {
 }
 
 export function isJob({ swarm: { spec } }: Member): boolean {
-  return spec.Mode?.ReplicatedJob !== undefined || spec.Mode?.GlobalJob !== undefined;
+  return isJobSpec(spec);
 }
 
 /** For a member that is at rest in the Swarm. */

@@ -1,5 +1,7 @@
 /** Decides whether a service may run in both clusters at once, and what gap its users will see. */
+
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
+import { targetOf } from "../../../shared/migration/kept-mounts.ts";
 import {
   isEngineSocket,
   isJob,
@@ -76,11 +78,11 @@ export function anonymousPathsOf(
   const ofImage = swarm.images[service.ID]?.volumes;
   if (ofImage === undefined) return undefined;
   const mounts = mountsOf(service);
-  const covered = new Set(mounts.map(({ Target = "" }) => cleanPath(Target)));
+  const covered = new Set(mounts.map(targetOf));
   const unnamed = mounts.filter(({ Type, Source }) => Type === "volume" && !Source);
   return [
-    ...unnamed.map(({ Target = "" }) => cleanPath(Target)),
-    ...ofImage.map(cleanPath).filter((path) => !covered.has(path)),
+    ...unnamed.map(targetOf),
+    ...ofImage.map((Target) => targetOf({ Target })).filter((path) => !covered.has(path)),
   ];
 }
 
@@ -121,8 +123,4 @@ function gapOf(swarm: SwarmSnapshot, service: SwarmService): Choice["gap"] {
   const expectedMs = HANDOVER_MS + (test === undefined || test === "NONE" ? 0 : intervalMs);
   const graceMs = (container?.StopGracePeriod ?? DEFAULTS.container.StopGracePeriod) / NANOS_PER_MS;
   return { expectedMs, atMostMs: expectedMs + graceMs };
-}
-
-function cleanPath(path: string): string {
-  return `/${path.split("/").filter(Boolean).join("/")}`;
 }

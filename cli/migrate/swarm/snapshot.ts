@@ -1,4 +1,5 @@
 /** What a Docker Swarm's manager tells about the Swarm, with the API's field names. */
+
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type {
   ConfigSpec,
@@ -10,6 +11,7 @@ import type {
   SwarmSpec,
 } from "../../../shared/domain/spec.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
+import { isJob as isJobSpec } from "../../stack/waiting/snapshot.ts";
 import { withoutKeptVolumes } from "../move/kept-volumes.ts";
 
 interface Versioned {
@@ -103,8 +105,8 @@ export function hostnameOf(node: ApiNode): string {
   return node.Description?.Hostname ?? node.ID;
 }
 
-export function isJob({ Spec: { Mode } }: SwarmService): boolean {
-  return Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
+export function isJob({ Spec }: SwarmService): boolean {
+  return isJobSpec(Spec);
 }
 
 /** True for the engines' own networks, which each node has under these names. */
