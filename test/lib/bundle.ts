@@ -5,8 +5,7 @@ import { buildSync } from "esbuild";
 import { packageFile } from "../../shared/node/package-file.ts";
 
 /** @returns the bundle's path */
-export function bundle(source: URL): string {
-  const name = basename(source.pathname, ".ts");
+export function bundle(source: URL, name: string = basename(source.pathname, ".ts")): string {
   // In dist/, where packageFile finds the root. The package takes no .mjs file.
   const outfile = packageFile(`dist/test/${name}.mjs`);
   buildSync({

@@ -1,5 +1,6 @@
 /** A cluster of real managers and fake agents, and what its processes use during a phase. */
 import { setTimeout as pause } from "node:timers/promises";
+import { type Build, THIS_BUILD } from "../beside.ts";
 import { Fleet } from "./fleet-process.ts";
 import type { BenchManager } from "./managers.ts";
 import { usageOf } from "./process-usage.ts";
@@ -40,17 +41,18 @@ export class BenchCluster {
   managers: readonly BenchManager[];
   fleets: readonly Fleet[];
   /** The last fleet: one agent, which can be killed alone. */
-  readonly single: Fleet = new Fleet();
+  readonly single: Fleet;
   readonly phases: Phase[] = [];
   /** Their tasks can run on no other agent. */
   singleServices = 0;
   readonly #agents: number;
 
-  constructor(managers: readonly BenchManager[], agents: number) {
+  constructor(managers: readonly BenchManager[], agents: number, build: Build = THIS_BUILD) {
     this.managers = managers;
+    this.single = new Fleet(build);
     this.#agents = agents;
     const processes = Math.ceil((agents - 1) / AGENTS_A_PROCESS);
-    this.fleets = [...Array.from({ length: processes }, () => new Fleet()), this.single];
+    this.fleets = [...Array.from({ length: processes }, () => new Fleet(build)), this.single];
   }
 
   get leader(): BenchManager {

@@ -1,13 +1,25 @@
 /** Controls a process full of agents (fleet.ts). */
 import { type ChildProcess, fork } from "node:child_process";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { bundle } from "../../lib/bundle.ts";
+import { type Build, THIS_BUILD } from "../beside.ts";
 import type { FromFleet, RunningTask, ToFleet } from "./protocol.ts";
 
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
 /** One process holds the short-lived objects of thousands of agents. */
 const YOUNG_GENERATION = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 
-let program: string | undefined;
+const programs = new Map<Build, string>();
+
+/** A release's agents come from its own fleet.ts, so protocol.ts must stay as it was released. */
+function programOf(build: Build): string {
+  const source = pathToFileURL(join(build.folder, "test/bench/cluster/fleet.ts"));
+  const name = build === THIS_BUILD ? "fleet" : `fleet-${build.name}`;
+  const program = programs.get(build) ?? bundle(source, name);
+  programs.set(build, program);
+  return program;
+}
 
 export class Fleet {
   /** Tasks whose RUNNING the leader has acknowledged. */
@@ -19,8 +31,8 @@ export class Fleet {
   readonly #waiters: ((message: FromFleet) => void)[] = [];
   #ended = "";
 
-  constructor() {
-    program ??= bundle(new URL("./fleet.ts", import.meta.url));
+  constructor(build: Build = THIS_BUILD) {
+    const program = programOf(build);
     this.#child = fork(program, [], { execArgv: [...YOUNG_GENERATION, "--import", PROBE] });
     this.#child.on("message", (message: FromFleet) => this.#hear(message));
     this.#child.once("exit", (code, signal) => {

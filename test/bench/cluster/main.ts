@@ -4,6 +4,8 @@
  *
  *     npm run bench:cluster [-- --agents 1000 --tasks 10000 --services 10 --managers 3]
  *     npm run bench:cluster -- --small | --full     200 agents | 5,000, with 10 tasks each
+ *     npm run bench:cluster -- --beside 0.2.0 [--turns 1]     in turns with that release
+ *     npm run bench:cluster -- --until joins | burst          leaves out the later phases
  *     npm run bench:cluster -- --cold               does not wait for standby connections
  *     npm run bench:cluster -- --kill               kills the leader instead of stopping it
  *     npm run bench:cluster -- --profile FOLDER     also where the leader's time goes; slower
@@ -12,9 +14,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { readOptions, refuseRemoved, wholeNumber } from "../../lib/options.ts";
+import { oneOf, readOptions, refuseRemoved, wholeNumber } from "../../lib/options.ts";
+import { BESIDE_OPTIONS, type Build, type Figure, runBeside, THIS_BUILD } from "../beside.ts";
 import { BenchCluster } from "./bench-cluster.ts";
-import { type Figures, leaderMsPerTask, tasksPerSecond } from "./figures.ts";
+import {
+  burstFigures,
+  type Figures,
+  joinFigure,
+  leaderMsPerTask,
+  tasksPerSecond,
+} from "./figures.ts";
 import { growthPlot } from "./growth-plot.ts";
 import { startManagers } from "./managers.ts";
 import * as phases from "./phases.ts";
@@ -40,51 +49,73 @@ const values = readOptions({
   kill: { type: "boolean", default: false },
   profile: { type: "string" },
   plot: { type: "string" },
+  until: { type: "string", default: "end" },
+  ...BESIDE_OPTIONS,
 });
 const services = wholeNumber("services", values.services, 1);
 const managers = wholeNumber("managers", values.managers, 1);
+const ends = ["burst", "end"] as const;
+const until = oneOf("until", values.until, values.plot === undefined ? ["joins", ...ends] : ends);
 
-async function measure(cluster: BenchCluster, size: Size): Promise<Figures> {
-  const { agents, replicasPerService } = size;
-  const { pid } = cluster.leader;
-  const joinCpuMs = await phases.joinNodes(cluster, agents);
-  if (!values.cold) await phases.awaitStandbys(cluster, agents);
-  const burst = await phases.startTasks(cluster, services, replicasPerService);
-  const quietMs = await phases.startOneAtATime(cluster);
-  await phases.printTraces(cluster);
-  await phases.listTasks(cluster);
-  await phases.killAgent(cluster);
-  if (managers >= 3) await phases.stopLeader(cluster, values.kill);
-  await phases.restartManagers(cluster);
-  if (values.profile !== undefined) printProfile(values.profile, pid, cluster.phases);
-  return { ...burst, joinCpuMs, quietMs };
+interface Run {
+  /** Missing after `--until joins`. */
+  readonly figures?: Figures;
+  readonly compared: readonly Figure[];
 }
 
-async function measureNewCluster(size: Size): Promise<Figures> {
+async function measure(cluster: BenchCluster, { agents, replicasPerService }: Size): Promise<Run> {
+  const joinCpuMs = await phases.joinNodes(cluster, agents);
+  const compared = [joinFigure(joinCpuMs)];
+  if (until === "joins") return { compared };
+  if (!values.cold) await phases.awaitStandbys(cluster, agents);
+  const burst = await phases.startTasks(cluster, services, replicasPerService);
+  const figures = { ...burst, joinCpuMs, quietMs: await phases.startOneAtATime(cluster) };
+  compared.push(...burstFigures(figures));
+  phases.printFairness(figures);
+  await phases.printTraces(cluster);
+  if (until === "burst") return { figures, compared };
+  compared.push(await phases.listTasks(cluster), await phases.killAgent(cluster));
+  if (managers >= 3) compared.push(await phases.stopLeader(cluster, values.kill));
+  compared.push(await phases.restartManagers(cluster));
+  return { figures, compared };
+}
+
+async function measureNewCluster(size: Size, build: Build): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
+  // After a signal, the managers may still write for a moment.
+  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  process.once("exit", remove);
   let cluster: BenchCluster | undefined;
   try {
-    const options = { folder, count: managers, profileFolder: values.profile };
-    cluster = new BenchCluster(await startManagers(options), size.agents);
-    return await measure(cluster, size);
+    const options = { folder, count: managers, profileFolder: values.profile, build };
+    cluster = new BenchCluster(await startManagers(options), size.agents, build);
+    const { pid } = cluster.leader;
+    const run = await measure(cluster, size);
+    await cluster.stop();
+    if (values.profile !== undefined) printProfile(values.profile, pid, cluster.phases);
+    return run;
   } finally {
     await cluster?.stop();
-    rmSync(folder, { recursive: true, force: true });
+    process.off("exit", remove);
+    remove();
   }
 }
 
-function run(agents: number): Promise<Figures> {
+function run(agents: number, build: Build): Promise<Run> {
   const tasks = wholeNumber("tasks", values.tasks ?? String(TASKS_AN_AGENT * agents), 1);
   console.log(
     `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
       `${cpus().length} processors shared by all\n`,
   );
-  return measureNewCluster({ agents, replicasPerService: Math.ceil(tasks / services) });
+  return measureNewCluster({ agents, replicasPerService: Math.ceil(tasks / services) }, build);
 }
 
 async function plot(file: string): Promise<void> {
   const runs: (readonly [Figures, agents: number])[] = [];
-  for (const agents of PLOTTED_AGENTS) runs.push([await run(agents), agents]);
+  for (const agents of PLOTTED_AGENTS) {
+    const { figures } = await run(agents, THIS_BUILD);
+    if (figures !== undefined) runs.push([figures, agents]);
+  }
   const of = (figure: (figures: Figures, agents: number) => number): readonly number[] =>
     runs.map((one) => figure(...one));
   const joinMs = of(({ joinCpuMs }, agents) => joinCpuMs / agents);
@@ -97,8 +128,10 @@ async function plot(file: string): Promise<void> {
   writeFileSync(file, svg);
 }
 
+for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => process.exit(130));
 if (values.plot !== undefined) await plot(values.plot);
 else {
   const usual = values.full ? "5000" : values.small ? "200" : "1000";
-  await run(wholeNumber("agents", values.agents ?? usual, 2));
+  const agents = wholeNumber("agents", values.agents ?? usual, 2);
+  await runBeside(values, async (build) => (await run(agents, build)).compared);
 }

@@ -1,7 +1,6 @@
 /** Runs managers on loopback addresses, port 2377. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type ManagerExit, ManagerProcess } from "../../../agent/node/adapters/manager-process.ts";
 import { joinCluster } from "../../../agent/node/join-driver.ts";
 import { Supervisor } from "../../../agent/supervisor/supervisor-loop.ts";
@@ -11,9 +10,9 @@ import type { FromManager, ManagerStart } from "../../../shared/manager-ipc.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { createLogger } from "../../../shared/node/logger.ts";
 import { eventually } from "../../lib/wait.ts";
+import { type Build, THIS_BUILD } from "../beside.ts";
 import type { Probed } from "./protocol.ts";
 
-const MANAGER = fileURLToPath(new URL("../../../dist/manager/main.js", import.meta.url));
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
 /** The first three bytes of the managers' addresses. */
 export const SUBNET: string = `127.${20 + (process.pid % 200)}.250`;
@@ -26,6 +25,8 @@ export interface ManagersOptions {
   readonly count: number;
   /** Managers write their CPU profiles here when they end. */
   readonly profileFolder: string | undefined;
+  /** This checkout's by default. */
+  readonly build?: Build;
 }
 
 export class BenchManager {
@@ -36,6 +37,7 @@ export class BenchManager {
   leaderChanges = 0;
   isStopped = false;
   readonly #start: ManagerStart;
+  readonly #build: Build;
   readonly #supervisor = new Supervisor<ManagerProcess, ManagerExit>({
     clock: systemClock,
     restartDelayMs: () => undefined,
@@ -47,7 +49,8 @@ export class BenchManager {
   #status: Extract<FromManager, { kind: "status" }> | undefined;
   #exit: ManagerExit | undefined;
 
-  constructor(start: ManagerStart, profileFolder: string | undefined) {
+  constructor(start: ManagerStart, build: Build, profileFolder?: string) {
+    this.#build = build;
     this.#start = start;
     this.addr = start.advertiseAddr;
     this.apiSocket = start.apiSocket;
@@ -59,7 +62,7 @@ export class BenchManager {
       profileFolder ?? "",
     ];
     const options = {
-      modulePath: MANAGER,
+      modulePath: join(build.folder, "dist/manager/main.js"),
       execArgv: ["--import", PROBE, ...(profileFolder === undefined ? [] : profile)],
       start,
       log,
@@ -112,7 +115,7 @@ export class BenchManager {
   /** Another process on the state of this stopped one. */
   restarted(): BenchManager {
     const how = { kind: "restart", forceNewCluster: false } as const;
-    return new BenchManager({ ...this.#start, how }, undefined);
+    return new BenchManager({ ...this.#start, how }, this.#build);
   }
 
   async stop(): Promise<void> {
@@ -127,7 +130,9 @@ export async function startManagers(options: ManagersOptions): Promise<readonly 
     const [first] = managers;
     const start = startOf(options.folder, number);
     const how = first === undefined ? init : await askToJoin(first, start);
-    managers.push(new BenchManager({ ...start, how }, options.profileFolder));
+    managers.push(
+      new BenchManager({ ...start, how }, options.build ?? THIS_BUILD, options.profileFolder),
+    );
     for (const manager of managers) await manager.whenUp(number);
   }
   return managers;

@@ -4,6 +4,7 @@ import { traceText } from "../../../cli/commands/trace.ts";
 import { table } from "../../../cli/output.ts";
 import type { TraceReport } from "../../../shared/domain/trace-report.ts";
 import { eventually } from "../../lib/wait.ts";
+import type { Figure } from "../beside.ts";
 import { quantile } from "../raft/quantile.ts";
 import type { BenchCluster, CreatedService, Phase } from "./bench-cluster.ts";
 import { type Figures, tasksPerSecond } from "./figures.ts";
@@ -98,7 +99,8 @@ export async function startTasks(
   console.log(useTable(phase, burstMs.length, "A TASK"));
   console.log(`create to RUNNING, all at once:   ${spread(burstMs)}`);
   console.log(`a single service among them:      ${spread(amongMs)}`);
-  return { burstMs, amongMs, burstCpuMs: phase.leader.cpuMs, leaderMiB: phase.leader.rssMiB };
+  const { cpuMs, pauseMs, rssMiB } = phase.leader;
+  return { burstMs, amongMs, burstCpuMs: cpuMs, burstPauseMs: pauseMs, leaderMiB: rssMiB };
 }
 
 function useTable({ leader, others }: Phase, count: number, each: string): string {
@@ -128,6 +130,11 @@ export async function startOneAtATime(cluster: BenchCluster): Promise<readonly n
   return times;
 }
 
+export function printFairness({ amongMs, quietMs }: Figures): void {
+  const ratio = (quantile(amongMs, 0.99) / quantile(quietMs, 0.99)).toFixed(1);
+  console.log(`a single service's p99 in the burst is ${ratio} times the quiet one; the aim is 3`);
+}
+
 /** Of a task in the burst, of a single service in it, and of one on the quiet cluster. */
 export async function printTraces({ leader }: BenchCluster): Promise<void> {
   for (const service of ["burst-0", "single-0", `quiet-${QUIET_SERVICES - 1}`]) {
@@ -136,16 +143,17 @@ export async function printTraces({ leader }: BenchCluster): Promise<void> {
   }
 }
 
-export async function listTasks(cluster: BenchCluster): Promise<void> {
+export async function listTasks(cluster: BenchCluster): Promise<Figure> {
   let bytes = 0;
   const phase = await cluster.measure("list", async () => {
     for await (const chunk of await cluster.leader.api.stream("/tasks")) bytes += chunk.length;
   });
   console.log(`\nGET /tasks, ${(bytes / 1e6).toFixed(1)} MB: ${costOf(phase)}`);
+  return { name: "a list of all tasks, ms", value: phase.wallMs };
 }
 
 /** Replacements wait for the restart delay after they are placed, so placing is timed. */
-export async function killAgent(cluster: BenchCluster): Promise<void> {
+export async function killAgent(cluster: BenchCluster): Promise<Figure> {
   const victim = cluster.single;
   cluster.fleets = cluster.fleets.slice(0, -1);
   const before = cluster.count("running");
@@ -157,10 +165,11 @@ export async function killAgent(cluster: BenchCluster): Promise<void> {
   const placedAt = tasks.reduce((last, one) => Math.max(last, one.assignedAt), killedAt);
   const took = seconds(placedAt - killedAt);
   console.log(`an agent is killed: ${movable} of its tasks are on other nodes after ${took}`);
+  return { name: "a killed agent's tasks are placed, s", value: (placedAt - killedAt) / 1_000 };
 }
 
 /** All agents come to the next leader at once, which must take none of them for dead. */
-export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<void> {
+export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<Figure> {
   const { leader } = cluster;
   const taskCount = async (): Promise<number> =>
     (await cluster.leader.api.call<unknown[]>("/tasks")).length;
@@ -182,15 +191,18 @@ export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<
   const [ends, took] = [kill ? "is killed" : "stops", seconds(phase.wallMs)];
   console.log(`the leader ${ends}: all agents are back after ${took}, ${replaced} tasks replaced`);
   console.log(useTable(phase, agents, "AN AGENT"));
+  return { name: "all agents are back at a new leader, s", value: phase.wallMs / 1_000 };
 }
 
 /** Without agents: the managers alone share the processors. */
-export async function restartManagers(cluster: BenchCluster): Promise<void> {
+export async function restartManagers(cluster: BenchCluster): Promise<Figure> {
   await cluster.stop();
   const since = performance.now();
   cluster.managers = cluster.managers.map((one) => one.restarted());
   await eventually("a write is accepted", BOUND_MS, () => cluster.createService("restarted", 0));
-  const took = seconds(performance.now() - since);
+  const tookMs = performance.now() - since;
+  const took = seconds(tookMs);
   const { rssMiB } = usageOf(cluster.leader.pid);
   console.log(`all managers restart: a write is accepted after ${took}, at ${rssMiB} MiB`);
+  return { name: "the first write after a restart of all, s", value: tookMs / 1_000 };
 }

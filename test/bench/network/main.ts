@@ -3,14 +3,17 @@
  * engines (needs root).
  *
  *     npm run bench:network [-- --rounds 11 --seconds 3 --ports 10,1000,10000 --starts 20]
+ *     npm run bench:network -- --beside 0.2.0 [--turns 1]     in turns with that release
  */
 import { spawn } from "node:child_process";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
 import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../../lib/http-image/image.ts";
 import { readOptions, wholeNumber, wholeNumbers } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type WrkResult, type WrkRun, wrk } from "../../lib/wrk.ts";
+import { BESIDE_OPTIONS, type Build, type Figure, runBeside } from "../beside.ts";
 import { median, quantile } from "../raft/quantile.ts";
 import { publishMany } from "./many-ports.ts";
 
@@ -19,6 +22,7 @@ const values = readOptions({
   seconds: { type: "string", default: "3" },
   ports: { type: "string", default: "10,1000,10000" },
   starts: { type: "string", default: "20" },
+  ...BESIDE_OPTIONS,
 });
 const rounds = wholeNumber("rounds", values.rounds, 1);
 const seconds = wholeNumber("seconds", values.seconds, 1);
@@ -53,7 +57,12 @@ async function measure(load: Load, base: string): Promise<Round> {
 }
 
 /** Takes the median of the rounds' ratios, since other load changes more slowly than rounds. */
-async function compare(name: string, load: Load, direct: string, through: string): Promise<void> {
+async function compare(
+  name: string,
+  load: Load,
+  direct: string,
+  through: string,
+): Promise<readonly Figure[]> {
   const pairs: { direct: Round; through: Round }[] = [];
   for (let round = 0; round < rounds; round++) {
     const ways = round % 2 === 0 ? [direct, through] : [through, direct];
@@ -62,18 +71,24 @@ async function compare(name: string, load: Load, direct: string, through: string
     const [one, other] = [measured.get(direct), measured.get(through)];
     if (one !== undefined && other !== undefined) pairs.push({ direct: one, through: other });
   }
+  const shareOf = (what: keyof Round): number =>
+    median(pairs.map((pair) => pair.through[what] / pair.direct[what]));
   const row = (what: keyof Round, unit: string, scale: number): string => {
     const figure = (way: "direct" | "through"): string =>
       `${(median(pairs.map((pair) => pair[way][what])) / scale).toFixed(2)} ${unit}`.padStart(12);
-    const share = median(pairs.map((pair) => pair.through[what] / pair.direct[what]));
     return (
       `${`${name}, ${what}`.padEnd(36)}|${figure("direct")} |${figure("through")} | ` +
-      share.toFixed(2)
+      shareOf(what).toFixed(2)
     );
   };
   console.log(row("throughput", "MiB/s", 2 ** 20));
   console.log(row("p50", "ms", 1));
   console.log(row("p99", "ms", 1));
+  return [
+    { name: `${name}, time for a byte / direct`, value: 1 / shareOf("throughput") },
+    { name: `${name}, p50 / direct`, value: shareOf("p50") },
+    { name: `${name}, p99 / direct`, value: shareOf("p99") },
+  ];
 }
 
 async function addressIn(hosts: Hosts, network: string): Promise<string> {
@@ -92,7 +107,7 @@ async function virtualAddress(hosts: Hosts, network: string): Promise<string> {
   return (line.split(" ")[1] ?? "").split("/")[0] ?? "";
 }
 
-async function throughputAndLatency(hosts: Hosts): Promise<void> {
+async function throughputAndLatency(hosts: Hosts): Promise<readonly Figure[]> {
   console.log(
     `medians of ${rounds} rounds, both ways in each; ${BODY_BYTES} B bodies over 8 connections for`,
   );
@@ -107,14 +122,15 @@ async function throughputAndLatency(hosts: Hosts): Promise<void> {
   const onHost: Load = (url, run) => wrk(first.station, url, run);
   const at = (host: string, port: number): string => `http://${host}:${port}`;
   const direct = at(await addressIn(hosts, "bench"), 8080);
-  await compare(
+  const virtual = await compare(
     "virtual address",
     inContainer,
     direct,
     at(await virtualAddress(hosts, "bench"), 8080),
   );
   const ingress = at(await addressIn(hosts, "ingress"), 8080);
-  await compare("mesh, of another node", onHost, ingress, at(first.address, PORT));
+  const mesh = await compare("mesh, of another node", onHost, ingress, at(first.address, PORT));
+  return [...virtual, ...mesh];
 }
 
 /** Milliseconds to connect, sorted. */
@@ -127,8 +143,9 @@ async function firstPackets(hosts: Hosts): Promise<readonly number[]> {
   return ms.sort((a, b) => a - b);
 }
 
-async function byPorts(hosts: Hosts): Promise<void> {
+async function byPorts(hosts: Hosts): Promise<readonly Figure[]> {
   console.log("\nconnecting through a node of the mesh, by the number of published ports");
+  const figures: Figure[] = [];
   let there = 0;
   for (const count of counts) {
     const tookMs = await publishMany(hosts, { from: there, to: count });
@@ -138,7 +155,12 @@ async function byPorts(hosts: Hosts): Promise<void> {
       `${String(count).padStart(6)} ports | p50 ${quantile(ms, 0.5).toFixed(3)} ms | ` +
         `p99 ${quantile(ms, 0.99).toFixed(3)} ms | published and answering after ${(tookMs / 1000).toFixed(1)} s`,
     );
+    figures.push(
+      { name: `${count} ports, a connection's p50, ms`, value: quantile(ms, 0.5) },
+      { name: `${count} ports answer after, s`, value: tookMs / 1000 },
+    );
   }
+  return figures;
 }
 
 /** Times are from this machine's kernel clock. */
@@ -165,8 +187,12 @@ const ASK = `
   ask();
 `;
 
-async function healthToRequest(hosts: Hosts, port: number): Promise<void> {
-  if (starts === 0) return;
+async function healthToRequest(
+  hosts: Hosts,
+  port: number,
+  among: string,
+): Promise<readonly Figure[]> {
+  if (starts === 0) return [];
   const { first, client } = hosts;
   const name = `started-${port}`;
   const options = ["--replicas", "0", "-p", `${port}:8080`, ...ON_SECOND, ...HTTP_HEALTH];
@@ -196,33 +222,40 @@ async function healthToRequest(hosts: Hosts, port: number): Promise<void> {
     `\nfrom healthy to the first answer through another node, ${starts} times: ` +
       `p50 ${figure(0.5)} | p99 ${figure(0.99)}`,
   );
+  return [{ name: `healthy to the first answer, ${among}, p50, ms`, value: quantile(took, 0.5) }];
+}
+
+async function run({ folder }: Build): Promise<readonly Figure[]> {
+  const hosts = await startHosts({ count: 2, program: join(folder, "dist/agent/main.js") });
+  try {
+    buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
+    await hosts.init();
+    await hosts.first.dockerOk("network", "create", "-d", "overlay", "--attachable", "bench");
+    const web = ["--name", "web", "--network", "bench", "-p", `${PORT}:8080`, ...ON_SECOND];
+    await hosts.first.dockerOk(...CREATE, ...web, ...HTTP_HEALTH, HTTP_IMAGE);
+    const client = [
+      "--name",
+      "client",
+      "--network",
+      "bench",
+      "--constraint",
+      "node.hostname==host-1",
+    ];
+    await hosts.first.dockerOk(...CREATE, ...client, HTTP_IMAGE);
+    await eventually("all is there", BOUND_MS, async () => {
+      await hosts.client.curl(`http://${hosts.first.address}:${PORT}/`);
+      return (await hosts.first.engine("ps", "-q", "--filter", "name=client")) !== "";
+    });
+    return [
+      ...(await throughputAndLatency(hosts)),
+      ...(await healthToRequest(hosts, STARTED_PORT, "few ports")),
+      ...(await byPorts(hosts)),
+      ...(await healthToRequest(hosts, STARTED_PORT + 1, "many ports")),
+    ];
+  } finally {
+    hosts.stop();
+  }
 }
 
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => process.exit(130));
-const hosts = await startHosts({ count: 2 });
-try {
-  buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
-  await hosts.init();
-  await hosts.first.dockerOk("network", "create", "-d", "overlay", "--attachable", "bench");
-  const web = ["--name", "web", "--network", "bench", "-p", `${PORT}:8080`, ...ON_SECOND];
-  await hosts.first.dockerOk(...CREATE, ...web, ...HTTP_HEALTH, HTTP_IMAGE);
-  const client = [
-    "--name",
-    "client",
-    "--network",
-    "bench",
-    "--constraint",
-    "node.hostname==host-1",
-  ];
-  await hosts.first.dockerOk(...CREATE, ...client, HTTP_IMAGE);
-  await eventually("all is there", BOUND_MS, async () => {
-    await hosts.client.curl(`http://${hosts.first.address}:${PORT}/`);
-    return (await hosts.first.engine("ps", "-q", "--filter", "name=client")) !== "";
-  });
-  await throughputAndLatency(hosts);
-  await healthToRequest(hosts, STARTED_PORT);
-  await byPorts(hosts);
-  await healthToRequest(hosts, STARTED_PORT + 1);
-} finally {
-  hosts.stop();
-}
+await runBeside(values, run);

@@ -1,0 +1,78 @@
+/** Runs a benchmark with a release and with this checkout in turns, and compares their figures. */
+import { fileURLToPath } from "node:url";
+import { table } from "../../cli/output.ts";
+import { oneOf, wholeNumber } from "../lib/options.ts";
+import { buildRelease, RELEASES } from "../lib/release.ts";
+import { median } from "./raft/quantile.ts";
+
+export interface Build {
+  readonly name: string;
+  /** Holds the sources and `dist/`. */
+  readonly folder: string;
+}
+
+export const THIS_BUILD: Build = {
+  name: "this build",
+  folder: fileURLToPath(new URL("../..", import.meta.url)),
+};
+
+/** A cost: less is better. */
+export interface Figure {
+  /** With the unit. */
+  readonly name: string;
+  readonly value: number;
+  /** The highest ratio to the release that meets the aim; 1 by default. */
+  readonly aim?: number;
+}
+
+/** For `readOptions`. */
+export const BESIDE_OPTIONS = {
+  beside: { type: "string" },
+  turns: { type: "string", default: "1" },
+} as const;
+
+/** The benchmarks start managers as skepd does, and those of 0.1.0 start differently. */
+const COMPARABLE = RELEASES.filter((release) => release !== "0.1.0");
+
+/** Without `--beside`, this build runs alone. */
+export async function runBeside(
+  options: { readonly beside?: string | undefined; readonly turns: string },
+  run: (build: Build) => Promise<readonly Figure[]>,
+): Promise<void> {
+  const turns = wholeNumber("turns", options.turns, 1);
+  if (options.beside === undefined) {
+    for (let turn = 0; turn < turns; turn++) await run(THIS_BUILD);
+    return;
+  }
+  const name = oneOf("beside", options.beside, COMPARABLE);
+  const release: Build = { name, folder: await buildRelease(name) };
+  const ours: Figure[] = [];
+  const theirs: Figure[] = [];
+  for (let turn = 0; turn < turns; turn++) {
+    // Each goes first in every other turn, in case the machine slows down during the run.
+    for (const build of turn % 2 === 0 ? [release, THIS_BUILD] : [THIS_BUILD, release]) {
+      console.log(`\n==== ${build.name}, turn ${turn + 1} of ${turns}`);
+      (build === release ? theirs : ours).push(...(await run(build)));
+    }
+  }
+  console.log(`\n==== medians of ${turns} turns; less is better\n`);
+  console.log(comparison(ours, theirs, name));
+}
+
+function comparison(ours: readonly Figure[], theirs: readonly Figure[], release: string): string {
+  const aims = new Map(ours.map(({ name, aim = 1 }) => [name, aim]));
+  const rows = [...aims].map(([name, aim]) => {
+    const [now, before] = [middleOf(ours, name), middleOf(theirs, name)];
+    const ratio = (now / before).toFixed(2);
+    return { name, before: rounded(before), now: rounded(now), ratio, aim: aim.toFixed(2) };
+  });
+  return table(rows, { name: "", before: release, now: "THIS BUILD", ratio: "RATIO", aim: "AIM" });
+}
+
+/** The mean of the two middle values if their number is even: with two turns, both count. */
+function middleOf(figures: readonly Figure[], name: string): number {
+  const values = figures.filter((one) => one.name === name).map(({ value }) => value);
+  return (median(values) - median(values.map((value) => -value))) / 2;
+}
+
+const rounded = (value: number): string => String(Number(value.toPrecision(3)));
