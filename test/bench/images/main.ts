@@ -1,0 +1,165 @@
+/**
+ * Measures the time until a new image, which only one engine has, runs on three hosts: with
+ * `docker service create`, and in turns with a push to a registry and `docker run` on each host.
+ *
+ *     npm run bench:images [-- --mb 150 --rounds 5 --managers 1|3 --content programs|random]
+ *                          [--layers 1] [--only skep,registry] [--engine docker-28-containerd]
+ */
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
+import { join } from "node:path";
+import { type Host, startHosts } from "../../lib/hosts.ts";
+import { oneOf, readOptions, wholeNumber } from "../../lib/options.ts";
+import { startHostsRegistry } from "../../lib/registry.ts";
+import { eventually } from "../../lib/wait.ts";
+import { median } from "../raft/quantile.ts";
+import { CONTENTS, layOutLayers, MB, makeImage } from "./content.ts";
+import { type HostCost, watchCost } from "./cost.ts";
+
+const SIDES = ["skep", "registry"] as const;
+type Side = (typeof SIDES)[number];
+
+const values = readOptions({
+  mb: { type: "string", default: "150" },
+  rounds: { type: "string", default: "5" },
+  managers: { type: "string", default: "1" },
+  content: { type: "string", default: "programs" },
+  layers: { type: "string", default: "1" },
+  only: { type: "string", default: SIDES.join(",") },
+  engine: { type: "string", default: "docker-28" },
+});
+const bytes = MB * wholeNumber("mb", values.mb, 1);
+const rounds = wholeNumber("rounds", values.rounds, 1);
+const managers = Number(oneOf("managers", values.managers, ["1", "3"]));
+const content = oneOf("content", values.content, CONTENTS);
+const layers = wholeNumber("layers", values.layers, 1);
+const sides = values.only.split(",").map((one) => oneOf("only", one, SIDES));
+const engine = oneOf("engine", values.engine, ["docker-28", "docker-28-containerd"] as const);
+
+const AIM = 1;
+const BOUND_MS = 60_000 + (1000 * bytes) / MB;
+
+interface Round {
+  /** Until the create or the push has answered. */
+  readonly answerMs: number;
+  readonly runsMs: number;
+  readonly costs: readonly HostCost[];
+}
+
+for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => process.exit(130));
+const hosts = await startHosts({ count: 3, managers, engine });
+const source = hosts.first;
+const docker = (host: Host, socket: string, ...args: readonly string[]): Promise<string> =>
+  host.runLong(BOUND_MS, "docker", "-H", socket, ...args);
+
+/** Listens to the engine's events, because polls would take CPU time from the work. */
+async function nextStart(host: Host): Promise<{ readonly started: Promise<unknown> }> {
+  const filters = JSON.stringify({ type: ["container"], event: ["start"] });
+  const socketPath = host.engineAddress.replace("unix://", "");
+  const request = get({ socketPath, path: `/events?${new URLSearchParams({ filters })}` });
+  const [events] = (await once(request, "response")) as [IncomingMessage];
+  const started = once(events, "data", { signal: AbortSignal.timeout(BOUND_MS) });
+  return { started: started.finally(() => events.destroy()) };
+}
+
+/** The engines check each layer against the digest that the image lists. */
+async function check(image: string, mark: string): Promise<void> {
+  const layersOf = (host: Host, name: string): Promise<string> =>
+    host.engine("image", "inspect", "--format={{.RootFS.Layers}}", name);
+  const expected = `${mark} ${await layersOf(source, image)}`;
+  const checks = hosts.nodes.map(async (host) => {
+    const container = await host.engine("ps", "--quiet");
+    const id = await host.engine("inspect", "--format={{.Image}}", container);
+    const found = `${await host.engine("exec", container, "cat", "/mark")} ${await layersOf(host, id)}`;
+    if (found !== expected) throw new Error(`${host.name} runs ${found}, expected ${expected}`);
+  });
+  await Promise.all(checks);
+}
+
+async function allManagersKeep(image: string): Promise<void> {
+  for (const host of hosts.nodes.slice(0, managers)) {
+    await eventually(`${host.name} keeps ${image}`, BOUND_MS, async () => {
+      const kept = await host.api<readonly { readonly Name: string }[]>("/skep/v1/images");
+      return kept.some(({ Name }) => Name === image);
+    });
+  }
+}
+
+async function measure(side: Side, image: string, roots: readonly string[]): Promise<Round> {
+  const mark = await makeImage(source, roots, image);
+  // Otherwise the first fsync would wait for the bytes of the preparation.
+  await source.runLong(BOUND_MS, "sync", "--file-system", hosts.folder);
+  const starts = await Promise.all(hosts.nodes.map(nextStart));
+  const watches = hosts.nodes.map(watchCost);
+  const since = performance.now();
+  const create = ["service", "create", "--detach", "--name=app", "--stop-signal=KILL"];
+  if (side === "registry") await docker(source, source.engineAddress, "push", "--quiet", image);
+  else await docker(source, source.host, ...create, "--replicas=3", image);
+  const answerMs = performance.now() - since;
+  const runs = (side === "registry" ? hosts.nodes : []).map((host) =>
+    docker(host, host.engineAddress, "run", "--detach", "--name=app", image),
+  );
+  await Promise.all(starts.map(({ started }) => started));
+  const runsMs = performance.now() - since;
+  await Promise.all(runs);
+  if (side === "skep") await allManagersKeep(image);
+  const costs = watches.map((cost) => cost());
+  await check(image, mark);
+  if (side === "skep") await source.dockerOk("service", "rm", "app");
+  else await Promise.all(hosts.nodes.map((host) => host.engine("rm", "--force", "app")));
+  for (const host of hosts.nodes) {
+    await eventually("the container is gone", BOUND_MS, async () => {
+      return (await host.engine("ps", "--all", "--quiet")) === "";
+    });
+  }
+  return { answerMs, runsMs, costs };
+}
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
+
+function print(side: Side, all: readonly Round[]): void {
+  const [answer, runs] = [all.map((one) => one.answerMs), all.map((one) => one.runsMs)];
+  const command = side === "skep" ? "create" : "push";
+  console.log(
+    `${side}: runs on three after ${seconds(median(runs))}; the ${command} takes ${seconds(median(answer))}`,
+  );
+  for (const [at, host] of hosts.nodes.entries()) {
+    const costs = all.flatMap((round) => round.costs[at] ?? []);
+    const byName = (key: "cpuMs" | "growthBytes"): (readonly [string, number])[] =>
+      [...new Set(costs.flatMap((cost) => [...cost[key].keys()]))].map((name) => [
+        name,
+        median(costs.map((cost) => cost[key].get(name) ?? 0)),
+      ]);
+    const cpu = byName("cpuMs").flatMap(([name, ms]) => (ms < 50 ? [] : `${name} ${seconds(ms)}`));
+    const growth = byName("growthBytes").map(([name, n]) => `${name} ${(n / MB).toFixed(0)} MB`);
+    const received = median(costs.map((cost) => cost.receivedBytes)) / MB;
+    console.log(`  ${host.name} receives ${received.toFixed(0)} MB; CPU: ${cpu.join(", ")}`);
+    if (side === "skep") console.log(`         memory grows: ${growth.join(", ")}`);
+  }
+}
+
+try {
+  await hosts.init();
+  const registry = await startHostsRegistry(hosts);
+  const roots = layOutLayers(join(hosts.folder, "content"), { bytes, layers, content });
+  const results = new Map<Side, Round[]>(sides.map((side) => [side, []]));
+  for (let round = 1; round <= rounds; round++) {
+    for (const side of sides) {
+      const image = `${side === "registry" ? `${registry.address}/` : ""}app:${round}`;
+      const result = await measure(side, image, roots);
+      console.error(`round ${round} of ${rounds}: ${side} ${seconds(result.runsMs)}`);
+      results.get(side)?.push(result);
+    }
+  }
+  console.log(`${bytes / MB} MB (${content}), layers: ${layers}, managers: ${managers}, ${engine}`);
+  for (const [side, all] of results) print(side, all);
+  const [own, peer] = SIDES.map((side) => results.get(side)?.map(({ runsMs }) => runsMs));
+  if (own !== undefined && peer !== undefined) {
+    console.log(`ratio ${(median(own) / median(peer)).toFixed(2)} ×; aim ${AIM.toFixed(1)} ×`);
+  }
+} catch (error) {
+  console.error(hosts.words());
+  throw error;
+} finally {
+  hosts.stop();
+}
