@@ -19,7 +19,7 @@ import {
 } from "./task-db.ts";
 
 const FILE = "tasks.jsonl";
-const MIN_REWRITE_RECORDS = 4_096;
+const MIN_REWRITE_RECORDS = 512;
 const OWNER_ONLY = 0o600;
 
 export class FileTaskDb implements TaskDb {
