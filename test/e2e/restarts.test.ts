@@ -160,6 +160,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skepd", { timeout: 300_000 }, () =>
   test("has its tasks replaced at once when its machine shuts down", async () => {
     const leader = await hosts.leader();
     const host = other(leader);
+    // A skepd that has just started has no session in which to say goodbye.
+    await eventually("it is ready", 10_000, async () => (await stateOf(leader, host)) === "Ready");
     const jobs = "812 shutdown.target start waiting";
     await host.runOk(
       "sh",
