@@ -1,7 +1,7 @@
 /** Tells a figure that keeps growing from one that warms up or swings. */
 
 /** Fewer samples say nothing. */
-const LEAST_SAMPLES = 9;
+export const LEAST_SAMPLES = 9;
 const TOLERANCE = 1.05;
 
 /** True if all of the last third is above all of the middle third. The first third is the warm-up. */

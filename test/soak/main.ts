@@ -1,28 +1,35 @@
 /**
  * Lives a cluster's day in an hour on three hosts, and prints what each process holds over time.
- * Exits with 1 if a figure keeps growing.
+ * Exits with 1 if a figure keeps growing, or if the run is too short to tell.
  *
- *     npm run soak [-- --minutes 60 --samples 12]
+ *     npm run soak [-- --minutes 60 --samples 12 --pause 20]
  */
+import { setTimeout as pause } from "node:timers/promises";
 import { WEB_IMAGE } from "../lib/engine.ts";
 import { processesOf } from "../lib/hosts/processes.ts";
 import { type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { readOptions, wholeNumber } from "../lib/options.ts";
 import { eventually } from "../lib/wait.ts";
-import { keepsGrowing } from "./growth.ts";
+import { keepsGrowing, LEAST_SAMPLES } from "./growth.ts";
 
 const values = readOptions({
   minutes: { type: "string", default: "60" },
   samples: { type: "string", default: "12" },
+  pause: { type: "string", default: "20" },
 });
 const durationMs = 60_000 * wholeNumber("minutes", values.minutes, 1);
-const sampleEveryMs = durationMs / wholeNumber("samples", values.samples, 1);
+const sampleEveryMs = durationMs / wholeNumber("samples", values.samples, LEAST_SAMPLES);
+/** Between two deploys. */
+const pauseMs = 1000 * wholeNumber("pause", values.pause);
 
 const BOUND_MS = 60_000;
 const REPLICAS = 3;
 const PROGRAMS = ["skepd", "skep-manager", "name server", "dockerd", "containerd", "nft", "ip"];
-/** The manager keeps a week of history and of images, which is longer than any run. */
-const MAY_GROW = "host-1 skepd: disk, MiB";
+/** A manager's folders that fill for longer than a run lasts, and what ends that. */
+const FILLING = [
+  { figure: "log and history", folder: "swarm/raft", until: "a snapshot, or a week" },
+  { figure: "kept images", folder: "swarm/images", until: "a week" },
+];
 const FAST = ["--stop-signal=SIGKILL", "--update-parallelism=0", "--update-monitor=100ms"];
 const TALK = "httpd -p 8080 -h /www; while :; do echo alive; sleep 1; done";
 
@@ -86,12 +93,20 @@ async function figuresOf(host: Host): Promise<readonly (readonly [string, number
     ] as const;
   });
   // du fails if a file vanishes meanwhile, and still prints the sum.
-  const diskOf = async (folder: string): Promise<number> =>
-    Number.parseInt((await host.run("du", "-skx", folder)).stdout, 10) / 1024;
+  const diskOf = async (...words: readonly string[]): Promise<number> =>
+    Number.parseInt((await host.run("du", "-skx", ...words)).stdout, 10) / 1024;
+  const { dataRoot, execRoot } = host.plan;
+  const filling = host.plan.role === "manager" ? FILLING : [];
+  const others = filling.map(({ folder }) => `--exclude=${dataRoot}/${folder}`);
+  const ofFolders = filling.map(
+    async ({ figure, folder }) =>
+      [`${figure}, MiB`, await diskOf(`${dataRoot}/${folder}`)] as const,
+  );
   const images = await host.engine("images", "--all", "--quiet");
   return [
     ...ofPrograms,
-    ["skepd: disk, MiB", await diskOf(host.plan.dataRoot)],
+    ...(await Promise.all(ofFolders)),
+    ["skepd: disk, MiB", (await diskOf(...others, dataRoot)) + (await diskOf(execRoot))],
     ["dockerd: disk, MiB", await diskOf(`${host.folder}/engine/data`)],
     ["dockerd: images", new Set(images.split("\n")).size],
   ];
@@ -110,6 +125,7 @@ try {
   const since = performance.now();
   for (let version = 1, elapsedMs = 0; elapsedMs < durationMs; version++) {
     await liveOneRound(hosts, version);
+    await pause(pauseMs);
     const periodsBefore = Math.floor(elapsedMs / sampleEveryMs);
     elapsedMs = performance.now() - since;
     if (Math.floor(elapsedMs / sampleEveryMs) === periodsBefore) continue;
@@ -132,10 +148,17 @@ try {
 const row = (name: string, numbers: readonly number[], digits: number): string =>
   name.padEnd(34) + numbers.map((one) => one.toFixed(digits).padStart(7)).join("");
 console.log(row("minute", minutes, 1));
+const leaks: string[] = [];
 for (const [name, samples] of series) {
+  const until = FILLING.find(({ figure }) => name.includes(figure))?.until;
   const grows = keepsGrowing(samples);
-  console.log(
-    `${row(name, samples, name.endsWith("MiB") ? 1 : 0)}${grows ? "  keeps growing" : ""}`,
-  );
-  if (grows && name !== MAY_GROW) process.exitCode = 1;
+  const remark = until === undefined ? "  keeps growing" : `  fills until ${until}`;
+  console.log(row(name, samples, name.endsWith("MiB") ? 1 : 0) + (grows ? remark : ""));
+  if (grows && until === undefined) leaks.push(name);
 }
+const isTooShort = minutes.length < LEAST_SAMPLES;
+if (isTooShort)
+  console.log(`No verdict: it takes ${LEAST_SAMPLES} samples, with a deploy for each.`);
+else
+  console.log(leaks.length > 0 ? `Keeps growing: ${leaks.join("; ")}` : "Nothing keeps growing.");
+if (isTooShort || leaks.length > 0) process.exitCode = 1;
