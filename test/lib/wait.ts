@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 const MIN_PAUSE_MS = 50;
-const MAX_PAUSE_MS = 250;
+const MAX_PAUSE_MS = 750;
 /** Timeouts only prevent hangs, so allow for slow machines. */
 const SLOWNESS = 4;
 
@@ -16,7 +16,7 @@ export async function eventually<T>(
   check: () => Promise<T | undefined | false> | T | undefined | false,
 ): Promise<T> {
   const boundMs = SLOWNESS * timeoutMs;
-  const deadline = performance.now() + boundMs;
+  const since = performance.now();
   let last: unknown = "nothing";
   for (;;) {
     const askedAt = performance.now();
@@ -27,13 +27,21 @@ export async function eventually<T>(
     } catch (error) {
       last = error;
     }
-    if (performance.now() > deadline) {
+    const now = performance.now();
+    if (now - since > boundMs) {
       throw new Error(`waited ${boundMs} ms until ${what}, in vain; last: ${last}`, {
         cause: last,
       });
     }
-    // Leaves the processor to the tested program.
-    const tookMs = performance.now() - askedAt;
-    await pause(Math.min(Math.max(MIN_PAUSE_MS, tookMs), MAX_PAUSE_MS));
+    await pause(pauseAfter(now - askedAt, now - since));
   }
+}
+
+/**
+ * Leaves the processor to the tested program: a check that starts the docker CLI costs a tenth of a
+ * second. Checks take a quarter of a long wait, and half of a short one, whose end they would delay.
+ */
+function pauseAfter(checkMs: number, waitedMs: number): number {
+  const wantedMs = Math.max(MIN_PAUSE_MS, checkMs, Math.min(3 * checkMs, waitedMs / 3));
+  return Math.min(wantedMs, MAX_PAUSE_MS);
 }
