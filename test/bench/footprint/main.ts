@@ -1,10 +1,12 @@
 /**
  * Measures the CPU time and memory of a manager and a worker at rest, under Skep, Docker Swarm and
- * Nomad in turns.
+ * Nomad in turns. Each system starts once, settles, and is then measured for some rounds.
  *
- *     npm run bench:footprint [-- --rounds 3 --settle 60 --seconds 60 --tasks 10]
- *                             [--only skep,swarm,nomad] [--processes]
+ *     npm run bench:footprint [-- --rounds 3 --settle 45 --seconds 40 --tasks 10]
+ *                             [--managers 1] [--only skep,swarm,nomad] [--processes]
  */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { WEB_IMAGE } from "../../lib/engine.ts";
 import { type ProcessUse, processesOf } from "../../lib/hosts/processes.ts";
@@ -19,9 +21,10 @@ type System = (typeof SYSTEMS)[number];
 
 const values = readOptions({
   rounds: { type: "string", default: "3" },
-  settle: { type: "string", default: "60" },
-  seconds: { type: "string", default: "60" },
+  settle: { type: "string", default: "45" },
+  seconds: { type: "string", default: "40" },
   tasks: { type: "string", default: "10" },
+  managers: { type: "string", default: "1" },
   only: { type: "string", default: SYSTEMS.join(",") },
   processes: { type: "boolean", default: false },
 });
@@ -29,14 +32,22 @@ const rounds = wholeNumber("rounds", values.rounds, 1);
 const settleMs = 1000 * wholeNumber("settle", values.settle);
 const windowMs = 1000 * wholeNumber("seconds", values.seconds, 1);
 const tasksANode = wholeNumber("tasks", values.tasks, 1);
-const systems = values.only.split(",").map((one) => oneOf("only", one, SYSTEMS));
+const managers = Number(oneOf("managers", values.managers, ["1", "3"]));
+const asked = new Set(values.only.split(",").map((one) => oneOf("only", one, SYSTEMS)));
+// Nomad's side has one server.
+const systems = [...asked].filter((system) => system !== "nomad" || managers === 1);
 
-const ROLES = ["manager", "worker"] as const;
+/** The hosts' roles, in the order of the hosts with the leader first. */
+const ROLES = managers === 1 ? ["manager", "worker"] : ["leader", "follower", "follower"];
+/** The most that Skep may need, as multiples of Docker Swarm. */
+const AIMS = { manager: { cpu: 2, pss: 2 }, worker: { cpu: 2, pss: 1.6 } };
 const START_MS = 120_000;
 /** Test hosts sample usage more often than skepd does by default. */
 const SKEPD_DEFAULTS = ["--usage-interval", "5s"];
 /** Every container has one under each system, as it has without any. */
 const SHIM = "containerd-shim";
+/** An engine that retries something, such as Swarm's balancer without IPVS, logs such lines. */
+const TROUBLE = /level=(warning|error)/;
 
 interface Footprint {
   /** Of one core. */
@@ -108,22 +119,47 @@ function sum(all: readonly Footprint[]): Footprint {
   return combine(all, (numbers) => numbers.reduce((total, one) => total + one, 0));
 }
 
-/** @returns the parts of the manager and of the worker */
-async function measure(system: System): Promise<readonly Parts[]> {
+/** What shows that a system still works: its containers, also those that ended, and its engines' logs. */
+async function activityOf(hosts: Hosts): Promise<{ containers: string; logLines: string[] }> {
+  const format = "--format={{.ID}} {{.State}}";
+  const lists = await Promise.all(hosts.nodes.map((host) => host.engine("ps", "--all", format)));
+  const logLines = hosts.nodes.flatMap((host) =>
+    readFileSync(join(host.folder, "engine", "engine.log"), "utf8").split("\n"),
+  );
+  return { containers: lists.join(), logLines };
+}
+
+/** @returns for each round, the parts of each of `ROLES` */
+async function measure(system: System): Promise<readonly (readonly Parts[])[]> {
   // Without a `swarm init`, the hosts of Docker Swarm are plain engines.
   const orchestrator = system === "skep" ? "skep" : "swarm";
-  const hosts = await startHosts({ count: ROLES.length, orchestrator, flags: SKEPD_DEFAULTS });
+  const count = ROLES.length;
+  const hosts = await startHosts({ count, managers, orchestrator, flags: SKEPD_DEFAULTS });
   try {
     await deploy(system, hosts);
-    const containers = (await runningOn(hosts)).join();
+    const leader = managers === 1 ? hosts.first : await hosts.leader();
+    const nodes = [leader, ...hosts.nodes.filter((host) => host !== leader)];
+    const settled = await activityOf(hosts);
     await pause(settleMs);
-    const [since, before] = [performance.now(), hosts.nodes.map(processesOf)];
-    await pause(windowMs);
-    const [elapsedMs, after] = [performance.now() - since, hosts.nodes.map(processesOf)];
-    if ((await runningOn(hosts)).join() !== containers) {
+    const { logLines } = await activityOf(hosts);
+    const measured: Parts[][] = [];
+    while (measured.length < rounds) {
+      console.error(`${system}: round ${measured.length + 1} of ${rounds}`);
+      const [since, before] = [performance.now(), nodes.map(processesOf)];
+      await pause(windowMs);
+      const [elapsedMs, after] = [performance.now() - since, nodes.map(processesOf)];
+      measured.push(after.map((now, at) => partsBetween(before[at] ?? [], now, elapsedMs)));
+    }
+    const last = await activityOf(hosts);
+    if (last.containers !== settled.containers) {
       throw new Error(`${system} was not at rest: its containers have changed`);
     }
-    return after.map((processes, at) => partsBetween(before[at] ?? [], processes, elapsedMs));
+    const old = new Set(logLines);
+    const troubles = last.logLines.filter((line) => !old.has(line) && TROUBLE.test(line));
+    if (troubles.length > 0) {
+      console.log(`${system} may not be at rest: its engines logged\n${troubles.join("\n")}`);
+    }
+    return measured;
   } finally {
     hosts.stop();
   }
@@ -131,8 +167,8 @@ async function measure(system: System): Promise<readonly Parts[]> {
 
 function print(title: string, own: Footprint, peer?: Footprint): void {
   const cell = (key: keyof Footprint, digits: number): string => {
-    const ratio = peer === undefined ? "" : ` ${(own[key] / peer[key]).toFixed(1)} ×`;
-    return `${own[key].toFixed(digits).padStart(8)}${ratio.padEnd(8)}`;
+    const ratio = peer === undefined ? "" : ` ${(own[key] / peer[key]).toFixed(2)} ×`;
+    return `${own[key].toFixed(digits).padStart(8)}${ratio.padEnd(9)}`;
   };
   const cells = cell("cpuPercent", 2) + cell("pssMib", 0) + cell("anonymousMib", 0);
   console.log(`${title.padEnd(36)}${cells}`.trimEnd());
@@ -146,18 +182,13 @@ function medianOf(all: readonly Parts[], isChosen: (name: string) => boolean): F
 }
 
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => process.exit(130));
-const results = new Map<System, (readonly Parts[])[]>(systems.map((system) => [system, []]));
-for (let round = 1; round <= rounds; round++) {
-  for (const system of systems) {
-    console.error(`round ${round} of ${rounds}: ${system}`);
-    results.get(system)?.push(await measure(system));
-  }
-}
+const results = new Map<System, readonly (readonly Parts[])[]>();
+for (const system of systems) results.set(system, await measure(system));
 
-console.log(`${"".padEnd(32)}% of a core        PSS, MiB   anonymous, MiB`);
-for (const [at, role] of ROLES.entries()) {
+console.log(`${"".padEnd(35)}% of a core       PSS, MiB   anonymous, MiB`);
+for (const role of new Set(ROLES)) {
   const partsOf = (system: System): Parts[] =>
-    (results.get(system) ?? []).flatMap((round) => round[at] ?? []);
+    (results.get(system) ?? []).flatMap((round) => round.filter((_, at) => ROLES[at] === role));
   const totalOf = (system: System): Footprint =>
     medianOf(partsOf(system), (name) => !name.startsWith(SHIM));
   for (const system of systems) {
@@ -170,4 +201,7 @@ for (const [at, role] of ROLES.entries()) {
       print(name === SHIM ? `  (${name}, not counted)` : `  ${name}`, part);
     }
   }
+  const { cpu, pss } = role === "worker" ? AIMS.worker : AIMS.manager;
+  const aims = [cpu, pss].map((aim) => `${aim.toFixed(2)} ×`.padStart(15).padEnd(17));
+  console.log(`${`${role}, Skep's aim`.padEnd(36)}${aims.join("")}`.trimEnd());
 }
