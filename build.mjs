@@ -8,7 +8,8 @@ import { writeLicences } from "./deploy/package/licences.mjs";
 
 const PROGRAMS = ["agent/**/main.ts", "manager/**/main.ts", "manager/**/*-main.ts", "cli/skep.ts"];
 const CODE_CACHE = "dist/code-cache.js";
-const ACME_LIBRARY = "dist/acme-client.js";
+/** Few nodes use these packages. Each gets a file of its own, which is read at its first use. */
+const LIBRARIES = ["acme-client", "ioredis", "yaml"];
 const common = { bundle: true, platform: "node", target: "node20.11", logLevel: "warning" };
 
 /** A script cannot import, so Node's own modules come through `require`. */
@@ -24,6 +25,22 @@ const requireBuiltins = {
   },
 };
 
+/** Even code that never runs takes memory: three times its size, as text and as bytecode. */
+const requireLibraries = {
+  name: "require-libraries",
+  setup(bundler) {
+    bundler.onResolve({ filter: new RegExp(`^(${LIBRARIES.join("|")})$`) }, ({ path, importer }) =>
+      // A command of the CLI ends soon, and starts faster from bytecode.
+      relative(".", importer).startsWith("cli/") ? undefined : { path, namespace: "library" },
+    );
+    bundler.onLoad({ filter: /./, namespace: "library" }, ({ path }) => ({
+      contents: `const { packageFile } = require("./shared/node/package-file.ts");
+        module.exports = require(packageFile("dist/libraries/${path}.js"));`,
+      resolveDir: ".",
+    }));
+  },
+};
+
 const { metafile, outputFiles } = await build({
   ...common,
   entryPoints: PROGRAMS,
@@ -35,7 +52,7 @@ const { metafile, outputFiles } = await build({
   banner: { js: '(async function (require, $url) { "use strict";' },
   footer: { js: "})" },
   define: { "import.meta.url": "$url" },
-  plugins: [requireBuiltins],
+  plugins: [requireBuiltins, requireLibraries],
   alias: { "raft-ts": "./shared/raft-ts/src/index.ts" },
   // Optional parts of ws, in C++, and what grpc-js loads only for services that Skep does not offer.
   external: ["bufferutil", "utf-8-validate", "@grpc/proto-loader"],
@@ -49,17 +66,18 @@ const { metafile, outputFiles } = await build({
   write: false,
 });
 await build({ ...common, entryPoints: ["shared/node/code-cache.ts"], outfile: CODE_CACHE });
-// Few managers need this library, so it is no part of their bundle: see acme-library.ts.
-const acme = await build({
+const libraries = await build({
   ...common,
-  entryPoints: ["acme-client"],
-  outfile: ACME_LIBRARY,
+  entryPoints: Object.fromEntries(LIBRARIES.map((name) => [name, name])),
+  outdir: "dist/libraries",
   minifyWhitespace: true,
   lineLimit: 200,
   metafile: true,
+  write: false,
 });
-writeLicences({ inputs: { ...metafile.inputs, ...acme.metafile.inputs } }, "dist/licences.txt");
-const built = new Set([CODE_CACHE, ACME_LIBRARY, ...Object.keys(metafile.outputs)]);
+const inputs = { ...metafile.inputs, ...libraries.metafile.inputs };
+writeLicences({ inputs }, "dist/licences.txt");
+const built = new Set([CODE_CACHE]);
 
 /** Leaves an equal file alone, because a program may be starting from it. */
 function write(file, text) {
@@ -84,6 +102,7 @@ for (const { path, text } of outputFiles) {
   const file = relative(".", path);
   write(file, file.endsWith(".js") ? inAscii(file, text) : text);
 }
+for (const { path, text } of libraries.outputFiles) write(relative(".", path), text);
 
 // So that no thread has to start Node's loader for ES modules.
 write("dist/package.json", '{ "type": "commonjs" }\n');
@@ -96,8 +115,17 @@ for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
   write(starter, `require(${to(CODE_CACHE)}).runBundle(require.resolve(${to(bundle)}));\n`);
 }
 
+/** Node's recursive listing follows symbolic links, which may lead to files that are not ours. */
+function filesBelow(folder) {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return filesBelow(path);
+    return entry.isFile() ? [path] : [];
+  });
+}
+
 // What an earlier build left would be packed too.
-for (const file of readdirSync("dist", { recursive: true }).map((name) => join("dist", name))) {
+for (const file of filesBelow("dist")) {
   // A program, its source map or its cache.
   const program = /^(.*\.js)(\.map|\..*cache)?$/.exec(file)?.[1];
   const isOurs = program !== undefined && !file.startsWith("dist/web/");

@@ -31,7 +31,7 @@ export interface Signer {
 
 export function newSigner(options: AcmeClient.ClientOptions): Signer {
   // An import would put the library into the manager's bundle. build.mjs gives it one of its own.
-  const path = IS_BUILT ? packageFile("dist/acme-client.js") : "acme-client";
+  const path = IS_BUILT ? packageFile("dist/libraries/acme-client.js") : "acme-client";
   const { Client, axios }: typeof AcmeClient = createRequire(packageFile("package.json"))(path);
   // These two hold the library's retries, which would sleep for any Retry-After. Its setting for no
   // retries is no way out: each error of the network then becomes a TypeError.
