@@ -7,9 +7,10 @@ import { join } from "node:path";
 import { freePort } from "../../lib/free-port.ts";
 
 export interface Etcd {
-  /** Measures the API without a durable write. */
-  ask(): Promise<void>;
+  /** Puts a new key, at the leader. */
   put(bytes: number): Promise<void>;
+  /** Counts the keys that the cluster has. */
+  stored(): Promise<number>;
   stop(): Promise<void>;
 }
 
@@ -20,7 +21,6 @@ interface Member {
 }
 
 const FRAME_HEAD = 5;
-const KEYS = 10_000;
 
 /** Undefined if etcd is not installed. */
 export async function startEtcd(count: number): Promise<Etcd | undefined> {
@@ -49,10 +49,8 @@ export async function startEtcd(count: number): Promise<Etcd | undefined> {
     const client = await leadersClient(members).catch(() => undefined);
     if (client !== undefined) {
       return {
-        ask: async () => {
-          await client.leads();
-        },
         put: (bytes) => client.put(bytes),
+        stored: () => client.count(),
         stop: async () => {
           client.close();
           stop();
@@ -87,6 +85,7 @@ async function leadersClient(members: readonly Member[]): Promise<Client | undef
 
 class Client {
   readonly #session: ClientHttp2Session;
+  #keys = 0;
 
   constructor(url: string) {
     this.#session = connect(url, { settings: { initialWindowSize: 1 << 20 } });
@@ -95,8 +94,14 @@ class Client {
   }
 
   async put(bytes: number): Promise<void> {
-    const key = Buffer.from(`k${Math.floor(Math.random() * KEYS)}`);
+    const key = Buffer.from(`k${this.#keys++}`);
     await this.#call("/etcdserverpb.KV/Put", [field(1, key), field(2, Buffer.alloc(bytes))]);
+  }
+
+  async count(): Promise<number> {
+    const countOnly = Buffer.from([9 << 3, 1]);
+    const range = [field(1, Buffer.from("k")), field(2, Buffer.from("l")), countOnly];
+    return Number(decode(await this.#call("/etcdserverpb.KV/Range", range)).get(4) ?? 0);
   }
 
   /** StatusResponse.leader equals header.member_id. */

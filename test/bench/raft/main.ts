@@ -1,15 +1,16 @@
 /**
- * Compares durable writes through consensus with etcd; both clusters take turns.
+ * Compares durable writes through Skep's API with those through etcd's. The clusters take turns.
  *
  *   npm run bench:raft [-- --managers 1,3 --writers 1,16,256,1000 --seconds 2 --rounds 3 --no-etcd]
  *
- * Skep's writers run in the leader's process, etcd's use gRPC, its only API. One writer on three
- * managers needs idle processors, since six threads wait in turn.
+ * This process is the client of both APIs. A third cluster has only Skep's Raft, with the writers in
+ * its leader's process. That is less work than etcd does, so it gets no ratio.
  */
 import { readOptions, wholeNumber, wholeNumbers } from "../../lib/options.ts";
 import { type BenchCluster, startCluster } from "./cluster.ts";
 import { type Etcd, startEtcd } from "./etcd.ts";
 import { median, quantile } from "./quantile.ts";
+import { type SkepApi, startSkepApi } from "./skep-api.ts";
 
 const values = readOptions({
   managers: { type: "string", default: "1,3" },
@@ -24,7 +25,6 @@ const bytes = wholeNumber("bytes", values.bytes, 1);
 const repeats = wholeNumber("rounds", values.rounds, 1);
 const counts = wholeNumbers("managers", values.managers);
 const writerCounts = wholeNumbers("writers", values.writers);
-const API_CALLS = 1_000;
 const WARM_UP_WRITERS = [64, 1];
 
 interface Result {
@@ -35,13 +35,13 @@ interface Result {
 
 type Contender = (writers: number) => Promise<Result>;
 
-function summary(latencies: number[]): Result {
+function summary(latencies: number[], elapsedSeconds = seconds): Result {
   const sorted = latencies.sort((a, b) => a - b);
-  const rate = sorted.length / seconds;
+  const rate = sorted.length / elapsedSeconds;
   return { rate, p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99) };
 }
 
-function skep(cluster: BenchCluster): Contender {
+function raftAlone(cluster: BenchCluster): Contender {
   return async (writers) => {
     const leader = await cluster.leader();
     const written = leader.next("written");
@@ -52,33 +52,28 @@ function skep(cluster: BenchCluster): Contender {
   };
 }
 
-async function tellApiCost(etcd: Etcd): Promise<void> {
-  const latencies: number[] = [];
-  for (let i = 0; i < API_CALLS; i++) {
-    const since = performance.now();
-    await etcd.ask();
-    latencies.push(performance.now() - since);
-  }
-  const { p50 } = summary(latencies);
-  console.log(
-    `  of etcd's time its API takes ${p50.toFixed(2)} ms (p50 of a call that writes nothing)`,
-  );
-}
-
-function through(etcd: Etcd): Contender {
-  return async (writers) => {
+/** `check` throws unless the cluster has every write that it acknowledged. */
+function through(name: string, api: Etcd | SkepApi): { write: Contender; check(): Promise<void> } {
+  let acknowledged = 0;
+  const write: Contender = async (writers) => {
     const latencies: number[] = [];
-    const end = performance.now() + seconds * 1000;
+    const startMs = performance.now();
     const writer = async (): Promise<void> => {
-      while (performance.now() < end) {
+      while (performance.now() < startMs + seconds * 1000) {
         const since = performance.now();
-        await etcd.put(bytes);
+        await api.put(bytes);
         latencies.push(performance.now() - since);
       }
     };
     await Promise.all(Array.from({ length: writers }, writer));
-    return summary(latencies);
+    acknowledged += latencies.length;
+    return summary(latencies, (performance.now() - startMs) / 1000);
   };
+  const check = async (): Promise<void> => {
+    const stored = await api.stored();
+    if (stored !== acknowledged) throw new Error(`${name} has ${stored} of ${acknowledged} writes`);
+  };
+  return { write, check };
 }
 
 async function inTurns(contenders: readonly Contender[], writers: number): Promise<Result[]> {
@@ -99,31 +94,52 @@ function cells(result: Result | undefined): string {
   return `${rate.toFixed(0).padStart(8)} ${p50.toFixed(2).padStart(8)} ${p99.toFixed(2).padStart(8)}`;
 }
 
-async function compare(count: number): Promise<void> {
-  const cluster = await startCluster(count);
-  const etcd = values["no-etcd"] ? undefined : await startEtcd(count);
-  if (etcd === undefined && !values["no-etcd"]) console.log("etcd is not installed here");
-  const contenders = [skep(cluster), ...(etcd === undefined ? [] : [through(etcd)])];
-  for (const writers of WARM_UP_WRITERS) for (const one of contenders) await one(writers);
-  for (const writers of writerCounts) {
-    const [ours, theirs] = await inTurns(contenders, writers);
-    const ratio = ours && theirs ? `${(ours.rate / theirs.rate).toFixed(2)} x` : "-";
-    const name = `${count} manager${count === 1 ? "" : "s"}`;
-    console.log(
-      `${name.padEnd(11)} ${String(writers).padStart(7)} | ${cells(ours)} | ${cells(theirs)} | ` +
-        ratio.padStart(8),
-    );
-  }
-  if (etcd !== undefined) await tellApiCost(etcd);
-  await etcd?.stop();
-  await cluster.stop();
+const running: { stop(): Promise<void> }[] = [];
+let stopping: Promise<unknown> = Promise.resolve();
+
+/** Also waits for an earlier call: after Ctrl-C the writers fail while the clusters still stop. */
+function stopAll(): Promise<unknown> {
+  stopping = Promise.all([stopping, ...running.splice(0).map((one) => one.stop())]);
+  return stopping;
 }
 
-console.log(
-  "skep: written to in the leader's process, as its store does; etcd: over gRPC, its only API",
-);
+function kept<T extends (typeof running)[number] | undefined>(cluster: T): T {
+  if (cluster !== undefined) running.push(cluster);
+  return cluster;
+}
+
+async function compare(count: number): Promise<void> {
+  const raft = kept(await startCluster(count));
+  const apis = [through("Skep", kept(await startSkepApi(count)))];
+  const etcd = values["no-etcd"] ? undefined : kept(await startEtcd(count));
+  if (etcd !== undefined) apis.push(through("etcd", etcd));
+  else if (!values["no-etcd"]) console.log("etcd is not installed here: Debian has etcd-server");
+  const contenders = [raftAlone(raft), ...apis.map(({ write }) => write)];
+  for (const writers of WARM_UP_WRITERS) for (const one of contenders) await one(writers);
+  for (const writers of writerCounts) {
+    const [alone, ours, theirs] = await inTurns(contenders, writers);
+    const ratio = ours && theirs ? `${(ours.rate / theirs.rate).toFixed(2)} x` : "-";
+    const name = `${count} manager${count === 1 ? "" : "s"}`;
+    const row = `${name.padEnd(11)} ${String(writers).padStart(7)}`;
+    console.log([row, cells(ours), cells(theirs), ratio.padStart(11), cells(alone)].join(" | "));
+  }
+  for (const { check } of apis) await check();
+}
+
+for (const name of ["SIGINT", "SIGTERM"] as const) {
+  process.on(name, () => void stopAll().finally(() => process.exit(130)));
+}
+console.log("skep: POST /configs/create with a new name, at the socket of the leader's skepd");
+console.log("etcd: Put of a new key, over gRPC at the leader");
+console.log("raft: Skep's Raft alone, with the writers in the leader's process");
 console.log(`${bytes} B values, fsync on, median of ${repeats} rounds of ${seconds} s`);
-console.log(
-  `${"".padEnd(19)} | ${"skep /s   p50 ms   p99 ms".padStart(26)} | ${"etcd /s   p50 ms   p99 ms".padStart(26)} |  skep : etcd`,
-);
-for (const count of counts) await compare(count);
+const heads = (name: string): string => `${name} /s   p50 ms   p99 ms`.padStart(26);
+const columns = [
+  "writers".padStart(19),
+  heads("skep"),
+  heads("etcd"),
+  "skep : etcd",
+  heads("raft"),
+];
+console.log(columns.join(" | "));
+for (const count of counts) await compare(count).finally(stopAll);
