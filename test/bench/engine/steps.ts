@@ -1,14 +1,15 @@
 /** The benchmark's four steps, as each side takes them. */
 import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import type { Nomad } from "../../lib/hosts/nomad.ts";
 import type { Host } from "../../lib/hosts.ts";
-import { eventually } from "../../lib/wait.ts";
 
 const [FEW, MANY, PARALLELISM] = [20, 40, 10];
 const AT_A_TIME = 8;
 const BOUND_MS = 300_000;
+const POLL_MS = 5;
 const COMMAND = ["sleep", "100000"];
 
 export const STEPS = ["create", "scale", "update", "remove"] as const;
@@ -29,6 +30,15 @@ async function each<T>(items: readonly T[], run: (item: T) => Promise<unknown>):
     for (const item of queue) await run(item);
   };
   await Promise.all(Array.from({ length: AT_A_TIME }, work));
+}
+
+/** Polls more often than `eventually`, whose pause would add 2 % to a step. */
+async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
+  const deadline = performance.now() + BOUND_MS;
+  while (!(await holds())) {
+    if (performance.now() > deadline) throw new Error(`not within ${BOUND_MS} ms: ${what}`);
+    await pause(POLL_MS);
+  }
 }
 
 /** By id, so that no side asks a registry. */
@@ -88,7 +98,7 @@ export async function serviceSteps(host: Host, address: string): Promise<Steps> 
       );
       await host.runOk("docker", "-H", address, "service", ...words);
       await engineIsDone();
-      await eventually(`service ${words[0]} is done`, BOUND_MS, isDone);
+      await until(`service ${words[0]} is done`, isDone);
     };
   const service = async (): Promise<ServiceRow | undefined> =>
     (await swarm.call<ServiceRow[]>("/services", { query: { status: true } }))[0];
@@ -156,7 +166,7 @@ export async function nomadSteps(host: Host, nomad: Nomad): Promise<Steps> {
       const engineIsDone = await containerEvents(engine, "start", starts);
       await nomad.run(nomadJob(image, count, version));
       await engineIsDone();
-      await eventually("Nomad's job runs", BOUND_MS, isDone);
+      await until("Nomad's job runs", isDone);
     };
   };
   const runs = (count: number) => async () => {
