@@ -75,7 +75,8 @@ async function serveHttp(
   ports: GatewayPorts,
 ): Promise<void> {
   await rm(apiSocket, { force: true });
-  const server = createServer(createGateway(ports));
+  // skepd reuses its connections, and can't repeat a write that meets a closing one.
+  const server = createServer({ keepAliveTimeout: 0 }, createGateway(ports));
   server.on("upgrade", createStreamGateway({ ...common, taskStreams }));
   await listenOnSocket(server, apiSocket);
   onStop(() => {

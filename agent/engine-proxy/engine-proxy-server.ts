@@ -15,6 +15,7 @@ import {
 } from "../../shared/docker-api.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { liveSocketOf } from "../../shared/live/live-socket.ts";
+import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
@@ -68,6 +69,9 @@ import {
 import { needBody, optionsUnknownTo, refuseUnknown } from "./newer-options.ts";
 import { raisingOf } from "./raising.ts";
 
+/** One error ends all requests, because a stack trace for each costs more than its routing. */
+const DISCONNECTED = new ClusterError("CANCELLED", "the client disconnected");
+
 export interface EngineProxy {
   createServer(): Server;
   /** For the calls of this node's web page. */
@@ -81,14 +85,18 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
   const closing = new AbortController();
   const engineUpstream =
     options.engine === undefined ? undefined : new Upstream(options.engine, "the container engine");
-  const onManager = (socketOf: (apiSocket: string) => string, what: string): (() => Upstream) => {
+  const onManager = (
+    socketOf: (apiSocket: string) => string,
+    what: string,
+    server = {},
+  ): (() => Upstream) => {
     let known: { readonly path: string; readonly upstream: Upstream } | undefined;
     return () => {
       const refusal = refusalOfSwarmRoute(options.life.status());
       if (refusal !== undefined) throw refusal;
       const path = socketOf(options.life.apiSocket);
       if (known?.path !== path) {
-        known = { path, upstream: new Upstream({ kind: "unix", path }, what) };
+        known = { path, upstream: new Upstream({ kind: "unix", path }, what, server) };
       }
       return known.upstream;
     };
@@ -100,7 +108,7 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
     refusePages: createPageGuard({ ...options, readOnly: false }),
     reachesTasks: true,
     namesClients: false,
-    manager: onManager((path) => path, "the swarm's manager"),
+    manager: onManager((path) => path, "the swarm's manager", { keepsIdle: true }),
     live: onManager(liveSocketOf, "the manager's live state"),
   };
   const servers = new Set<Server>();
@@ -159,18 +167,17 @@ async function handle(
   response: ServerResponse,
   narrow: Narrow,
 ): Promise<void> {
-  const gone = new AbortController();
-  response.once("close", () =>
-    gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
-  );
-  const signal = AbortSignal.any([gone.signal, parts.closed]);
+  const end = new AbortController();
+  response.once("close", () => end.abort(DISCONNECTED));
+  abortWith(end, [parts.closed]);
+  const { signal } = end;
   try {
     await narrow(incoming);
     const target = admit(parts, incoming);
     const query = new URLSearchParams(target.query);
     await answer(parts, { incoming, response, target, query, signal });
   } catch (error) {
-    if (gone.signal.aborted) return;
+    if (signal.reason === DISCONNECTED) return;
     if (response.headersSent) throw error;
     const { status, message } = describeFailure(error);
     if (status === 500) parts.logger.error({ error: message, url: incoming.url }, "request failed");

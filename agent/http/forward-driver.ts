@@ -81,6 +81,12 @@ export async function forward(
 
 export async function relay(answer: IncomingMessage, response: ServerResponse): Promise<void> {
   response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer));
+  // Most answers arrive with their head, and then leave in one write too.
+  if (answer.complete && answer.rawTrailers.length === 0) {
+    response.end(answer.read() ?? undefined);
+    answer.resume();
+    return;
+  }
   // `logs -f` and `events` may stay silent, but the client waits for the head.
   response.flushHeaders();
   // This listener must come before the pipe's, which ends the response.

@@ -51,15 +51,14 @@ export function isRead(incoming: IncomingMessage): boolean {
 async function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
   const parts: Buffer[] = [];
   let size = 0;
-  const inTime = AbortSignal.timeout(BODY_TIMEOUT_MS);
   const stop = (): unknown => incoming.destroy(new Error(`incomplete after ${BODY_TIMEOUT_MS} ms`));
-  inTime.addEventListener("abort", stop);
+  const limit = setTimeout(stop, BODY_TIMEOUT_MS).unref();
   try {
     for await (const part of incoming.iterator({ destroyOnReturn: false })) {
       size += part.length;
       if (size > MAX_DOCUMENT_BYTES) {
-        const limit = `expected at most ${MAX_DOCUMENT_BYTES} bytes`;
-        throw new ClusterError("INVALID_ARGUMENT", `body: ${limit}`);
+        const expected = `expected at most ${MAX_DOCUMENT_BYTES} bytes`;
+        throw new ClusterError("INVALID_ARGUMENT", `body: ${expected}`);
       }
       parts.push(part);
     }
@@ -67,7 +66,7 @@ async function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
     if (error instanceof ClusterError) throw error;
     throw new ClusterError("INVALID_ARGUMENT", `body: interrupted: ${messageOf(error)}`);
   } finally {
-    inTime.removeEventListener("abort", stop);
+    clearTimeout(limit);
   }
   return Buffer.concat(parts);
 }

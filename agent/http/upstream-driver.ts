@@ -31,13 +31,21 @@ const JSON_LIMIT: SizeLimit = {
 
 export class Upstream {
   readonly #client: DockerClient;
+  readonly #upgrades: DockerClient;
   readonly #what: string;
   #ping: { readonly answer: Promise<EnginePing>; readonly at: number } | undefined;
 
-  /** @param what names the server in errors, such as "the container engine" */
-  constructor(address: ProxyAddress, what: string) {
+  /**
+   * @param what names the server in errors, such as "the container engine"
+   * @param server with `keepsIdle`, calls share connections, because the server closes no idle one
+   */
+  constructor(address: ProxyAddress, what: string, server: { readonly keepsIdle?: true } = {}) {
     const failure = (error: Error): ClusterError => this.#failure(error);
-    this.#client = new DockerClient({ address, connections: "proxy", failure });
+    this.#upgrades = new DockerClient({ address, connections: "proxy", failure });
+    this.#client =
+      server.keepsIdle && address.kind !== "open"
+        ? new DockerClient({ address, connections: "reused", failure })
+        : this.#upgrades;
     this.#what = what;
   }
 
@@ -56,7 +64,7 @@ export class Upstream {
 
   /** Asks for a connection that becomes a byte stream. */
   upgrade({ target, ...request }: UpstreamRequest): Promise<UpgradeAnswer> {
-    return this.#client.upgrade({ ...request, path: target });
+    return this.#upgrades.upgrade({ ...request, path: target });
   }
 
   /** Reads the answer as JSON. An answer in plain text becomes `{ message }`. */
@@ -109,5 +117,6 @@ export class Upstream {
 
   close(): void {
     this.#client.close();
+    this.#upgrades.close();
   }
 }

@@ -185,7 +185,7 @@ export class Control {
         },
       };
     };
-    const found = await waitFor(look, subscribe, withTimeout(signal, LEADER_WAIT_MS));
+    const found = look() ?? (await waitFor(look, subscribe, withTimeout(signal, LEADER_WAIT_MS)));
     if (found === undefined) throw new ClusterError("UNAVAILABLE", NO_LEADER);
     return found;
   }

@@ -13,6 +13,8 @@ import { createRouter } from "./router.ts";
 /** A config of 1000 KiB in base64, and its labels. */
 export const MAX_BODY_BYTES: number = 4 * 1024 * 1024;
 const BODY_TIMEOUT_MS = 30_000;
+/** One error ends all requests, because a stack trace for each costs more than its routing. */
+const DISCONNECTED = new ClusterError("CANCELLED", "the client disconnected");
 
 type Router = ReturnType<typeof createRouter>;
 
@@ -37,9 +39,7 @@ async function serve(
   response: ServerResponse,
 ): Promise<void> {
   const gone = new AbortController();
-  response.once("close", () =>
-    gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
-  );
+  response.once("close", () => gone.abort(DISCONNECTED));
   response.setHeader("Api-Version", formatApiVersion(MAX_API_VERSION));
   response.setHeader("Server", "Skep (linux)");
   response.setHeader("Ostype", "linux");

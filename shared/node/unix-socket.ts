@@ -7,6 +7,8 @@ import { ClusterError, messageOf } from "../errors.ts";
 /** sockaddr_un's limit without the final zero byte. Node.js silently cuts longer paths. */
 const MAX_PATH_BYTES = 107;
 const OWNER_ONLY = 0o177;
+/** A client that does not block gets EAGAIN from a full queue, and Node's default holds only 511. */
+const BACKLOG = 4_096;
 
 export function requireSocketPath(path: string, remedy = "choose a shorter one"): void {
   const bytes = Buffer.byteLength(path);
@@ -30,7 +32,7 @@ export function listenOnSocket(
     // Other threads can't change the umask; the usual one also lets only the owner connect.
     const before = isMainThread ? process.umask(OWNER_ONLY) : undefined;
     try {
-      server.listen({ path }, () => {
+      server.listen({ path, backlog: BACKLOG }, () => {
         server.off("error", fail);
         resolve();
       });

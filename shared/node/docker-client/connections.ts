@@ -30,13 +30,16 @@ export type ApiAddress =
  * - `single`: each request opens a connection, and sends `Connection: close`.
  * - `proxy`: each request opens a connection, on which either end may stop sending first.
  * - `kept`: idle connections serve later requests.
+ * - `reused`: likewise, but no request is repeated. The server must never close an idle connection.
  */
 export type ConnectionUse =
   | { readonly connections?: "single"; readonly address: ApiAddress }
   | { readonly connections: "proxy"; readonly address: ProxyAddress }
-  | { readonly connections: "kept"; readonly address: SocketAddress };
+  | { readonly connections: "kept" | "reused"; readonly address: SocketAddress };
 
 const MAX_IDLE_CONNECTIONS = 16;
+/** The client closes a `reused` connection after this time without a request. */
+const IDLE_MS = 10_000;
 
 /** Returns the options that tell Node where to connect, and which `Host` to send. */
 export function requestOptionsOf(address: ConnectionUse["address"]): RequestOptions {
@@ -59,6 +62,7 @@ export function agentFor(use: ConnectionUse): Agent | false {
   if (use.connections === "kept") {
     return new Agent({ keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS });
   }
+  if (use.connections === "reused") return new Agent({ keepAlive: true, timeout: IDLE_MS });
   if (use.connections === "proxy") return new ProxyAgent(use.address);
   return use.address.kind === "dial" ? new DialingAgent(use.address.dial) : false;
 }

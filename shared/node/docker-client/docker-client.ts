@@ -100,7 +100,7 @@ export class DockerClient {
     request: ApiRequest,
     fail: (error: unknown) => void,
     listen: (outgoing: ClientRequest) => void,
-    mayRepeat = true,
+    mayRepeat = this.#keepsConnections,
   ): void {
     const { method, signal, timeoutMs } = request;
     const { body, headers } = encodeBody(request);
