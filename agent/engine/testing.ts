@@ -10,6 +10,13 @@ type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** An engine that answers `/_ping`, and everything else as the test says. */
 export async function engine(answer: Answer): Promise<EngineClient> {
+  const client = new EngineClient(await engineAddress(answer));
+  onTestFinished(() => client.close());
+  return client;
+}
+
+/** The same, for a test that makes its own client. */
+export async function engineAddress(answer: Answer): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "skep-engine-"));
   const server = createServer((request, response) => {
     if (request.url !== "/_ping") return answer(request, response);
@@ -17,12 +24,10 @@ export async function engine(answer: Answer): Promise<EngineClient> {
   });
   const path = join(folder, "engine.sock");
   await new Promise<void>((resolve) => server.listen(path, resolve));
-  const client = new EngineClient(`unix://${path}`);
   onTestFinished(() => {
-    client.close();
     server.closeAllConnections();
     server.close();
     rmSync(folder, { recursive: true });
   });
-  return client;
+  return `unix://${path}`;
 }

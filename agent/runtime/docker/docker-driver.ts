@@ -57,6 +57,7 @@ import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
 import {
   descriptionFrom,
   observedFrom,
+  observedOfNew,
   poolsFrom,
   subnetsFrom,
   taskOfLabels,
@@ -77,6 +78,8 @@ export interface DockerRuntimeOptions {
   readonly logger: Logger;
   readonly images?: ClusterImageSource;
 }
+
+type Created = { readonly containerId: string; readonly isNew: boolean };
 
 /** More concurrent calls only compete for the disk. */
 const MAX_CALLS = 8;
@@ -114,6 +117,8 @@ export class DockerRuntime implements Runtime {
   readonly #preparing = new Set<TaskId>();
   /** Their events need no report, because `start` inspects the container afterwards. */
   readonly #starting = new Set<TaskId>();
+  /** The agent stopped these, so it need not ask whether the engine's end did. */
+  readonly #stopped = new Set<TaskId>();
 
   constructor(options: DockerRuntimeOptions) {
     this.#options = options;
@@ -188,14 +193,19 @@ export class DockerRuntime implements Runtime {
     return this.#slots.run(signal, async () => {
       await runnable.beforeCreate?.();
       // Can't be aborted: the engine would create the container anyway.
-      const containerId = await this.#createOrAdopt(id, plan, new AbortController().signal);
+      const { containerId, isNew } = await this.#createOrAdopt(
+        id,
+        plan,
+        new AbortController().signal,
+      );
       this.#containerIds.set(id, containerId);
       signal.throwIfAborted();
       await this.#files.handOver(runnable, containerId, signal);
       for (const { network, endpoint } of plan.connect) {
         await this.#connect(id, network, endpoint, signal);
       }
-      return this.#observe(id, signal);
+      // `start` inspects the container anyway.
+      return isNew ? observedOfNew(id, containerId) : this.#observe(id, signal);
     });
   }
 
@@ -210,20 +220,21 @@ export class DockerRuntime implements Runtime {
    * Adopts our own container of this name. The engine reserves a name before it shows the
    * container, so this may wait for an earlier agent's call.
    */
-  async #createOrAdopt(id: TaskId, plan: ContainerPlan, signal: AbortSignal): Promise<string> {
+  async #createOrAdopt(id: TaskId, plan: ContainerPlan, signal: AbortSignal): Promise<Created> {
     const request = { query: { name: plan.name }, body: plan.body };
     const untilMs = this.#options.clock.now() + NAME_BOUND_MS;
     for (;;) {
       try {
         const path = "/containers/create";
-        return (await this.#client.call<{ Id: string }>("POST", path, request, signal)).Id;
+        const { Id } = await this.#client.call<{ Id: string }>("POST", path, request, signal);
+        return { containerId: Id, isNew: true };
       } catch (error) {
         // Without an answer, the engine may still create the container.
         if (!(error instanceof EngineError)) this.#knownIds = "never all";
         const isTaken = error instanceof EngineError && error.status === 409;
         const existing = isTaken ? await this.#fetch(plan.name, signal) : undefined;
         if (existing !== undefined && taskOfLabels(existing.Config?.Labels) === id) {
-          return existing.Id;
+          return { containerId: existing.Id, isNew: false };
         }
         const isHidden = isTaken && existing === undefined;
         if (!isHidden || this.#options.clock.now() > untilMs) throw asRejection(error);
@@ -299,6 +310,7 @@ export class DockerRuntime implements Runtime {
     await this.#processes.see(observed);
     const { state, finishedMs } = observed;
     if (state !== "exited") return observed;
+    if (this.#stopped.has(taskId)) return this.#kills.mark(observed);
     // After a power cut, Podman shows an exit with 0 and without a time.
     const engineEndedSince =
       finishedMs === null || (await this.#life.hasEndedSince(finishedMs, signal));
@@ -337,6 +349,7 @@ export class DockerRuntime implements Runtime {
     };
     const request = { query, timeoutMs: graceMs + STOP_SLACK_MS, expected: [404] };
     await this.#client.call("POST", `/containers/${containerId}/stop`, request, signal);
+    this.#stopped.add(taskId);
   }
 
   async remove(taskId: TaskId, signal: AbortSignal): Promise<void> {
@@ -454,6 +467,7 @@ export class DockerRuntime implements Runtime {
     this.#containerIds.delete(taskId);
     this.#processes.drop(taskId);
     this.#kills.forget(taskId);
+    this.#stopped.delete(taskId);
     this.#pauses.forget(taskId);
     this.#checks.drop(taskId);
   }

@@ -39,6 +39,23 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
   };
 }
 
+/** Describes a container that the engine has just created. */
+export function observedOfNew(taskId: TaskId, containerId: string): Observed {
+  return {
+    taskId,
+    containerId,
+    state: "created",
+    pid: 0,
+    health: "none",
+    exitCode: 0,
+    oomKilled: false,
+    error: "",
+    startedMs: null,
+    finishedMs: null,
+    ports: [],
+  };
+}
+
 /** Nothing runs in `removing` and `dead` containers. */
 function stateFrom(state: EngineContainer["State"]): Observed["state"] {
   switch (state.Status) {

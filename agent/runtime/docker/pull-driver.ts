@@ -82,6 +82,7 @@ export class ImagePuller {
   readonly #now: () => number;
   readonly #cluster: ClusterImageSource | undefined;
   readonly #underway = new Map<string, Underway>();
+  readonly #questions = new Map<string, Promise<boolean>>();
   readonly #failedMs = new Map<string, number>();
 
   constructor(client: EngineClient, now: () => number, cluster: ClusterImageSource | undefined) {
@@ -94,7 +95,7 @@ export class ImagePuller {
   async ensure(request: ImageRequest, signal: AbortSignal): Promise<string> {
     const { image, registryAuth, onProgress } = request;
     await this.#cluster?.pulls?.willUse(image, signal);
-    const present = await this.#isPresent(image, signal);
+    const present = await untilAborted(this.#isPresentForAll(image), signal);
     const pinned = isImageId(image) || parseImageReference(image).digest !== null;
     if (present && (pinned || this.#failedLately(image))) return image;
     if (isImageId(image)) throw new TaskRejected(`No such image: ${image}`);
@@ -141,6 +142,17 @@ export class ImagePuller {
   #failedLately(image: string): boolean {
     const failedMs = this.#failedMs.get(image);
     return failedMs !== undefined && this.#now() - failedMs < FAILURE_MEMORY_MS;
+  }
+
+  /** The tasks of a service arrive together, and share one question. No answer is kept. */
+  #isPresentForAll(image: string): Promise<boolean> {
+    const answer =
+      this.#questions.get(image) ??
+      this.#isPresent(image, new AbortController().signal).finally(() =>
+        this.#questions.delete(image),
+      );
+    this.#questions.set(image, answer);
+    return answer;
   }
 
   async #isPresent(image: string, signal: AbortSignal): Promise<boolean> {

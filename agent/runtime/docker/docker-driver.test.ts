@@ -1,0 +1,72 @@
+/** Counts a task's requests to the engine. test/conformance/runtime tests the driver with real engines. */
+import { expect, onTestFinished, test } from "vitest";
+import type { Task } from "../../../shared/domain/objects.ts";
+import { silentLogger } from "../../../shared/logger.ts";
+import { systemClock } from "../../../shared/node/clock.ts";
+import { engineAddress } from "../../engine/testing.ts";
+import type { RunnableTask } from "../runtime.ts";
+import { TASK_LABEL } from "./container-plan.ts";
+import { DockerRuntime } from "./docker-driver.ts";
+
+const { signal } = new AbortController();
+const STATUS_AFTER = { create: "created", start: "running", stop: "exited" };
+
+function taskOf(id: string): RunnableTask {
+  const task = { id, serviceName: "web", slot: 1, endpointPorts: [], assignedGeneric: [] };
+  const spec = { TaskTemplate: { ContainerSpec: { Image: `sha256:${"a".repeat(64)}` } } };
+  return { task: task as unknown as Task, spec, secrets: [], configs: [] };
+}
+
+/** All tasks share one container. With `status`, the engine has it from the beginning. */
+async function setUp(status?: string) {
+  const engine = { status, requests: [] as string[] };
+  const address = await engineAddress(({ url = "" }, response) => {
+    const [, , kind, ...rest] = url.replace(/\?.*/, "").split("/");
+    const action = rest.at(-1) ?? "";
+    engine.requests.push(`${kind} ${action}`);
+    if (action === "create" && status !== undefined) response.statusCode = 409;
+    else engine.status = STATUS_AFTER[action] ?? engine.status;
+    const State = { Status: engine.status, FinishedAt: "2026-01-01T00:00:00Z" };
+    response.end(JSON.stringify({ Id: "c1", State, Config: { Labels: { [TASK_LABEL]: "t1" } } }));
+  });
+  const files = {} as never;
+  const options = { engine: address, files, clock: systemClock, logger: silentLogger };
+  const runtime = new DockerRuntime(options);
+  onTestFinished(() => runtime.close());
+  return { runtime, engine, id: taskOf("t1").task.id };
+}
+
+test("a task takes five requests to start, and two to stop", async () => {
+  const { runtime, engine, id } = await setUp();
+  expect(await runtime.prepare(taskOf(id), signal)).toMatchObject({ state: "created" });
+  expect(await runtime.start(id, signal)).toMatchObject({ state: "running", containerId: "c1" });
+  expect(engine.requests.splice(0)).toEqual([
+    ...["images json", "containers create"],
+    ...["containers json", "containers start", "containers json"],
+  ]);
+  await runtime.stop(id, "", 1_000, signal);
+  expect(await runtime.inspect(id, signal)).toMatchObject({ state: "exited" });
+  expect(engine.requests).toEqual(["containers stop", "containers json"]);
+});
+
+test("tasks that arrive together ask once for their image, and a later one asks again", async () => {
+  const { runtime, engine } = await setUp();
+  const questions = () => engine.requests.filter((request) => request === "images json").length;
+  await Promise.all(["t1", "t2", "t3"].map((id) => runtime.prepare(taskOf(id), signal)));
+  expect(questions()).toBe(1);
+  await runtime.prepare(taskOf("t4"), signal);
+  expect(questions()).toBe(2);
+});
+
+test("an adopted container is reported as it is", async () => {
+  const { runtime, id } = await setUp("running");
+  expect(await runtime.prepare(taskOf(id), signal)).toMatchObject({ state: "running" });
+});
+
+test("a new container that somebody else has run meanwhile is not started again", async () => {
+  const { runtime, engine, id } = await setUp();
+  await runtime.prepare(taskOf(id), signal);
+  engine.status = "exited";
+  expect(await runtime.start(id, signal)).toMatchObject({ state: "exited" });
+  expect(engine.requests).not.toContain("containers start");
+});
