@@ -82,7 +82,7 @@ export class TaskStreams {
     stream.onMessage((chunk) => {
       if (bytes !== undefined) return bytes.receive(chunk);
       const opened = this.#expected(chunk, caller);
-      if (chunk.transferId) widenWindow?.();
+      widenWindow?.();
       bytes = new ByteStream(stream, "server");
       // The node may break off before the client's connection is joined. "close" follows.
       bytes.on("error", () => {});

@@ -5,6 +5,7 @@
 import { Duplex } from "node:stream";
 import type { skep } from "../../../proto/messages.ts";
 import { ClusterError } from "../../errors.ts";
+import { EncodedMessage } from "./encoded-message.ts";
 import type { MessageStream } from "./stream.ts";
 
 type Chunk = skep.v1.TaskStreamChunk.$Properties;
@@ -12,11 +13,39 @@ export type ChunkStream = MessageStream<Chunk, Chunk>;
 
 /** Both ends accept messages of 1 MB. */
 const MAX_CHUNK_BYTES = 256 * 1024;
+/** The field `data` of a TaskStreamChunk: number 2, with a length. */
+const DATA_TAG = (2 << 3) | 2;
+
+/** Splits the pieces into messages that have only `data`, without a copy. */
+export function* dataChunks(pieces: readonly Buffer[]): Generator<EncodedMessage> {
+  let parts: Buffer[] = [];
+  let length = 0;
+  for (const piece of pieces) {
+    for (let at = 0; at < piece.length; ) {
+      const part = piece.subarray(at, at + MAX_CHUNK_BYTES - length);
+      parts.push(part);
+      at += part.length;
+      length += part.length;
+      if (length < MAX_CHUNK_BYTES) continue;
+      yield new EncodedMessage([dataHead(length), ...parts]);
+      [parts, length] = [[], 0];
+    }
+  }
+  if (length > 0) yield new EncodedMessage([dataHead(length), ...parts]);
+}
+
+function dataHead(length: number): Buffer {
+  const bytes = [DATA_TAG];
+  let rest = length;
+  for (; rest > 0x7f; rest >>>= 7) bytes.push((rest & 0x7f) | 0x80);
+  return Buffer.from([...bytes, rest]);
+}
 
 export class ByteStream extends Duplex {
   readonly #stream: ChunkStream;
   readonly #side: "client" | "server";
   #hasAll = false;
+  #isGathering = false;
 
   /** The caller passes the stream's messages to `receive`. */
   constructor(stream: ChunkStream, side: "client" | "server") {
@@ -47,19 +76,29 @@ export class ByteStream extends Duplex {
     this.#stream.resume();
   }
 
-  override _write(data: Buffer, _encoding: string, done: (error?: Error) => void): void {
-    this.#send(data).then(() => done(), done);
+  /**
+   * Each message costs both ends much work, so the writes of one turn of the event loop leave in
+   * one. That delays no keystroke: HTTP/2 sends only at the end of a turn too.
+   */
+  override write(data: unknown, ...rest: unknown[]): boolean {
+    if (!this.#isGathering) {
+      this.#isGathering = true;
+      this.cork();
+      setImmediate(() => {
+        this.#isGathering = false;
+        this.uncork();
+      });
+    }
+    return Reflect.apply(super.write, this, [data, ...rest]);
   }
 
-  /** Each message costs both ends the same work, so what has queued up leaves in one. */
-  override _writev(parts: { chunk: Buffer }[], done: (error?: Error) => void): void {
-    this.#send(Buffer.concat(parts.map(({ chunk }) => chunk))).then(() => done(), done);
+  override _writev(writes: { chunk: Buffer }[], done: (error?: Error) => void): void {
+    this.#send(writes.map(({ chunk }) => chunk)).then(() => done(), done);
   }
 
-  async #send(data: Buffer): Promise<void> {
-    for (let at = 0; at < data.length; at += MAX_CHUNK_BYTES) {
-      const room = this.#stream.send({ data: data.subarray(at, at + MAX_CHUNK_BYTES) });
-      if (!room) await this.#stream.drained();
+  async #send(pieces: readonly Buffer[]): Promise<void> {
+    for (const chunk of dataChunks(pieces)) {
+      if (!this.#stream.send(chunk)) await this.#stream.drained();
     }
   }
 

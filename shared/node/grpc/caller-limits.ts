@@ -11,6 +11,8 @@ export interface CallerLimits {
   readonly headerBytes: number;
   /** Unfinished or unanswered requests of one node. */
   readonly requestBytes: number;
+  /** What one node has sent ahead in wide windows. 200 stalled calls of a connection hold 40 MB. */
+  readonly unreadBytes: number;
   readonly connection: { readonly bytes: number; readonly lifeMs: number } | undefined;
 }
 
@@ -21,6 +23,7 @@ export const CALLER_LIMITS: { readonly [Kind in CallerKind]: CallerLimits } = {
     streams: 4,
     headerBytes: 4 << 10,
     requestBytes: 1 << 20,
+    unreadBytes: 0,
     connection: { bytes: 16 << 10, lifeMs: 15_000 },
   },
   // A session, a stream per log reader, and a few calls.
@@ -29,6 +32,7 @@ export const CALLER_LIMITS: { readonly [Kind in CallerKind]: CallerLimits } = {
     streams: 200,
     headerBytes: 8 << 10,
     requestBytes: 16 << 20,
+    unreadBytes: 96 << 20,
     connection: undefined,
   },
   // Needs a connection per log reader.
@@ -37,6 +41,7 @@ export const CALLER_LIMITS: { readonly [Kind in CallerKind]: CallerLimits } = {
     streams: 1_000,
     headerBytes: 8 << 10,
     requestBytes: 64 << 20,
+    unreadBytes: 192 << 20,
     connection: undefined,
   },
 };

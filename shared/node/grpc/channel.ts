@@ -73,7 +73,8 @@ export class GrpcChannel {
   ): MessageStream<Response, Request> {
     const call = this.#client.makeBidiStreamRequest(
       method.path,
-      method.requestSerialize,
+      (message: Request | Buffer) =>
+        Buffer.isBuffer(message) ? message : method.requestSerialize(message),
       method.responseDeserialize,
       requestMetadata(),
     );
@@ -97,7 +98,7 @@ export class GrpcChannel {
 }
 
 function clientStream<Request extends object, Response extends object>(
-  call: ClientDuplexStream<Request, Response>,
+  call: ClientDuplexStream<Request | Buffer, Response>,
   address: string,
   signal: AbortSignal | undefined,
 ): MessageStream<Response, Request> {

@@ -15,7 +15,7 @@ export interface CallContext {
   /** As the caller claims: any text. */
   readonly skepVersion: string;
   readonly signal: AbortSignal;
-  /** Lets the caller send megabytes ahead on its connection, which then may take that memory. */
+  /** Lets the caller send megabytes ahead on its connection, up to its `unreadBytes`. */
   readonly widenWindow?: () => void;
 }
 

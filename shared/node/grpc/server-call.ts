@@ -1,6 +1,7 @@
 /** One call on the server (gRPC's PROTOCOL-HTTP2.md). */
 import { constants, type ServerHttp2Stream } from "node:http2";
 import { asClusterError, ClusterError } from "../../errors.ts";
+import { EncodedMessage } from "./encoded-message.ts";
 import type { MessageReader } from "./message-reader.ts";
 import { toTrailers } from "./status.ts";
 import { type MessageStream, StreamLife } from "./stream.ts";
@@ -9,6 +10,7 @@ const HEADERS = { ":status": 200, "content-type": "application/grpc+proto" };
 /** Time for a client to read a refusal while it sends. */
 const FAREWELL_MS = 1_000;
 const FIRST_MESSAGE_MS = 10_000;
+const HEAD_BYTES = 5;
 
 export interface ServerCallOptions<In, Out> {
   readonly peer: string;
@@ -28,6 +30,14 @@ export function refuseCall(http: ServerHttp2Stream, error: ClusterError): void {
 function closeSoon(http: ServerHttp2Stream): void {
   const timer = setTimeout(() => http.close(constants.NGHTTP2_NO_ERROR), FAREWELL_MS);
   http.once("close", () => clearTimeout(timer));
+}
+
+/** Returns `bytes` bytes that begin with the head of a message of that length. */
+function frameFor(length: number, bytes: number): Buffer {
+  const frame = Buffer.allocUnsafe(bytes);
+  frame.writeUInt8(0, 0);
+  frame.writeUInt32BE(length, 1);
+  return frame;
 }
 
 export class ServerCall<In, Out> extends StreamLife implements MessageStream<In, Out> {
@@ -119,15 +129,25 @@ export class ServerCall<In, Out> extends StreamLife implements MessageStream<In,
     this.fail(why);
   }
 
-  send(message: Out): boolean {
+  send(message: Out | EncodedMessage): boolean {
     if (this.closed || this.#http.writableEnded || this.#http.destroyed) return false;
     this.accept();
+    if (message instanceof EncodedMessage) return this.#sendParts(message);
     const bytes = this.#options.encode(message);
-    const frame = Buffer.allocUnsafe(5 + bytes.length);
-    frame.writeUInt8(0, 0);
-    frame.writeUInt32BE(bytes.length, 1);
-    frame.set(bytes, 5);
+    const frame = frameFor(bytes.length, HEAD_BYTES + bytes.length);
+    frame.set(bytes, HEAD_BYTES);
     return this.#http.write(frame);
+  }
+
+  #sendParts({ parts, length }: EncodedMessage): boolean {
+    const http = this.#http;
+    const all = [frameFor(length, HEAD_BYTES), ...parts];
+    // No "drain" would tell the sender when it may change the parts of so small a message.
+    if (length < http.writableHighWaterMark) return http.write(Buffer.concat(all));
+    http.cork();
+    for (const part of all) http.write(part);
+    http.uncork();
+    return false;
   }
 
   drained(): Promise<void> {

@@ -12,8 +12,6 @@ import type { MessageStream } from "./stream.ts";
 const MAX_CONTROL_FRAMES = 100;
 /** Lets the last frames of an ended session leave. */
 const LAST_FRAMES_MS = 250;
-/** HTTP/2's 64 KB allow 3 MB/s at a distance of 20 ms. */
-const WIDE_WINDOW_BYTES = 4 << 20;
 
 type Call = Pick<MessageStream<never, never>, "fail" | "onClose">;
 
@@ -35,7 +33,6 @@ export class ServerConnection {
   #nextPing: NodeJS.Timeout;
   #controlFrames = 0;
   #answered = true;
-  #isWide = false;
 
   constructor({ http, client, kind, limits, keepaliveMs }: ServerConnectionOptions) {
     this.client = client;
@@ -67,13 +64,6 @@ export class ServerConnection {
   readonly track = (call: Call, path: string): void => {
     this.streams.set(call, path);
     call.onClose(() => this.streams.delete(call));
-  };
-
-  readonly widenWindow = (): void => {
-    if (this.#isWide || this.session.destroyed) return;
-    this.#isWide = true;
-    this.session.settings({ initialWindowSize: WIDE_WINDOW_BYTES });
-    this.session.setLocalWindowSize(WIDE_WINDOW_BYTES);
   };
 
   /** Running calls get `graceMs`. */

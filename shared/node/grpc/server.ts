@@ -9,7 +9,7 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import type { Caller } from "../../caller.ts";
-import type { ClusterError } from "../../errors.ts";
+import { ClusterError } from "../../errors.ts";
 import { RepeatedWarning } from "../../repeated-warning.ts";
 import { formatPeer, originOf } from "../listener/peer-address.ts";
 import { SharedSlots } from "../listener/shared-slots.ts";
@@ -26,6 +26,8 @@ import { ServedMethods, type ServedMethodsOptions } from "./served-methods.ts";
 import { refuseCall, ServerCall } from "./server-call.ts";
 import { ServerConnection } from "./server-connection.ts";
 import { checkCaller } from "./status.ts";
+import { UnreadMemory } from "./unread-memory.ts";
+import { WideWindow } from "./wide-window.ts";
 
 export type { CallContext } from "./served-methods.ts";
 
@@ -56,6 +58,7 @@ const ROLE_CHANGE_GRACE_MS = 1_000;
 interface Share {
   readonly places: SharedSlots<ServerConnection>;
   readonly memory: RequestMemory;
+  readonly unread: UnreadMemory;
 }
 
 /**
@@ -108,9 +111,15 @@ export class GrpcServer extends ServedMethods {
     });
     this.#connections.add(connection);
     connection.session.once("close", () => this.#connections.delete(connection));
-    const { memory } = this.#enter(connection);
+    const { memory, unread } = this.#enter(connection);
+    const window = new WideWindow(connection.session, unread, () => {
+      const why = `the caller has sent more than ${limits.unreadBytes} bytes ahead`;
+      this.#tell(client, "", new ClusterError("RESOURCE_EXHAUSTED", why));
+      connection.destroy();
+    });
     connection.session.on("stream", (http, headers) => {
-      this.#onCall(connection, memory, http, headers);
+      window.add(http);
+      this.#onCall(connection, { memory, widenWindow: window.widen }, http, headers);
     });
   }
 
@@ -147,8 +156,8 @@ export class GrpcServer extends ServedMethods {
   }
 
   #onCall(
-    { client, track, widenWindow }: ServerConnection,
-    memory: RequestMemory,
+    { client, track }: ServerConnection,
+    { memory, widenWindow }: { readonly memory: RequestMemory; readonly widenWindow: () => void },
     http: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
   ): void {
@@ -204,10 +213,11 @@ export class GrpcServer extends ServedMethods {
     const known = kind !== "stranger" && caller.kind === "node";
     const key = known ? `${kind} ${caller.nodeId}` : kind;
     const origin = known ? key : originOf(client.from);
-    const { connections, requestBytes } = CALLER_LIMITS[kind];
+    const { connections, requestBytes, unreadBytes } = CALLER_LIMITS[kind];
     const share = this.#shares.get(key) ?? {
       places: new SharedSlots(connections),
       memory: new RequestMemory(requestBytes),
+      unread: new UnreadMemory(unreadBytes),
     };
     this.#shares.set(key, share);
     connection.session.once("close", () => {

@@ -1,6 +1,10 @@
 /** A message stream, the same on both sides of a call. Messages wait until `onMessage` is set. */
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import { asClusterError, type ClusterError } from "../../errors.ts";
+import { EncodedMessage } from "./encoded-message.ts";
+
+/** grpc-js would queue 16 messages of any size. */
+const MAX_QUEUED_BYTES = 64 << 10;
 
 export interface MessageStream<In, Out> {
   /** host:port, or "unknown". */
@@ -17,7 +21,7 @@ export interface MessageStream<In, Out> {
    * Queues a message. False means that the buffer is full: wait for `drained()` before sending
    * more. After the end, messages are dropped.
    */
-  send(message: Out): boolean;
+  send(message: Out | EncodedMessage): boolean;
   /** Also resolves when the stream is over. */
   drained(): Promise<void>;
   /** On a server, the call ends with OK. */
@@ -71,9 +75,12 @@ export abstract class StreamLife {
 
 export class ClientStream<In, Out> extends StreamLife implements MessageStream<In, Out> {
   readonly peer: string;
-  readonly #call: ClientDuplexStream<Out, In>;
+  readonly #call: ClientDuplexStream<Out | Buffer, In>;
+  /** Counts only messages that came encoded. */
+  #queuedBytes = 0;
 
-  constructor(call: ClientDuplexStream<Out, In>, peer: string) {
+  /** The call must take a Buffer as an encoded message. */
+  constructor(call: ClientDuplexStream<Out | Buffer, In>, peer: string) {
     super();
     this.#call = call;
     this.peer = peer;
@@ -95,13 +102,24 @@ export class ClientStream<In, Out> extends StreamLife implements MessageStream<I
     this.#call.once("end", listener);
   }
 
-  send(message: Out): boolean {
+  send(message: Out | EncodedMessage): boolean {
     if (this.closed || this.#call.writableEnded) return false;
-    return this.#call.write(message);
+    if (!(message instanceof EncodedMessage)) return this.#call.write(message);
+    const { parts, length } = message;
+    this.#queuedBytes += length;
+    this.#call.write(Buffer.concat(parts, length), () => {
+      this.#queuedBytes -= length;
+      if (!this.#isFull) this.wake();
+    });
+    return !this.#isFull;
+  }
+
+  get #isFull(): boolean {
+    return this.#call.writableNeedDrain || this.#queuedBytes >= MAX_QUEUED_BYTES;
   }
 
   drained(): Promise<void> {
-    return this.closed || !this.#call.writableNeedDrain ? Promise.resolve() : this.sleep();
+    return this.closed || !this.#isFull ? Promise.resolve() : this.sleep();
   }
 
   end(): void {
