@@ -27,6 +27,8 @@ export interface Manifest {
   /** Describes the image of a single platform. */
   readonly config?: Digest;
   readonly layers: readonly Digest[];
+  /** What the manifest claims of each layer, in bytes. Only for showing progress. */
+  readonly layerSizes: readonly number[];
 }
 
 const OCI = "application/vnd.oci.image";
@@ -45,6 +47,7 @@ export function parseManifest(bytes: Uint8Array): Manifest {
     }),
     ...(configDigest && { config: configDigest }),
     layers: itemsOf(document, "layers").map((item, i) => digestOf(item, `layers[${i}]`)),
+    layerSizes: itemsOf(document, "layers").map((item) => Number(Object(item).size) || 0),
   };
 }
 

@@ -1,5 +1,6 @@
 /** A client for one HTTP server behind the proxy: the engine or the local manager. */
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { Readable } from "node:stream";
 import { type ApiVersion, parseApiVersion } from "../../shared/docker-api.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { readText, type SizeLimit, statusOf } from "../../shared/node/docker-client/answers.ts";
@@ -10,7 +11,7 @@ export interface UpstreamRequest {
   readonly method: string;
   readonly target: string;
   readonly headers: OutgoingHttpHeaders;
-  readonly body?: Uint8Array | IncomingMessage;
+  readonly body?: Uint8Array | Readable;
   readonly signal: AbortSignal;
 }
 

@@ -1,5 +1,6 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
 import type { Clock, Instant } from "../../shared/clock.ts";
+import type { ImageProgress } from "../../shared/domain/image-progress.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Digest } from "../../shared/ids.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
@@ -52,6 +53,7 @@ export class ClusterImages {
   readonly names: Pick<ServiceImages, "answer" | "settle">;
   readonly #options: ClusterImagesOptions;
   readonly #nodes: Nodes;
+  readonly #resolver: Resolver;
   /** Digests that no manager had, and when to ask again: most images come from registries. */
   readonly #foreign = new Map<Digest, Instant>();
 
@@ -60,6 +62,7 @@ export class ClusterImages {
     const nodes = new Nodes(options);
     this.#nodes = nodes;
     const resolver = new Resolver({ ...options, nodes });
+    this.#resolver = resolver;
     this.names = new ServiceImages({ ...options, nodes, resolver });
   }
 
@@ -92,6 +95,10 @@ export class ClusterImages {
         yield { Node, Error: messageOf(error) };
       }
     }
+  }
+
+  progress(): Promise<readonly ImageProgress[]> {
+    return this.#resolver.progress();
   }
 
   async list(): Promise<readonly ListedImage[]> {

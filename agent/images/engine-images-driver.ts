@@ -2,15 +2,10 @@
 import { ClusterError } from "../../shared/errors.ts";
 import type { Digest } from "../../shared/ids.ts";
 import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
+import type { EnginePullLine } from "../engine/engine-types.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import { isOwn, pushRepository } from "./image-names.ts";
 import type { Registry } from "./registry-server.ts";
-
-interface PushLine {
-  readonly errorDetail?: { readonly message?: string };
-  /** Deprecated since API 1.48. */
-  readonly error?: string;
-}
 
 interface ListedImage {
   readonly RepoTags?: readonly string[] | null;
@@ -37,6 +32,7 @@ export class EngineImages {
     registry: Registry,
     port: number,
     signal: AbortSignal,
+    onLine?: (line: EnginePullLine) => void,
   ): Promise<Digest> {
     const repo = pushRepository(port, name);
     const tag = parseImageReference(name).tag ?? "latest";
@@ -52,9 +48,10 @@ export class EngineImages {
       const path = `/images/${repo}/push`;
       const response = await this.#client.stream("POST", path, request, signal);
       response.socket.setTimeout(PUSH_SILENCE_MS);
-      for await (const line of jsonLines<PushLine>(response)) {
+      for await (const line of jsonLines<EnginePullLine>(response)) {
         const error = line.errorDetail?.message ?? line.error;
         if (error !== undefined) throw new ClusterError("UNAVAILABLE", `${name}: ${error}`);
+        onLine?.(line);
       }
       return registry.takePushed();
     } finally {

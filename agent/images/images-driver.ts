@@ -15,11 +15,23 @@ import type { Logger } from "../../shared/logger.ts";
 import { gauge, type MetricFamily } from "../../shared/metrics.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
-import { type Content, ContentStore, imagesIn } from "../../shared/node/images/content-store.ts";
+import {
+  type Content,
+  ContentStore,
+  imagesIn,
+  type Parts,
+  type Upload,
+} from "../../shared/node/images/content-store.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
-import type { ClusterImageSource, PullRecords } from "../runtime/docker/pull-driver.ts";
+import type {
+  ClusterImageSource,
+  CopyUnderway,
+  PullRecords,
+} from "../runtime/docker/pull-driver.ts";
+import { type Amount, LayerProgress } from "../runtime/docker/pull-progress.ts";
+import { Arrivals } from "./arrivals-driver.ts";
 import { BroughtImages } from "./brought-driver.ts";
 import type { ClusterContent } from "./cluster-content-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";
@@ -62,6 +74,26 @@ export interface ImagesOptions {
 
 type Read = (path: ContentPath, signal: AbortSignal) => Promise<Content | undefined>;
 
+/** Where the missing content of an image comes from. */
+interface Source {
+  readonly name: string;
+  readonly read: Read;
+  readonly signal: AbortSignal;
+}
+
+interface Push {
+  readonly name: string;
+  readonly progress: LayerProgress;
+  readonly onLayer: ((layer: Upload) => void) | undefined;
+}
+
+interface Copy {
+  readonly name: string;
+  readonly digest: Digest;
+  /** Resolves also after a failure. */
+  readonly ended: Promise<unknown>;
+}
+
 /** Content without a kept image may belong to an image that is just arriving. */
 const ARRIVAL_MS = 60 * 60_000;
 
@@ -77,6 +109,9 @@ export class Images implements ClusterImageSource {
   readonly #pushes = new Slots(1);
   /** Held where `#kept` and the content must agree. */
   readonly #index = new Slots(1);
+  readonly #arrivals: Arrivals;
+  readonly #copies = new Set<Copy>();
+  #push: Push | undefined;
   #kept = new Map<Digest, KeptImage>();
   #keptBytes = 0;
   #port = 0;
@@ -92,7 +127,9 @@ export class Images implements ClusterImageSource {
       logger,
     });
     this.#store = new ContentStore(imagesIn(join(dataRoot, "swarm")));
+    this.#arrivals = new Arrivals(this.#store);
     this.#registry = new Registry({
+      onUpload: (layer) => this.#push?.onLayer?.(layer),
       store: this.#store,
       elsewhere: async (path, from, signal) => this.#cluster?.open(path, from, signal),
       portFile: join(dataRoot, "registry-port"),
@@ -180,6 +217,31 @@ export class Images implements ClusterImageSource {
     return this.#kept.has(digest) || (await this.#cluster?.has(digest, signal)) === true;
   }
 
+  copyOf(image: string): CopyUnderway | undefined {
+    const { digest } = parseImageReference(image);
+    const copy = [...this.#copies].find((one) => one.digest === digest);
+    return copy && { ended: copy.ended, amount: () => this.#amountOf(copy) };
+  }
+
+  /** Tells how much of the image the engine has packed, or else how much of its copy is here. */
+  async progressOf(name: string): Promise<Amount> {
+    if (this.#push?.name === name) return this.#push.progress.amount;
+    const copy = [...this.#copies].find((one) => one.name === name);
+    return copy === undefined ? { bytes: 0, size: 0 } : this.#amountOf(copy);
+  }
+
+  async #amountOf({ name, digest }: Copy): Promise<Amount> {
+    const sizes = await this.#contentsOf(digest);
+    const size = [...sizes.values()].reduce((sum, one) => sum + one, 0);
+    const bytes = (await this.sizeOf([{ digest }])) + this.#arrivals.bytesOf(name);
+    return { bytes: Math.min(bytes, size), size };
+  }
+
+  /** Takes a layer of an image that another manager will ask this one to keep. */
+  receive(name: string, layer: Parts): Promise<void> {
+    return this.#arrivals.receive(name, layer);
+  }
+
   get store(): ContentStore {
     return this.#store;
   }
@@ -210,8 +272,14 @@ export class Images implements ClusterImageSource {
   /**
    * Copies an image of this node's engine, so that other nodes can read it.
    * @param id the image that the name has now, by default
+   * @param onLayer gets each layer when the engine begins to pack it
    */
-  async publish(name: string, id: string | undefined, signal: AbortSignal): Promise<KeptImage> {
+  async publish(
+    name: string,
+    id: string | undefined,
+    signal: AbortSignal,
+    onLayer?: Push["onLayer"],
+  ): Promise<KeptImage> {
     const engine = this.#engine;
     if (engine === undefined) throw new ClusterError("NOT_FOUND", `No such image: ${name}`);
     const image = { name, source: this.#options.hostname, ...(id && { engineId: id }) };
@@ -220,14 +288,31 @@ export class Images implements ClusterImageSource {
       const digest =
         before !== undefined && (await this.#isWhole(before.digest, signal))
           ? before.digest
-          : await engine.push({ name, id: id ?? name }, this.#registry, this.#port, signal);
+          : await this.#pushFrom(engine, { name, id: id ?? name }, onLayer, signal);
       return this.keep({ ...image, digest }, signal);
     });
   }
 
+  async #pushFrom(
+    engine: EngineImages,
+    image: { readonly name: string; readonly id: string },
+    onLayer: Push["onLayer"],
+    signal: AbortSignal,
+  ): Promise<Digest> {
+    const progress = new LayerProgress("Pushing", ["Pushed"]);
+    this.#push = { name: image.name, progress, onLayer };
+    try {
+      return await engine.push(image, this.#registry, this.#port, signal, (line) =>
+        progress.note(line),
+      );
+    } finally {
+      this.#push = undefined;
+    }
+  }
+
   async #isWhole(digest: Digest, signal: AbortSignal): Promise<boolean> {
     try {
-      await this.#complete(digest, async () => undefined, signal);
+      await this.#complete(digest, { name: "", read: async () => undefined, signal });
       return true;
     } catch (error) {
       if (error instanceof ClusterError && error.code === "NOT_FOUND") return false;
@@ -241,10 +326,14 @@ export class Images implements ClusterImageSource {
     signal: AbortSignal,
     read: Read = async (path) => this.#cluster?.open(path, 0, signal),
   ): Promise<KeptImage> {
-    await this.#complete(image.digest, read, signal);
+    const source = { name: image.name, read, signal };
+    const whole = this.#complete(image.digest, source);
+    const copy = { name: image.name, digest: image.digest, ended: Promise.allSettled([whole]) };
+    this.#copies.add(copy);
+    await whole.finally(() => this.#copies.delete(copy));
     return this.#index.run(signal, async () => {
       // A prune may have removed layers since.
-      await this.#complete(image.digest, read, signal);
+      await this.#complete(image.digest, source);
       const before = this.#kept.get(image.digest);
       const namedMs = { ...before?.namedMs, ...image.namedMs };
       const kept = { ...before, ...image, namedMs, keptMs: this.#options.clock.now() };
@@ -254,14 +343,14 @@ export class Images implements ClusterImageSource {
     });
   }
 
-  async #complete(digest: Digest, read: Read, signal: AbortSignal): Promise<void> {
-    await this.#fetch({ kind: "manifests", digest }, read, signal);
+  async #complete(digest: Digest, source: Source): Promise<void> {
+    await this.#fetch({ kind: "manifests", digest }, source);
     const { manifests, config, layers } = await this.#manifest(digest);
     let missing: unknown;
     let found = 0;
     for (const child of manifests) {
       try {
-        await this.#fetch({ kind: "manifests", digest: child.digest }, read, signal);
+        await this.#fetch({ kind: "manifests", digest: child.digest }, source);
       } catch (error) {
         // Engines keep only the platforms that they have used.
         if (!(error instanceof ClusterError && error.code === "NOT_FOUND")) throw error;
@@ -269,20 +358,23 @@ export class Images implements ClusterImageSource {
         continue;
       }
       found++;
-      await this.#complete(child.digest, read, signal);
+      await this.#complete(child.digest, source);
     }
     if (missing !== undefined && found === 0) throw missing;
     const blobs = config === undefined ? layers : [config, ...layers];
-    for (const blob of blobs) await this.#fetch({ kind: "blobs", digest: blob }, read, signal);
+    for (const blob of blobs) await this.#fetch({ kind: "blobs", digest: blob }, source);
   }
 
-  async #fetch(path: ContentPath, read: Read, signal: AbortSignal): Promise<void> {
+  async #fetch(path: ContentPath, { name, read, signal }: Source): Promise<void> {
     const { digest } = path;
-    if ((await this.#store.sizeOf(digest)) === undefined) {
+    const open = async (): Promise<Parts> => {
       const content = await read(path, signal);
       if (content === undefined) throw new ClusterError("NOT_FOUND", `no node has ${digest}`);
-      await this.#store.add(digest, content.stream);
-    }
+      return content.stream;
+    };
+    const mayBeArriving = path.kind === "blobs" && (await this.#store.sizeOf(digest)) === undefined;
+    if (mayBeArriving) await this.#arrivals.received(name, signal);
+    await this.#arrivals.ensure({ name, digest }, open, signal);
     await this.#store.touch(digest, this.#options.clock.now());
   }
 
@@ -313,16 +405,18 @@ export class Images implements ClusterImageSource {
 
   async #contentsOfAll(images: readonly Pick<KeptImage, "digest">[]): Promise<ReadonlySet<Digest>> {
     const contents = await Promise.all(images.map(({ digest }) => this.#contentsOf(digest)));
-    return new Set(contents.flatMap((one) => [...one]));
+    return new Set(contents.flatMap((one) => [...one.keys()]));
   }
 
-  async #contentsOf(digest: Digest): Promise<ReadonlySet<Digest>> {
-    const contents = new Set<Digest>([digest]);
+  /** @returns the digests, and for those of layers the size that their manifest claims */
+  async #contentsOf(digest: Digest): Promise<ReadonlyMap<Digest, number>> {
+    const contents = new Map([[digest, 0]]);
     if ((await this.#store.sizeOf(digest)) === undefined) return contents;
-    const { manifests, config, layers } = await this.#manifest(digest);
-    for (const one of config === undefined ? layers : [config, ...layers]) contents.add(one);
+    const { manifests, config, layers, layerSizes } = await this.#manifest(digest);
+    if (config !== undefined) contents.set(config, 0);
+    for (const [at, layer] of layers.entries()) contents.set(layer, layerSizes[at] ?? 0);
     for (const child of manifests) {
-      for (const one of await this.#contentsOf(child.digest)) contents.add(one);
+      for (const [one, size] of await this.#contentsOf(child.digest)) contents.set(one, size);
     }
     return contents;
   }

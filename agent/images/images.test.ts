@@ -46,7 +46,9 @@ const addImage = (config: string, ...layers: string[]): Digest =>
 
 async function read({ digest }: ContentPath): Promise<Content | undefined> {
   const text = texts.get(digest);
-  return text === undefined ? undefined : { size: text.length, stream: Readable.from([text]) };
+  return text === undefined
+    ? undefined
+    : { size: text.length, stream: Readable.from([Buffer.from(text)]) };
 }
 
 const keep = (digest: Digest, from = read) =>

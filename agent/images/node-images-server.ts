@@ -32,6 +32,8 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     async (images, query, _, signal) =>
       images.publish(nameOf(query), query.get("id") || undefined, signal),
   ],
+  ["GET /progress", async (images, query) => images.progressOf(nameOf(query))],
+  ["PUT /layer", async (images, query, request) => images.receive(nameOf(query), request)],
   [
     "POST /keep",
     async (images, query, _, signal) => {

@@ -1,4 +1,5 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
+import type { Readable } from "node:stream";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
@@ -60,10 +61,13 @@ export class Nodes {
     method: string,
     target: string,
     signal: AbortSignal,
-    body?: string,
+    body: string | Readable = "",
   ): Promise<unknown> {
     const upstream = await this.#connect(node, signal);
-    const bytes = Buffer.from(body ?? "");
+    if (typeof body !== "string") {
+      return valueIn(await upstream.json({ method, target, body, signal }));
+    }
+    const bytes = Buffer.from(body);
     const headers = { "content-length": bytes.length };
     return valueIn(await upstream.json({ method, target, headers, body: bytes, signal }));
   }

@@ -33,6 +33,8 @@ export interface RegistryOptions {
   ) => Promise<Content | undefined>;
   /** Remembers the port, which is part of the images' names in the engine. */
   readonly portFile: string;
+  /** Gets each layer when the engine begins to push it. */
+  readonly onUpload?: (upload: Upload) => void;
   readonly logger: Logger;
 }
 
@@ -161,6 +163,7 @@ export class Registry {
     const upload = given === "" ? await this.#options.store.begin() : this.#uploads.get(id);
     if (upload === undefined) return sendError(response, 404, "this upload is over");
     this.#uploads.set(id, upload);
+    if (given === "") this.#options.onUpload?.(upload);
     await upload.append(request);
     if (digest === "") {
       response.setHeader("Location", `/v2/${name}/blobs/uploads/${id}`);

@@ -1,10 +1,11 @@
 /**
  * Finds out which image a name means: asks the trusted nodes and the registry, and makes sure that
- * two managers have an image that was made in the cluster.
+ * most managers have an image that was made in the cluster.
  */
 
 import type { Clock } from "../../shared/clock.ts";
 import { refuse } from "../../shared/document.ts";
+import type { ImageProgress } from "../../shared/domain/image-progress.ts";
 import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
@@ -19,6 +20,7 @@ import {
   type RegistryWord,
   surveyOf,
 } from "./choose-image.ts";
+import { Copies, WORK_TIMEOUT_MS } from "./copies-driver.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
 import { type NameReport, parseReport, reportOfAges } from "./name-report.ts";
 import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
@@ -26,7 +28,10 @@ import { applySighting, isLocal } from "./origin.ts";
 import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
 
 export interface ResolverOptions {
-  readonly images: Pick<Images, "report" | "noteSighting" | "publish" | "keep" | "describe">;
+  readonly images: Pick<
+    Images,
+    "report" | "noteSighting" | "publish" | "keep" | "describe" | "progressOf"
+  >;
   readonly nodes: Pick<Nodes, "others" | "ask" | "read">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -45,13 +50,22 @@ interface Reports {
   readonly silent: readonly string[];
 }
 
+/** An image for which a client waits. */
+interface Sharing {
+  readonly name: string;
+  readonly ownHost: string;
+  step: ImageProgress["Step"];
+  /** Returns the nodes that are at work; undefined for this one. */
+  nodes: () => readonly (ApiNode | undefined)[];
+}
+
 const MOST_UNTRUSTED = 100;
 const ASK_TIMEOUT_MS = 5_000;
-/** For a push or a copy of a large image. */
-const WORK_TIMEOUT_MS = 30 * 60_000;
+const PROGRESS_TIMEOUT_MS = 2_000;
 
 export class Resolver {
   readonly #options: ResolverOptions;
+  readonly #sharing = new Set<Sharing>();
 
   constructor(options: ResolverOptions) {
     this.#options = options;
@@ -87,6 +101,30 @@ export class Resolver {
     // `Source` is beyond Docker's API: the host that built the image.
     const value = { Descriptor: { mediaType, digest, size }, Platforms: platforms, Source: source };
     return { status: 200, value };
+  }
+
+  /** Lists the images for which clients of this manager wait, with each node that is at work. */
+  progress(): Promise<readonly ImageProgress[]> {
+    const rows = [...this.#sharing].flatMap((sharing) =>
+      sharing.nodes().map((node) => this.#progressOn(node, sharing)),
+    );
+    return Promise.all(rows);
+  }
+
+  async #progressOn(
+    node: ApiNode | undefined,
+    { name, step, ownHost }: Sharing,
+  ): Promise<ImageProgress> {
+    const { images, nodes, signal } = this.#options;
+    const target = `/progress?${new URLSearchParams({ name })}`;
+    const asked =
+      node === undefined
+        ? images.progressOf(name)
+        : nodes.ask(node.ID, "GET", target, withTimeout(signal, PROGRESS_TIMEOUT_MS));
+    // A node of 0.2.0 does not have the call, and the work itself reports a node that is gone.
+    const { bytes, size } = Object(await asked.catch(() => undefined));
+    const Node = node === undefined ? ownHost : hostOf(node);
+    return { Name: name, Step: step, Node, Bytes: Number(bytes) || 0, Size: Number(size) || 0 };
   }
 
   async #gather(name: string): Promise<Reports> {
@@ -170,56 +208,55 @@ export class Resolver {
     candidate: Candidate,
     authors: Reports["authors"],
   ): Promise<Resolution> {
-    const { logger } = this.#options;
-    const { name } = resolution;
+    const { nodes, logger } = this.#options;
+    const { name, reports } = resolution;
+    const ownHost = reports[0]?.host ?? "";
+    const sharing: Sharing = { name, ownHost, step: "copying", nodes: () => [undefined] };
+    this.#sharing.add(sharing);
     try {
-      const image = await this.#fetch(name, candidate, authors);
+      const copies = new Copies(this.#options, await nodes.others({ role: ["manager"] }));
+      const image = await this.#fetch(sharing, candidate, authors, copies);
       const { digest, source } = image;
       logger.info({ image: name, digest, source, origin: candidate.origin }, "image found");
-      await this.#copy(image);
-      return { ...resolution, candidate, answer: await this.describe(image) };
+      sharing.step = "copying";
+      sharing.nodes = () => copies.waiting;
+      const warnings = [...resolution.warnings, ...(await copies.make(image))];
+      return { ...resolution, candidate, warnings, answer: await this.describe(image) };
     } catch (error) {
       logger.warn({ image: name, error: messageOf(error) }, "the cluster cannot share an image");
       const message = `${name}: the nodes cannot get ${describe(candidate)}: ${messageOf(error)}`;
       return { ...resolution, answer: { status: 503, value: { message } }, warnings: [message] };
+    } finally {
+      this.#sharing.delete(sharing);
     }
   }
 
   async #fetch(
-    name: string,
+    sharing: Sharing,
     { place, host: source, origin, atMs }: Candidate,
     authors: Reports["authors"],
+    copies: Copies,
   ): Promise<KeptImage> {
     const { images, nodes, signal } = this.#options;
+    const { name } = sharing;
     const bounded = withTimeout(signal, WORK_TIMEOUT_MS);
     const image = { name, source, ...(isLocal(origin) && { namedMs: { [name]: atMs } }) };
     if (place.kind === "kept") return images.keep({ ...image, digest: place.digest }, bounded);
     const node = authors[place.report];
+    sharing.step = "packing";
+    sharing.nodes = () => [node];
     if (node === undefined) {
-      const { digest } = await images.publish(name, place.id, signal);
+      const { digest } = await images.publish(name, place.id, signal, (layer) =>
+        copies.forward(name, layer),
+      );
       return images.keep({ ...image, digest }, signal);
     }
     const target = `/publish?${new URLSearchParams({ name, id: place.id })}`;
     const { digest: text } = Object(await nodes.ask(node.ID, "POST", target, bounded));
     const digest = parseDigest(String(text)) ?? refuse("digest", "expected SHA-256");
+    sharing.step = "copying";
+    sharing.nodes = () => [undefined];
     return images.keep({ ...image, digest }, bounded, (path) => nodes.read(node.ID, path, bounded));
-  }
-
-  /** The node that built an image may die at any time, so another manager has it too. */
-  async #copy({ digest, name, source, namedMs }: KeptImage): Promise<void> {
-    const { nodes, clock, signal, logger } = this.#options;
-    const atMs = namedMs?.[name];
-    for (const node of (await nodes.others({ role: ["manager"] })).filter(isReady)) {
-      const times = atMs !== undefined && { namedMs: String(atMs), nowMs: String(clock.now()) };
-      const query = new URLSearchParams({ digest, name, source, ...times });
-      try {
-        await nodes.ask(node.ID, "POST", `/keep?${query}`, withTimeout(signal, WORK_TIMEOUT_MS));
-        return;
-      } catch (error) {
-        const fields = { image: name, manager: hostOf(node), error: messageOf(error) };
-        logger.warn(fields, "a manager cannot keep a copy of an image");
-      }
-    }
   }
 
   /** Looks on a part of the workers for an image that was found nowhere else. */

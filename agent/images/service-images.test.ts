@@ -91,6 +91,10 @@ class World {
     return this.kept.some(({ digest }) => image.endsWith(digest));
   }
 
+  async progressOf() {
+    return { bytes: 0, size: 0 };
+  }
+
   async describe() {
     const attestation = { architecture: "unknown", os: "unknown" };
     return {

@@ -15,7 +15,8 @@ test.each([
     return { ID: "s" };
   };
   const program = new Command().enablePositionalOptions();
-  registerService(program, { api: () => ({ call }), write: () => {} } as unknown as CliContext);
+  const context = { api: () => ({ call }), write: () => {}, now: () => 0 };
+  registerService(program, context as unknown as CliContext);
   const create = ["service", "create", "--detach", ...flags, "web"];
   await program.parseAsync(create, { from: "user" });
   const ContainerSpec = { Image: "web:latest", ...(expected && { Healthcheck: expected }) };

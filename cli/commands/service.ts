@@ -21,6 +21,7 @@ import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../stack/stack-api.ts";
 import { parseCount, usageError } from "../units.ts";
 import type { ApiService } from "./api-types.ts";
+import { withImageProgress } from "./image-progress.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerHistory } from "./service-history.ts";
 import { addTasks, imageText, portsText } from "./task-rows.ts";
@@ -306,7 +307,7 @@ async function write(
   context: CliContext,
   path: string,
   body: ServiceSpec,
-  { withRegistryAuth, resolveImage, image }: WriteOptions,
+  { withRegistryAuth, resolveImage, image, quiet }: WriteOptions,
   query: CallOptions["query"] = {},
 ): Promise<{ readonly ID: string }> {
   const auth =
@@ -315,13 +316,14 @@ async function write(
       : withRegistryAuth;
   const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
   const resolves = image !== undefined && resolveImage !== false;
-  const answer = await context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
+  const sent = context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
     method: "POST",
     query: { ...query, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
     body,
     headers,
     ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
   });
+  const answer = await withImageProgress(context, resolves && !quiet ? [image] : [], sent);
   for (const line of answer.Warnings ?? []) {
     if (line.startsWith(NEXT_RUNS)) context.note(`${escapedLine(line)}\n`);
     else warn(context, line);

@@ -1,6 +1,7 @@
 /** Sends a whole stack to the managers, which commit it at once or refuse it. */
 import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
 import type { StackDeploy, StackResult } from "../../shared/domain/stack.ts";
+import { withImageProgress } from "../commands/image-progress.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { sendOneByOne } from "./send-one-by-one.ts";
@@ -33,7 +34,11 @@ export async function sendStack(
   const isCheck = deploy.Check === true;
   try {
     const query = { [RESOLVE_IMAGE]: resolveImage };
-    const result = await postToStack<StackResult>(context, name, "deploy", deploy, query);
+    const images = deploy.Spec.Services.flatMap(
+      (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
+    );
+    const sent = postToStack<StackResult>(context, name, "deploy", deploy, query);
+    const result = await withImageProgress(context, isCheck ? [] : images, sent);
     const isChanged = result.Changes.some(({ Action }) => Action !== "none");
     if (!isCheck && isChanged && result.Version === undefined) context.note(NO_VERSION);
     return result;

@@ -5,7 +5,7 @@ import type { CallOptions } from "../api-client.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 
-/** skepd may have to copy a new image to two managers first. */
+/** skepd may have to copy a new image to the other managers first. */
 export const NEW_IMAGE_TIMEOUT_MS: number = 30 * 60_000;
 /** These refusals come before any write. */
 const NOTHING_SENT = /^cannot reach skepd .*(?:ENOENT|ECONNREFUSED|EACCES)|not a swarm manager/;

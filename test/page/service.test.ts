@@ -52,11 +52,16 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     expect(await page.getByLabel("Image").inputValue()).toBe("redis:9");
   });
 
-  test("has a new image pinned, and shows the API's warnings until they are closed", async () => {
+  test("has a new image pinned, and shows its progress, then the API's warnings", async () => {
     const warning = "shop:7: no answer from m2";
+    const json = [{ Name: "shop:7", Step: "packing", Node: "m1", Bytes: 45e6, Size: 120e6 }];
+    await page.route(/images\/progress$/, (route) => route.fulfill({ json }));
     await page.route(
       /resolveImage=always$/,
-      (route) => route.fulfill({ json: { Warnings: [warning] } }),
+      async (route) => {
+        await page.getByRole("status").getByText("Packing shop:7 on m1: 45 of 120 MB").waitFor();
+        await route.fulfill({ json: { Warnings: [warning] } });
+      },
       { times: 1 },
     );
     await press("Update");

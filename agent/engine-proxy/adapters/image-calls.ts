@@ -1,4 +1,5 @@
 /** Answers calls about images, and gives each service that is written its image. */
+import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
@@ -32,6 +33,13 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
     about: "Lists the images of all nodes (`skep image ls`). Only a manager's skepd answers.",
   },
   {
+    method: "GET",
+    path: IMAGE_PROGRESS_PATH,
+    handler: listProgress,
+    page: "operator",
+    about: "Says how far the new images are for which creates and updates on this manager wait.",
+  },
+  {
     method: "POST",
     path: "/skep/v1/images/prune",
     handler: pruneImages,
@@ -48,6 +56,10 @@ function requireManager({ life }: ProxyParts): void {
 async function listImages(parts: ProxyParts, { response }: Exchange): Promise<void> {
   requireManager(parts);
   sendJson(response, (await parts.images?.()?.list()) ?? []);
+}
+
+async function listProgress(parts: ProxyParts, { response }: Exchange): Promise<void> {
+  sendJson(response, (await parts.images?.()?.progress()) ?? []);
 }
 
 async function pruneImages(parts: ProxyParts, { response, signal }: Exchange): Promise<void> {

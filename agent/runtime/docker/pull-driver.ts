@@ -5,6 +5,7 @@
 import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
+import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import {
   type EngineClient,
   EngineError,
@@ -20,7 +21,7 @@ import {
   pullQuery,
 } from "../../engine/image-reference.ts";
 import { TaskRejected } from "../runtime.ts";
-import { PullProgress } from "./pull-progress.ts";
+import { type Amount, PullProgress, pullText } from "./pull-progress.ts";
 
 /** Longest silence during a pull. */
 const PULL_SILENCE_MS = 5 * 60_000;
@@ -43,10 +44,18 @@ export interface ClusterImageSource {
    */
   nameOf(image: string): string | undefined;
   has(image: string, signal: AbortSignal): Promise<boolean>;
+  /** Undefined unless this node, a manager, is just getting its own copy of the image. */
+  copyOf(image: string): CopyUnderway | undefined;
   /** The value of X-Registry-Auth. */
   readonly credentials: string;
   /** Undefined where Skep never removes an image by itself. */
   readonly pulls?: PullRecords | undefined;
+}
+
+export interface CopyUnderway {
+  /** Resolves also after a failure. */
+  readonly ended: Promise<unknown>;
+  amount(): Promise<Amount>;
 }
 
 /** Tells the images that tasks have brought to the engine from those of its users. */
@@ -75,6 +84,21 @@ interface Underway {
   readonly abort: AbortController;
   readonly listeners: Set<(text: string) => void>;
   waiting: number;
+}
+
+async function awaitCopy(
+  copy: CopyUnderway,
+  onProgress: ImageRequest["onProgress"],
+  signal: AbortSignal,
+): Promise<void> {
+  const ended = copy.ended.then(() => true);
+  for (let pauses = 1; ; pauses++) {
+    const pause = withTimeout(signal, backoffMs(REPORTS, pauses));
+    if (await untilAborted(ended, pause).catch(() => false)) return;
+    signal.throwIfAborted();
+    const amount = await copy.amount();
+    if (amount.size > 0) onProgress?.(pullText(amount));
+  }
 }
 
 export class ImagePuller {
@@ -127,6 +151,9 @@ export class ImagePuller {
     const name = cluster?.nameOf(image);
     if (cluster === undefined || name === undefined) return undefined;
     if (await this.#isPresent(name, signal)) return name;
+    // Otherwise the same layers would cross the network twice, for the copy and for the engine.
+    const copy = cluster.copyOf(image);
+    if (copy !== undefined) await awaitCopy(copy, onProgress, signal);
     if (!(await cluster.has(image, signal))) return undefined;
     try {
       const { credentials } = cluster;

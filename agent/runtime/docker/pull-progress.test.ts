@@ -12,5 +12,5 @@ test("sums up the layers that the engine downloads", () => {
   progress.note({ id: "c", status: "Download complete" });
   progress.note({ id: "b", status: "Download complete" });
   progress.note({ id: "b", status: "Extracting", progressDetail: { current: 1, total: 9 } });
-  expect(progress.text).toBe("pulling image: 11 of 11 MB");
+  expect(progress.text).toBe("pulling image: unpacking");
 });

@@ -1,32 +1,58 @@
-/** Sums up how much of an image has arrived, from the lines of the engine's answer. */
+/** Sums up how much of an image has been transferred, from the lines of the engine's answer. */
+import { megabytesOf } from "../../../shared/domain/image-progress.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
 
-interface Layer {
-  readonly received: number;
+export interface Amount {
+  readonly bytes: number;
   readonly size: number;
 }
 
-const MB = 1e6;
+/** One step of a pull or a push. The engine tells a layer's size when that layer begins the step. */
+export class LayerProgress {
+  readonly #layers = new Map<string, Amount>();
+  readonly #during: string;
+  readonly #after: readonly string[];
 
-export class PullProgress {
-  readonly #layers = new Map<string, Layer>();
+  /** The arguments are the statuses that a layer has during the step, and after it. */
+  constructor(during: string, after: readonly string[]) {
+    this.#during = during;
+    this.#after = after;
+  }
 
   note({ id = "", status = "", progressDetail }: EnginePullLine): void {
     const { current = 0, total = 0 } = progressDetail ?? {};
-    if (status === "Downloading" && total > 0) {
-      this.#layers.set(id, { received: current, size: total });
+    if (status === this.#during && total > 0) {
+      // A push counts the headers of the archive, which its total leaves out.
+      this.#layers.set(id, { bytes: Math.min(current, total), size: total });
     }
     const layer = this.#layers.get(id);
-    if (layer !== undefined && /^(Download|Pull) complete$/.test(status)) {
-      this.#layers.set(id, { received: layer.size, size: layer.size });
+    if (layer !== undefined && this.#after.includes(status)) {
+      this.#layers.set(id, { bytes: layer.size, size: layer.size });
     }
+  }
+
+  get amount(): Amount {
+    const layers = [...this.#layers.values()];
+    const sum = (of: keyof Amount): number => layers.reduce((all, layer) => all + layer[of], 0);
+    return { bytes: sum("bytes"), size: sum("size") };
+  }
+}
+
+export class PullProgress {
+  readonly #download = new LayerProgress("Downloading", ["Download complete", "Pull complete"]);
+
+  note(line: EnginePullLine): void {
+    this.#download.note(line);
   }
 
   /** `docker service ps` shows 30 characters. Undefined while no size is known. */
   get text(): string | undefined {
-    const layers = [...this.#layers.values()];
-    const sum = (of: keyof Layer): number => layers.reduce((bytes, layer) => bytes + layer[of], 0);
-    if (layers.length === 0) return undefined;
-    return `pulling image: ${Math.round(sum("received") / MB)} of ${Math.ceil(sum("size") / MB)} MB`;
+    const { amount } = this.#download;
+    if (amount.size === 0) return undefined;
+    return amount.bytes < amount.size ? pullText(amount) : "pulling image: unpacking";
   }
+}
+
+export function pullText({ bytes, size }: Amount): string {
+  return `pulling image: ${megabytesOf(bytes, size)}`;
 }

@@ -3,6 +3,7 @@
  * only skepd writes.
  */
 import { createHash, type Hash, randomUUID } from "node:crypto";
+import { EventEmitter, once } from "node:events";
 import { createReadStream } from "node:fs";
 import {
   type FileHandle,
@@ -39,11 +40,15 @@ export interface StoredContent {
 /** @param stateDir of a node: DATA_ROOT/swarm */
 export const imagesIn = (stateDir: string): string => join(stateDir, "images");
 
-type Parts = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+export type Parts = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** Raft's log is on the same disk. */
 const MIN_FREE_BYTES = 1 << 30;
 const READ_BYTES = 1 << 20;
+/** Engines send 32 KB at a time, and each write is a round trip to another thread. */
+const WRITE_BYTES = 1 << 20;
+/** The disk works while the rest arrives, so that the last sync is short. */
+const SYNC_EACH_BYTES = 8 << 20;
 const CHECK_EACH_BYTES = 64 << 20;
 
 export class ContentStore {
@@ -113,11 +118,15 @@ export class ContentStore {
     return new Upload(file, path, async (digest) => {
       await rename(path, this.#pathOf(digest));
       await syncDirectory(this.#contents);
+      return this.#pathOf(digest);
     });
   }
 
-  /** @throws DATA_LOSS when the bytes do not have this digest */
-  async add(digest: Digest, bytes: Parts): Promise<void> {
+  /**
+   * @param digest undefined: whichever the bytes have
+   * @throws DATA_LOSS when the bytes do not have this digest
+   */
+  async add(digest: Digest | undefined, bytes: Parts): Promise<void> {
     const upload = await this.begin();
     try {
       await upload.append(bytes);
@@ -137,12 +146,18 @@ export class ContentStore {
 export class Upload {
   readonly #file: FileHandle;
   readonly #path: string;
-  readonly #keep: (digest: Digest) => Promise<void>;
+  /** Returns the content's new path. */
+  readonly #keep: (digest: Digest) => Promise<string>;
   readonly #hash: Hash = createHash("sha256");
+  readonly #changes = new EventEmitter().setMaxListeners(0);
   #size = 0;
+  #syncedAt = 0;
+  /** The kernel reports a failed write to one sync only, so each one's result counts. */
+  #sync: Promise<void> = Promise.resolve();
+  #end: { readonly keptAt: string } | "discarded" | undefined;
   #checkedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(file: FileHandle, path: string, keep: (digest: Digest) => Promise<void>) {
+  constructor(file: FileHandle, path: string, keep: (digest: Digest) => Promise<string>) {
     this.#file = file;
     this.#path = path;
     this.#keep = keep;
@@ -153,12 +168,35 @@ export class Upload {
   }
 
   async append(bytes: Parts): Promise<void> {
+    let batch: Buffer | undefined;
+    let filled = 0;
     for await (const part of bytes) {
-      if (this.#size - this.#checkedAt >= CHECK_EACH_BYTES) await this.#requireRoom();
-      this.#hash.update(part);
-      await this.#file.writeFile(part);
-      this.#size += part.length;
+      batch ??= Buffer.allocUnsafeSlow(WRITE_BYTES);
+      for (let at = 0; at < part.length; ) {
+        const piece = part.subarray(at, at + WRITE_BYTES - filled);
+        batch.set(piece, filled);
+        at += piece.length;
+        filled = (filled + piece.length) % WRITE_BYTES;
+        if (filled === 0) await this.#write(batch);
+      }
     }
+    if (batch !== undefined && filled > 0) await this.#write(batch.subarray(0, filled));
+  }
+
+  async #write(bytes: Uint8Array): Promise<void> {
+    if (this.#size - this.#checkedAt >= CHECK_EACH_BYTES) await this.#requireRoom();
+    const written = this.#file.writeFile(bytes);
+    this.#hash.update(bytes);
+    await written;
+    this.#size += bytes.length;
+    this.#changes.emit("change");
+    if (this.#size - this.#syncedAt < SYNC_EACH_BYTES) return;
+    // Waits for no sync, since that would hold up the sender. `commit` throws a failure.
+    this.#syncedAt = Number.POSITIVE_INFINITY;
+    this.#sync = this.#file.datasync().then(() => {
+      this.#syncedAt = this.#size;
+    });
+    this.#sync.catch(() => {});
   }
 
   async #requireRoom(): Promise<void> {
@@ -171,17 +209,43 @@ export class Upload {
   }
 
   /** Then the content is on disk, also after a power failure. */
-  async commit(expected: Digest): Promise<void> {
-    const digest = `sha256:${this.#hash.digest("hex")}`;
-    if (digest !== expected) {
+  async commit(expected: Digest | undefined): Promise<void> {
+    const digest = `sha256:${this.#hash.digest("hex")}` as Digest;
+    if (expected !== undefined && digest !== expected) {
       throw new ClusterError("DATA_LOSS", `images: received ${digest}: expected ${expected}`);
     }
+    await this.#sync;
     await this.#file.sync();
     await this.#file.close();
-    await this.#keep(expected);
+    this.#end = { keptAt: await this.#keep(digest) };
+    this.#changes.emit("change");
+  }
+
+  /** Reads the content from its start while it arrives. Ends with the commit, and fails without. */
+  async *follow(): AsyncIterable<Uint8Array> {
+    let file = await found(open(this.#path, "r"));
+    try {
+      for (let at = 0; ; ) {
+        const end = this.#end;
+        if (end === "discarded") throw new ClusterError("CANCELLED", "the upload was given up");
+        if (end !== undefined) file ??= await open(end.keptAt, "r");
+        if (file !== undefined && at < this.#size) {
+          const part = Buffer.allocUnsafe(Math.min(READ_BYTES, this.#size - at));
+          const { bytesRead } = await file.read(part, 0, part.length, at);
+          if (bytesRead === 0) throw new ClusterError("DATA_LOSS", `${this.#path} was cut short`);
+          at += bytesRead;
+          yield part.subarray(0, bytesRead);
+        } else if (end !== undefined) return;
+        else await once(this.#changes, "change");
+      }
+    } finally {
+      await file?.close();
+    }
   }
 
   async discard(): Promise<void> {
+    this.#end ??= "discarded";
+    this.#changes.emit("change");
     await this.#file.close().catch(() => {
       // Already closed.
     });

@@ -12,12 +12,14 @@ interface ActionFormProps {
   /** May resolve with a list of warnings, which keep the form open until they are read. */
   readonly run: () => Promise<unknown>;
   readonly close: () => void;
+  /** Is shown while `run` is under way. */
+  readonly progress?: ComponentChildren;
   /** The form's input fields. */
   readonly children?: ComponentChildren;
 }
 
 export function ActionForm(props: ActionFormProps): JSX.Element {
-  const { title, explanation, submit, disabled = false, run, close, children } = props;
+  const { title, explanation, submit, disabled = false, run, close, progress, children } = props;
   const problem = useSignal("");
   const warnings = useSignal<readonly string[]>([]);
   const isBusy = useSignal(false);
@@ -48,6 +50,7 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       <h2 id={id}>{title}</h2>
       {children}
       <p class="muted">{explanation}</p>
+      {isBusy.value && progress}
       {problem.value !== "" && (
         <p class="problem" role="alert">
           {problem.value}

@@ -10,6 +10,7 @@ import { useAnswer } from "../answer-client.ts";
 import { ActionButton } from "./action-button.tsx";
 import { ActionForm, Unready } from "./action-form.tsx";
 import { shortImage } from "./change-words.ts";
+import { NewImageProgress } from "./image-progress.tsx";
 import { followsLoad } from "./load-panel.tsx";
 import { type ApiService, actOn, changeSpec } from "./service-client.ts";
 import {
@@ -137,6 +138,7 @@ function Update({ service, tasks, close }: ActionProps): JSX.Element {
       submit="Update"
       disabled={isSame || change.image.trim() === ""}
       run={() => changeSpec(id, (current) => withTemplate(current, change))}
+      progress={change.image !== before.image && <NewImageProgress image={change.image} />}
       close={close}
     >
       <label>

@@ -10,7 +10,7 @@ export interface ApiService {
   readonly Spec: ServiceSpec;
 }
 
-/** The time limit for an update to a new image. The API answers once two managers have it. */
+/** The time limit for an update to a new image. The API answers once most managers have it. */
 const NEW_IMAGE_MS = 30 * 60_000;
 
 /** Applies `change` to the service's current spec. Returns the API's warnings. */

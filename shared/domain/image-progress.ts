@@ -1,0 +1,27 @@
+/** How far a manager is with a new image, while the client that named the image waits. */
+
+export const IMAGE_PROGRESS_PATH = "/skep/v1/images/progress";
+
+export interface ImageProgress {
+  /** As `taggedImage` writes it. */
+  readonly Name: string;
+  /** The node's engine packs the image, or the node receives a copy. */
+  readonly Step: "packing" | "copying";
+  /** A host's name. */
+  readonly Node: string;
+  /** Both are 0 while they are unknown. */
+  readonly Bytes: number;
+  readonly Size: number;
+}
+
+const MB = 1e6;
+
+export function megabytesOf(bytes: number, size: number): string {
+  const all = Math.ceil(size / MB);
+  return `${bytes >= size ? all : Math.round(bytes / MB)} of ${all} MB`;
+}
+
+export function describeProgress({ Name, Step, Node, Bytes, Size }: ImageProgress): string {
+  const what = Step === "packing" ? `Packing ${Name} on ${Node}` : `Copying ${Name} to ${Node}`;
+  return Size > 0 ? `${what}: ${megabytesOf(Bytes, Size)}` : what;
+}
