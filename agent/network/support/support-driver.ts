@@ -92,6 +92,13 @@ export class NetworkSupport {
     const { code, stderr } = await this.#commands.run("nft", check, NEVER, planTrial(scope));
     if (code === 0) return undefined;
     if (code === 127) return notInstalled("nft", "nftables");
+    if (code === -1) {
+      // This is no refusal, so the trial of fewer rules would say nothing.
+      const why = stderr.split("\n")[0];
+      throw new Error(
+        `nft did not finish its trial of Skep's rules (${why}): restart skepd to try again`,
+      );
+    }
     const { stdout: version } = await this.#commands.run("nft", ["--version"], NEVER);
     return describeNftRefusal(stderr, version, release());
   }

@@ -93,6 +93,15 @@ describe("with an nft that refuses a word", needing("root"), () => {
     expect(support.warnings).toEqual([]);
   });
 
+  test("an nft that does not answer is not called a refusal", async () => {
+    install("nft", "exec sleep 60");
+    const enter = ["env", `PATH=${folder}:/usr/bin:/bin`];
+    const support = new NetworkSupport(silentLogger, new NetCommands(enter, { boundMs: 100 }));
+    expect(await support.lacking()).toBe(
+      "nft did not finish its trial of Skep's rules (no answer within 0.1 s): restart skepd to try again",
+    );
+  });
+
   test("the node keeps its networks if only hashes are missing", async () => {
     const support = open([]);
     refuse("jhash");

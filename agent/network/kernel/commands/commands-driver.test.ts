@@ -18,3 +18,11 @@ test("takes a failed command for an empty list, but throws if it cannot start", 
   expect(await list("false")).toEqual([]);
   await expect(list("/")).rejects.toThrow("EACCES");
 });
+
+test.each([
+  ["the time limit", "exec sleep 60", 50, "sh -c exec sleep 60: no answer within 0.05 s"],
+  ["a signal", "kill -9 $$", 60_000, "ended by SIGKILL"],
+])("says that %s has ended a command", async (_what, script, boundMs, message) => {
+  const run = new NetCommands([], { boundMs }).must("sh", ["-c", script], signal);
+  await expect(run).rejects.toThrow(message);
+});

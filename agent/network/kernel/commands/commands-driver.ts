@@ -21,6 +21,8 @@ export interface NetCommandsOptions {
   readonly onStart?: (pid: number) => void;
   /** This program runs in place of the `nft` in PATH. */
   readonly nft?: string;
+  /** A command is ended after this time; 30 s by default. */
+  readonly boundMs?: number;
 }
 
 export class NetCommands {
@@ -121,7 +123,10 @@ export class NetCommands {
     await new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
   }
 
-  /** The exit status is 127 if the program is not installed, as with `nsenter`. */
+  /**
+   * The exit status is 127 if the program is not installed, as with `nsenter`. It is -1 if a signal
+   * or the time limit has ended the program, and `stderr` then says which.
+   */
   run(
     command: string,
     args: readonly string[],
@@ -129,10 +134,10 @@ export class NetCommands {
     input: Input = "",
   ): Promise<CommandOutcome> {
     signal.throwIfAborted();
-    const { nft = "nft", onStart } = this.#options;
+    const { nft = "nft", onStart, boundMs = BOUND_MS } = this.#options;
     const [first = "", ...rest] = [...this.enter, command === "nft" ? nft : command, ...args];
     return new Promise((resolve, reject) => {
-      const child = spawn(first, rest, { stdio: "pipe", env: ENV, timeout: BOUND_MS });
+      const child = spawn(first, rest, { stdio: "pipe", env: ENV, timeout: boundMs });
       if (child.pid !== undefined) onStart?.(child.pid);
       const out: Buffer[] = [];
       const err: Buffer[] = [];
@@ -142,9 +147,11 @@ export class NetCommands {
         if (error.code !== "ENOENT") return reject(failed(command, error.message));
         resolve({ code: 127, stdout: "", stderr: `${first}: command not found` });
       });
-      child.on("close", (code) => {
+      child.on("close", (code, endedBy) => {
         const text = (parts: Buffer[]): string => Buffer.concat(parts).toString("utf8");
-        const stderr = text(err).slice(0, MAX_ERROR_BYTES);
+        const end = child.killed ? `no answer within ${boundMs / 1000} s` : `ended by ${endedBy}`;
+        const printed = text(err).slice(0, MAX_ERROR_BYTES);
+        const stderr = code === null ? `${end}\n${printed}`.trimEnd() : printed;
         resolve({ code: code ?? -1, stdout: text(out), stderr });
       });
       // The command may end early; its exit status says why.

@@ -1,4 +1,5 @@
 /** Lets overlays' packets through iptables' filters: see plan-filter.ts. */
+import { ClusterError } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/logger.ts";
 import type { CommandText } from "../commands/command-text.ts";
 import type { CommandOutcome, NetCommands } from "../commands/commands-driver.ts";
@@ -68,6 +69,7 @@ export class HostFilter {
     const { family, name, jumpsOf } = table;
     const restore = ["--noflush", ...WAIT_FOR_LOCK];
     const { code, stderr } = await this.#commands.run(`${family}-restore`, restore, signal, script);
+    if (code === -1) throw new ClusterError("UNAVAILABLE", `${family}-restore: ${stderr}`);
     if (code !== 0) {
       // If the host lacks this table, the engine cannot filter with it either.
       this.#logger.debug({ err: stderr.trim() }, `no table ${name} of ${family}`);
