@@ -134,7 +134,7 @@ export class KernelNetwork implements NodeNetwork {
       troubles: this.#troubles,
       begin: () => this.#begin(),
       onApplied: () => this.#applied(),
-      lookAgain: (withinMs) => this.#reconciler.look("other", withinMs),
+      lookAgain: (what, withinMs) => this.#reconciler.look(what, withinMs),
       clock,
     });
     this.#reconciler = new ReconcileLoop({
@@ -314,6 +314,7 @@ export class KernelNetwork implements NodeNetwork {
       containers: this.#containers,
       commands: this.#commands,
       passes: this.#reconciler,
+      canProbe: this.#networkHost.pid === undefined,
       clock,
       logger,
       signal,

@@ -1,5 +1,5 @@
 /** Makes one pass over the data plane: the engine's networks, the host, tunnels and containers. */
-import type { Clock } from "../../../shared/clock.ts";
+import type { Clock, Instant } from "../../../shared/clock.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { groupBy } from "../../../shared/group-by.ts";
 import type { TaskId } from "../../../shared/ids.ts";
@@ -33,7 +33,7 @@ export interface PassOptions {
   /** A pass calls this when it has applied its plans. */
   readonly onApplied: () => void;
   /** Requests a pass that checks for foreign changes. */
-  readonly lookAgain: (withinMs: number) => void;
+  readonly lookAgain: (what: Look, withinMs: number) => void;
   readonly clock: Clock;
 }
 
@@ -42,8 +42,10 @@ const OWNER_LOOK_MS = 100;
 const OWNER_LOOKS = 20;
 /** Nothing reports that the engine is back or that a failure is over, so the pass polls. */
 const AGAIN_MS = 1_000;
-/** A check at this period finds the changes that the monitors have missed. */
-const LOOK_EVERY_MS = 30_000;
+/** A check at this period finds the changes that no monitor reports. */
+export const LOOK_EVERY_MS = 30_000;
+/** A full check starts twenty programs. At rest it runs this often, in case a monitor lost an event. */
+const VERIFY_EVERY_MS = 600_000;
 
 export class DataPlanePass {
   readonly #options: PassOptions;
@@ -51,6 +53,8 @@ export class DataPlanePass {
   #inForce: InForce = { overlays: [], topology: NOTHING, placesOf: new Map() };
   #refused: ReadonlyMap<string, LeftOut> = new Map();
   #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
+  /** When the last pass began, if it was a check that left nothing to do. */
+  #verifiedAt: Instant | undefined;
 
   constructor(options: PassOptions) {
     this.#options = options;
@@ -73,6 +77,36 @@ export class DataPlanePass {
 
   /** Returns false if `hurry` interrupted the check for foreign changes. */
   async run(look: Look, signal: AbortSignal, hurry: AbortSignal): Promise<boolean> {
+    const { clock, lookAgain } = this.#options;
+    const isAtRest = look === "unwatched" && (await this.#isAtRest(signal));
+    // A requested change may share this pass, so the pass goes on without its check.
+    const verifiedAt = isAtRest ? this.#verifiedAt : look === "no" ? undefined : clock.now();
+    this.#verifiedAt = undefined;
+    const { isWhole, isSettled } = await this.#apply(isAtRest ? "no" : look, signal, hurry);
+    if (isWhole && isSettled) this.#verifiedAt = verifiedAt;
+    if (this.#owner !== undefined) lookAgain("unwatched", LOOK_EVERY_MS);
+    return isWhole;
+  }
+
+  /** True if the last check still holds, as far as the monitors can't tell. */
+  async #isAtRest(signal: AbortSignal): Promise<boolean> {
+    const { host, overlays, tunnels, clock } = this.#options;
+    if (this.#verifiedAt === undefined) return false;
+    if (Math.abs(clock.now() - this.#verifiedAt) >= VERIFY_EVERY_MS) return false;
+    const { overlays: plans, topology } = this.#inForce;
+    return (
+      (await tunnels.isUnchanged(signal)) &&
+      (await host.isUnchanged(plans, topology, signal)) &&
+      (await overlays.isUnchanged(signal))
+    );
+  }
+
+  /** `isSettled` is false while something is left out, or belongs to another agent. */
+  async #apply(
+    look: Look,
+    signal: AbortSignal,
+    hurry: AbortSignal,
+  ): Promise<{ readonly isWhole: boolean; readonly isSettled: boolean }> {
     const { model, survey, overlays, host, tunnels, containers, troubles } = this.#options;
     const verify = look !== "no";
     const given = topologyOf(model);
@@ -85,7 +119,8 @@ export class DataPlanePass {
       .filter(({ networkId, encrypted }) => !blocked.has(networkId) && (canEncrypt || !encrypted))
       .flatMap((network) => planOverlay(network, topology, underlay) ?? []);
     // A machine that never had an overlay is left alone.
-    if (wanted.length === 0 && this.#owner === undefined) return true;
+    if (wanted.length === 0 && this.#owner === undefined)
+      return { isWhole: true, isSettled: false };
     this.#owner ??= this.#options.begin();
 
     if (verify) overlays.forget();
@@ -119,8 +154,8 @@ export class DataPlanePass {
     this.#options.onApplied();
     troubles.set([...leftOut, ...host.leftOut], [...this.#refused.values(), ...transient]);
     if (!isEngineAway) await this.#removeUnwanted(plans, topology, verify, signal);
-    this.#options.lookAgain(!isEngineAway && transient.length === 0 ? LOOK_EVERY_MS : AGAIN_MS);
-    return isWhole;
+    if (isEngineAway || transient.length > 0) this.#options.lookAgain("other", AGAIN_MS);
+    return { isWhole, isSettled: owned && this.#refused.size === 0 && leftOut.length === 0 };
   }
 
   #firstNotInForce<Overlay extends { readonly id: string }>(
@@ -173,7 +208,7 @@ export class DataPlanePass {
     await host.removeDevices(plans, signal);
     // A network that the engine refused may have waited for the subnet of a removed one.
     const onRemoved = (): void => {
-      if (this.#refused.size > 0) lookAgain(0);
+      if (this.#refused.size > 0) lookAgain("other", 0);
     };
     await overlays.removeOthersThan(wantedIds, onRemoved, signal);
   }

@@ -139,3 +139,14 @@ test("any number of waiters share the loop's listener, and end with the loop", a
   end.abort(new Error("skepd stops"));
   for (const { status } of await Promise.allSettled(waiters)) expect(status).toBe("rejected");
 });
+
+test("a look for unwatched changes does not replace a wider one", async () => {
+  const { all, looks, clock } = reconciler();
+  await all.next(NEVER);
+  all.look("other", 30_000);
+  all.look("unwatched", 30_000);
+  await clock.advance(30_000);
+  all.look("unwatched", 30_000);
+  await clock.advance(30_000);
+  expect(looks).toEqual(["rules", "other", "unwatched"]);
+});

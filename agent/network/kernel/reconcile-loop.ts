@@ -6,8 +6,16 @@ import type { Clock, Instant, Timer } from "../../../shared/clock.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 
-/** Which foreign changes to look for. */
-export type Look = "no" | "other" | "rules";
+/**
+ * Which foreign changes to look for. Each look includes those before it. "unwatched" stands for the
+ * changes that no monitor reports, and "rules" writes our nftables tables again.
+ */
+const LOOKS = ["no", "unwatched", "other", "rules"] as const;
+export type Look = (typeof LOOKS)[number];
+
+function wider(a: Look, b: Look): Look {
+  return LOOKS.indexOf(a) > LOOKS.indexOf(b) ? a : b;
+}
 
 export interface ReconcileLoopOptions {
   /**
@@ -40,7 +48,7 @@ export class ReconcileLoop {
   /** The last pass failed; the next one waits. */
   #failed = false;
   #planned: {
-    readonly what: "other" | "rules";
+    readonly what: Look;
     readonly at: Instant;
     readonly timer: Timer;
   } | null = null;
@@ -60,7 +68,7 @@ export class ReconcileLoop {
   }
 
   /** Calls within `withinMs` share one look. */
-  look(what: "other" | "rules", withinMs = 0): void {
+  look(what: Look, withinMs = 0): void {
     const { clock, signal } = this.#options;
     if (signal.aborted) return;
     if (withinMs === 0) {
@@ -72,7 +80,7 @@ export class ReconcileLoop {
     const before = this.#planned;
     before?.timer.cancel();
     const at = Math.min(before?.at ?? Number.POSITIVE_INFINITY, now + withinMs);
-    const both = before?.what === "rules" ? "rules" : what;
+    const both = wider(before?.what ?? "no", what);
     const timer = clock.after(at - now, () => {
       this.#planned = null;
       this.look(both);
@@ -117,9 +125,9 @@ export class ReconcileLoop {
     await this.next(signal);
   }
 
-  #note(what: "other" | "rules"): void {
+  #note(what: Look): void {
     this.#lookSince ??= this.#options.clock.now();
-    if (this.#look !== "rules") this.#look = what;
+    this.#look = wider(this.#look, what);
   }
 
   #kick(): void {

@@ -134,6 +134,12 @@ export class Tunnels {
     return this.#ability.kind !== "none";
   }
 
+  /** False while there are tunnels, whose keys and peers nothing watches, or if WireGuard is new. */
+  async isUnchanged(signal: AbortSignal): Promise<boolean> {
+    if (this.#ability.kind !== "none") return this.#inForce === "";
+    return !(await this.canBe(true, signal));
+  }
+
   /** Only the owner calls this. */
   async makeRoom({ networks }: Topology, verify: boolean, signal: AbortSignal): Promise<boolean> {
     if (!networks.some(({ encrypted }) => encrypted)) return true;

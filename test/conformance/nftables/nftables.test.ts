@@ -133,6 +133,17 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     expect(each).toEqual([3, 3, 3]);
   });
 
+  test("only a container that has the table answers the host's probe", async () => {
+    const driver = new URL(
+      "../../../agent/network/kernel/container/probe-driver.ts",
+      import.meta.url,
+    );
+    const script = `const { probeTable } = await import("${driver}");
+      console.log(await probeTable("10.0.1.${ASKER}"), await probeTable("10.0.1.11"));`;
+    const node = ["--import=tsx", "--input-type=module", "-e", script];
+    expect(await first.station.runOk(process.execPath, ...node)).toBe("true false");
+  });
+
   test("every flow reaches another node, whichever source port its frames get", async () => {
     const answers = await ask(asker, "udp", "10.0.1.12", 80, FLOWS);
     expect(answers.length).toBe(FLOWS);

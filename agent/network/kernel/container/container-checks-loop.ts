@@ -1,6 +1,7 @@
 /**
  * Looks for foreign changes in the containers' namespaces. One monitor on the host hears of their
- * devices and routes. `nft monitor` hears of its own namespace alone, so their tables are polled.
+ * devices and routes. `nft monitor` hears of its own namespace alone, so their tables are polled:
+ * with a datagram (probe-driver.ts), and with nft where that gets no answer.
  */
 import type { Clock, Instant } from "../../../../shared/clock.ts";
 import { messageOf } from "../../../../shared/errors.ts";
@@ -8,15 +9,19 @@ import type { Logger } from "../../../../shared/logger.ts";
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
+import { LOOK_EVERY_MS } from "../pass-driver.ts";
 import type { ReconcileLoop } from "../reconcile-loop.ts";
-import { isOfOtherNamespace } from "../watch/monitor-line.ts";
+import { isOfOtherNamespace, isOfOwnNamespace } from "../watch/monitor-line.ts";
 import type { ContainerPlane } from "./container-plane-driver.ts";
+import { probeTable } from "./probe-driver.ts";
 
 export interface ContainerChecksOptions {
   readonly containers: Pick<ContainerPlane, "verify" | "suspectAll" | "size">;
   /** These run in the engine's namespace. */
   readonly commands: Pick<NetCommands, "follow">;
   readonly passes: Pick<ReconcileLoop, "look">;
+  /** True if the agent is in the engine's namespace, and so reaches the containers' addresses. */
+  readonly canProbe: boolean;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -25,12 +30,17 @@ export interface ContainerChecksOptions {
 const PERIOD_MS = 5_000;
 /** With many containers, the period is this time multiplied by their number. */
 const PER_CONTAINER_MS = 1_000;
+/** A probe shows that the table exists. At this period, nft looks at its rules too. */
+const READ_EVERY_MS = 600_000;
 
 /** Runs until the signal aborts. */
 export function watchContainers(options: ContainerChecksOptions): void {
-  const { containers, passes, clock, logger, signal } = options;
+  const { containers, passes, canProbe, clock, logger, signal } = options;
+  let readAt = clock.now();
   const pass = async (): Promise<Instant> => {
-    if (await containers.verify(signal)) {
+    const mustRead = !canProbe || Math.abs(clock.now() - readAt) >= READ_EVERY_MS;
+    if (mustRead) readAt = clock.now();
+    if (await containers.verify(mustRead ? undefined : probeTable, signal)) {
       logger.warn({}, "restoring a container's virtual addresses or routes");
       passes.look("other");
     }
@@ -44,13 +54,16 @@ export function watchContainers(options: ContainerChecksOptions): void {
 
 /** The kernel tells the host of every namespace that has the other end of one of its veths. */
 async function followNamespaces(options: ContainerChecksOptions): Promise<void> {
-  const { containers, commands, clock, signal } = options;
+  const { containers, commands, passes, clock, signal } = options;
   const onLine = (line: string): void => {
     if (isOfOtherNamespace(line)) containers.suspectAll();
+    // The host's own routes, addresses and MTU decide what the pass plans.
+    else if (isOfOwnNamespace(line)) passes.look("other", LOOK_EVERY_MS);
   };
   while (!signal.aborted) {
     // No monitor has run for a while.
     containers.suspectAll();
+    passes.look("other", LOOK_EVERY_MS);
     await commands.follow(
       "ip",
       ["monitor", "link", "address", "route", "all-nsid"],

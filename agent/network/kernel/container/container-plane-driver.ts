@@ -3,6 +3,7 @@
  */
 import { messageOf } from "../../../../shared/errors.ts";
 import type { TaskId } from "../../../../shared/ids.ts";
+import type { IpAddress } from "../../../../shared/ip.ts";
 import type { Logger } from "../../../../shared/logger.ts";
 import { SerialQueue } from "../../../../shared/node/slots.ts";
 import type { TaskProcess } from "../../network.ts";
@@ -34,12 +35,16 @@ interface Container {
   table: NftTable | null;
   /** `words` are what LOOK must print for the plan `key`. This is undefined while unknown. */
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
+  /** One of its IPv4 addresses on an overlay. */
+  address: IpAddress | undefined;
   stopping: boolean;
   /** True if the namespace may have changed since LOOK last ran in it. */
   isSuspect: boolean;
   /** Serializes changes to the namespace. */
   readonly turns: SerialQueue;
 }
+
+type Probe = (address: IpAddress) => Promise<boolean>;
 
 export interface InForce {
   readonly overlays: readonly OverlayPlan[];
@@ -110,6 +115,7 @@ export class ContainerPlane {
       plan: NO_VIRTUAL,
       table: null,
       interfaces: undefined,
+      address: undefined,
       isSuspect: true,
       turns: new SerialQueue(),
     };
@@ -161,9 +167,12 @@ export class ContainerPlane {
     for (const container of this.#containers.values()) container.isSuspect = true;
   }
 
-  /** Looks for foreign changes, such as another default route. Returns true if `apply` has work. */
-  async verify(signal: AbortSignal): Promise<boolean> {
-    await this.#suspectThoseWithoutTable(signal);
+  /**
+   * Looks for foreign changes, such as another default route. Returns true if `apply` has work.
+   * @param probe nft is not asked about a container for whose address this returns true
+   */
+  async verify(probe: Probe | undefined, signal: AbortSignal): Promise<boolean> {
+    await this.#suspectThoseWithoutTable(probe, signal);
     let missing = false;
     await this.#each(async (container) => {
       if (!container.isSuspect) return;
@@ -173,10 +182,13 @@ export class ContainerPlane {
     return missing;
   }
 
-  async #suspectThoseWithoutTable(signal: AbortSignal): Promise<void> {
+  async #suspectThoseWithoutTable(probe: Probe | undefined, signal: AbortSignal): Promise<void> {
     const waiting = [...this.#containers.values()].filter(({ isSuspect }) => !isSuspect);
     while (waiting.length > 0) {
-      const asked = waiting.splice(0, CONTAINERS_A_SHELL);
+      const some = waiting.splice(0, CONTAINERS_A_SHELL);
+      const answers = await Promise.all(some.map(({ address }) => address && probe?.(address)));
+      const asked = some.filter((_, at) => answers[at] !== true);
+      if (asked.length === 0) continue;
       const words = ["-c", WITHOUT_TABLE, "sh", ...asked.map(({ pid }) => String(pid))];
       const { code, stdout } = await new NetCommands([]).run("sh", words, signal);
       const pids = stdout.split("\n").map(Number);
@@ -284,6 +296,7 @@ export class ContainerPlane {
     const overlayIds = new Set(places.map(({ overlayId }) => overlayId));
     // A container on no cluster network may be in the host's namespace.
     if (networkIds.size === 0) return;
+    container.address = places.flatMap(({ addresses }) => addresses).find((one) => !isIpv6(one));
     const routes = planRoutes(overlays, overlayIds);
     const key = JSON.stringify([routes, places.map(({ id, addresses }) => [id, addresses])]);
     if (container.interfaces?.key !== key) {

@@ -154,6 +154,9 @@ function addressSets(
 /** This zone differs from 0, which holds the connections that began before this table existed. */
 const TCP_ZONE = cmd`1`;
 
+/** The port of the discard protocol. See probe-driver.ts. */
+export const PROBE_PORT = 9;
+
 const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
   zones: baseChain(cmd`filter hook output priority -300`, [
     ...eachFamily(
@@ -184,4 +187,8 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
     cmd`filter hook output priority 0`,
     eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto refuse`),
   ),
+  // A datagram of length 8 is empty.
+  probed: baseChain(cmd`filter hook input priority -300`, [
+    cmd`udp dport ${PROBE_PORT} udp length 8 reject with icmp type prot-unreachable`,
+  ]),
 });

@@ -24,7 +24,7 @@ import { NamePath } from "../name-path-driver.ts";
 import { isVxlan, RETURNS_TABLE, TABLE } from "../names.ts";
 import { HostFilter } from "../overlay/filter-driver.ts";
 import { Guard } from "../overlay/guard-driver.ts";
-import { hostSettings } from "../overlay/plan-filter.ts";
+import { hasSettings, hostSettings, settingsFiles } from "../overlay/plan-filter.ts";
 import {
   addVxlan,
   createBridge,
@@ -156,6 +156,25 @@ export class HostPlane {
     await this.names.verify(signal);
     this.#settings = "";
     await this.#mesh.lookForPorts(topology, signal);
+  }
+
+  /** Looks at what no monitor reports: settings, legacy iptables and other programs' ports. */
+  async isUnchanged(
+    overlays: readonly OverlayPlan[],
+    topology: Topology,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    if (overlays.length === 0) return true;
+    const settings = hostSettings(overlays);
+    const { stdout } = await this.#commands.run(
+      "grep",
+      ["-sH", "", ...settingsFiles(settings)],
+      signal,
+    );
+    if (!hasSettings(settings, stdout)) return false;
+    // The pass's `apply` closes a port that this finds taken.
+    await this.#mesh.lookForPorts(topology, signal);
+    return true;
   }
 
   async addPort({ port, bridge }: BridgePort, signal: AbortSignal): Promise<void> {

@@ -72,6 +72,17 @@ export class EngineOverlays {
     return refused;
   }
 
+  /** True if the engine answers, and has exactly the networks that were ensured. */
+  async isUnchanged(signal: AbortSignal): Promise<boolean> {
+    // A network that was kept is made again when its last container has gone.
+    if ([...this.#ensured.keys()].some((id) => this.#kept.has(id))) return false;
+    // The full check that follows a failure reports it.
+    const made = await this.#options.engines.list(signal).catch(() => undefined);
+    const isEnsured = ({ overlayId }: { overlayId: string }): boolean =>
+      this.#ensured.has(overlayId);
+    return made?.length === this.#ensured.size && made.every(isEnsured);
+  }
+
   /** True if an overlay that was ensured is not among the wanted ones. */
   hasOthersThan(wantedIds: ReadonlySet<string>): boolean {
     return [...this.#ensured.keys()].some((id) => !wantedIds.has(id));

@@ -4,10 +4,12 @@ import {
   type FilteredBridge,
   filterScript,
   hasChains,
+  hasSettings,
   planJumps,
   planRemoval,
   planSegmentJumps,
   segmentsScript,
+  settingsFiles,
 } from "./plan-filter.ts";
 
 const ENGINE = [
@@ -133,4 +135,19 @@ test("removes our chains after the jumps to them, and nothing else", () => {
     ["-F", "SKEP-EGRESS"],
     ["-X", "SKEP-EGRESS"],
   ]);
+});
+
+test.each([
+  ["all settings", "/proc/sys/net/a:1\n/proc/sys/net/b/c:2\n", true],
+  ["another value", "/proc/sys/net/a:0\n/proc/sys/net/b/c:2\n", false],
+  ["a missing file", "/proc/sys/net/a:1\n", false],
+  [
+    "legacy iptables",
+    "/proc/sys/net/a:1\n/proc/sys/net/b/c:2\n/proc/net/ip_tables_names:nat\n",
+    false,
+  ],
+])("hasSettings with %s", (_what, printed, expected) => {
+  const settings = ["net.a=1", "net.b.c=2"];
+  expect(settingsFiles(settings).slice(0, 2)).toEqual(["/proc/sys/net/a", "/proc/sys/net/b/c"]);
+  expect(hasSettings(settings, printed)).toBe(expected);
 });

@@ -150,3 +150,24 @@ export function hostSettings(
     ]),
   ];
 }
+
+/** These files list the tables of legacy iptables, whose changes `nft monitor` does not report. */
+const LEGACY_TABLES = ["/proc/net/ip_tables_names", "/proc/net/ip6_tables_names"];
+
+/** Turns `net.ipv4.ip_forward=1` into `/proc/sys/net/ipv4/ip_forward:1`, as grep prints it. */
+function asPrinted(setting: string): string {
+  return `/proc/sys/${setting.replaceAll(".", "/").replace("=", ":")}`;
+}
+
+/** Lists the files for `hasSettings`. */
+export function settingsFiles(settings: readonly string[]): readonly string[] {
+  return [...settings.map((one) => asPrinted(one).replace(/:.*/, "")), ...LEGACY_TABLES];
+}
+
+/**
+ * True if all settings are in force, and legacy iptables has no table.
+ * @param printed each line of `settingsFiles`, after the file's name and a colon
+ */
+export function hasSettings(settings: readonly string[], printed: string): boolean {
+  return printed.trim() === settings.map(asPrinted).join("\n");
+}

@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import { ip, mac } from "../../../../test/lib/network-values.ts";
 import { identifier as word } from "../commands/command-text.ts";
-import { isOfOtherNamespace, type MonitorEvent, toldBy, touchedBy } from "./monitor-line.ts";
+import {
+  isOfOtherNamespace,
+  isOfOwnNamespace,
+  type MonitorEvent,
+  toldBy,
+  touchedBy,
+} from "./monitor-line.ts";
 
 test.each<[string, MonitorEvent]>([
   [
@@ -55,4 +61,5 @@ test.each([
   ["    link/ether 02:00:00:00:00:09 brd ff:ff:ff:ff:ff:ff link-netnsid 0", false],
 ])("ip monitor all-nsid: %s", (line, isOther) => {
   expect(isOfOtherNamespace(line)).toBe(isOther);
+  expect(isOfOwnNamespace(line)).toBe(line.includes("veth1"));
 });

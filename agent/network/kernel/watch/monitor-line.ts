@@ -47,6 +47,11 @@ export function isOfOtherNamespace(line: string): boolean {
   return /^\[nsid \d/.test(line);
 }
 
+/** True for a line of `ip monitor all-nsid` that tells of the host's own namespace. */
+export function isOfOwnNamespace(line: string): boolean {
+  return line.startsWith("[nsid current]");
+}
+
 const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp)?\b/;
 /** Matches changes to the iptables chains that let our packets through the engine's filters. */
 const UNDER_US =

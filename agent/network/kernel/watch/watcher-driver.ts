@@ -2,13 +2,14 @@
  * Watches for foreign changes to our rules and devices, such as `iptables -F` or a restarted
  * engine.
  */
+import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";
 import type { Clock } from "../../../../shared/clock.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { type BridgePort, type Removed, toldBy, touchedBy } from "./monitor-line.ts";
 
 export interface WatcherOptions {
-  readonly commands: NetCommands;
+  readonly commands: Pick<NetCommands, "follow">;
   readonly clock: Clock;
   readonly isOwn: (pid: number, name: string) => boolean;
   readonly lacks: (removed: Removed) => boolean;
@@ -17,7 +18,9 @@ export interface WatcherOptions {
   readonly onForeign: (what: "rules" | "other") => void;
 }
 
-const AGAIN_MS = 5_000;
+const AGAIN: Backoff = { firstMs: 100, mostMs: 5_000 };
+/** A monitor says nothing when it begins to listen. It does so within this time. */
+const START_MS = 500;
 
 /** Runs the monitors until `signal` aborts, and restarts one that ends. */
 export async function watchForeign(options: WatcherOptions, signal: AbortSignal): Promise<void> {
@@ -27,11 +30,19 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
     args: readonly string[],
     onLine: (line: string) => void,
   ): Promise<void> => {
+    let failures = 0;
     while (!signal.aborted) {
+      const [isRestart, since] = [failures > 0, clock.now()];
+      const started = clock.after(START_MS, () => {
+        // Nothing has reported the changes since the last monitor ended.
+        if (isRestart) onForeign(command === "nft" ? "rules" : "other");
+      });
       await commands.follow(command, args, onLine, signal);
-      // The monitor has ended, so it may have missed events.
-      onForeign("other");
-      await sleep(clock, AGAIN_MS, signal);
+      started.cancel();
+      failures = clock.now() - since < AGAIN.mostMs ? failures + 1 : 1;
+      // While a monitor keeps failing, these checks stand in for it.
+      if (failures > 1) onForeign("other");
+      await sleep(clock, backoffMs(AGAIN, failures), signal);
     }
   };
   const onDevice = (line: string): void => {
@@ -52,6 +63,8 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
 function ruleReader({ isOwn, onForeign }: WatcherOptions): (line: string) => void {
   let touched: "rules" | "other" | undefined;
   return (line) => {
+    // The monitor has lost events. Our own large transactions can cause that too.
+    if (line.startsWith("# ERROR")) onForeign("other");
     if (touched !== "rules") touched = touchedBy(line) ?? touched;
     const match = /^# new generation \d+ by process (\d+)(?: \((.*)\))?/.exec(line);
     if (match === null) return;

@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { HandClock } from "../../../../test/lib/hand-clock.ts";
+import { watchForeign } from "./watcher-driver.ts";
+
+function watching() {
+  const clock = new HandClock(0);
+  const monitors = new Map<string, { end: () => void; print: (line: string) => void }>();
+  const looks: string[] = [];
+  const follow = (command: string, _args: unknown, print: (line: string) => void) =>
+    new Promise<void>((end) => monitors.set(command, { end, print }));
+  void watchForeign(
+    {
+      commands: { follow },
+      clock,
+      isOwn: () => false,
+      lacks: () => false,
+      onPort: () => {},
+      onForeign: (what) => looks.push(`${what} at ${clock.now()}`),
+    },
+    new AbortController().signal,
+  );
+  return { clock, monitors, looks };
+}
+
+test.each([
+  ["nft", "rules at 60600"],
+  ["ip", "other at 60600"],
+])("after %s monitor has died, asks for a check once the next one listens", async (name, look) => {
+  const { clock, monitors, looks } = watching();
+  await clock.advance(60_000);
+  monitors.get(name)?.end();
+  await clock.advance(60_000);
+  expect(looks).toEqual([look]);
+});
+
+test("polls, but rewrites no table, while nft monitor keeps failing", async () => {
+  const { clock, monitors, looks } = watching();
+  for (let ms = 0; ms < 20_000; ms += 100) {
+    monitors.get("nft")?.end();
+    await clock.advance(100);
+  }
+  const times = [100, 300, 700, 1_500, 3_100, 6_300, 11_300, 16_300];
+  expect(looks).toEqual(times.map((ms) => `other at ${ms}`));
+});
+
+test("asks for a check when nft monitor has lost events", () => {
+  const { monitors, looks } = watching();
+  monitors.get("nft")?.print("# ERROR: We lost some netlink events!");
+  expect(looks).toEqual(["other at 0"]);
+});
