@@ -70,6 +70,11 @@ export class MembershipDriver {
     if (agree > others.length / 2) this.#loop.removed();
   }
 
+  /** True if there is no other member, and no learner either. */
+  isAlone(): boolean {
+    return this.#membership.members.length === 1;
+  }
+
   isOnlyVoter(): boolean {
     const { incoming, outgoing } = this.#loop.node.status().members.voters;
     return incoming.size === 1 && outgoing.size === 0 && incoming.has(this.#selfId);

@@ -11,11 +11,13 @@ import type { LoopContext } from "./loop-context.ts";
 import type { MembershipDriver } from "./loop-membership.ts";
 import type { SnapshotSender } from "./snapshot-sender.ts";
 
+/** @param heardLeader called when a message has set the election timer to zero */
 export function peerInbox(
   loop: LoopContext,
   members: MembershipDriver,
   failover: FastFailover,
   snapshots: SnapshotSender,
+  heardLeader: () => void,
 ): TransportEvents {
   const { node, act, counters, clock, admission, identity, signal } = loop;
 
@@ -24,13 +26,15 @@ export function peerInbox(
     if (fault !== undefined) throw new ClusterError("INVALID_ARGUMENT", fault);
   };
   const step = (message: Message): void => {
-    const { lead, role } = node.basicStatus();
+    const { lead, role, hardState } = node.basicStatus();
     // Snapshots arrive through `snapshot`. Only the leader may start an election that ignores
     // leases. A follower drops reads, and their sender repeats them.
     if (message.type === MessageType.Snap) return;
     if (message.type === MessageType.TimeoutNow && message.from !== lead) return;
     if (message.type === MessageType.ReadIndex && role !== "leader") return;
     node.step(message);
+    const isLeading = message.type === MessageType.Heartbeat || message.type === MessageType.App;
+    if (isLeading && message.from === lead && message.term === hardState.term) heardLeader();
   };
 
   return {

@@ -34,7 +34,7 @@ import { RestoreFeed, SnapshotTaker } from "./loop-snapshots.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { newNode } from "./raft-config.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
-import { startTicks } from "./ticker.ts";
+import { type Pace, Ticker } from "./ticker.ts";
 
 const REPORT_MS = 1_000;
 const STOP_TRANSFER_MS = 2_000;
@@ -54,6 +54,7 @@ export class RaftLoop {
   readonly #taker: SnapshotTaker;
   readonly #feed: RestoreFeed;
   readonly #snapshotSender: SnapshotSender;
+  readonly #ticker: Ticker;
   /** Raft gets the responses when the main thread has applied the entries up to `last`. */
   #applying: { readonly last: number; readonly responses: readonly Message[] }[] = [];
   #draining = false;
@@ -88,6 +89,8 @@ export class RaftLoop {
     this.#taker = new SnapshotTaker(loop, this.#members, this.#writer, this.#keyRotation);
     this.#feed = new RestoreFeed(loop);
     this.#snapshotSender = new SnapshotSender(loop, this.#members, this.#taker);
+    const tick = (count: number): void => this.#act(() => this.#onTicks(count));
+    this.#ticker = new Ticker(loop, () => this.#pace(), tick);
   }
 
   async run(): Promise<void> {
@@ -101,9 +104,15 @@ export class RaftLoop {
       const reader = await snapshots.read(snapshot);
       this.#feed.add(snapshot.index, Promise.resolve(reader));
     }
-    transport.start(peerInbox(this.#loop, this.#members, this.#failover, this.#snapshotSender));
+    const heardLeader = (): void => {
+      this.#ticker.heardLeader();
+      this.#doChores();
+    };
+    transport.start(
+      peerInbox(this.#loop, this.#members, this.#failover, this.#snapshotSender, heardLeader),
+    );
     this.#members.connect();
-    startTicks(this.#loop, () => this.#act(() => this.#onTick()));
+    this.#ticker.start();
     this.#keyRotation.retireOldKeys();
     this.#members.report();
     this.#act(() => this.#maybeLeadAlone());
@@ -174,16 +183,27 @@ export class RaftLoop {
     this.#taker.maybeStart();
   }
 
-  #onTick(): void {
-    const { node, clock, counters, emit } = this.#loop;
-    node.tick();
+  #pace(): Pace {
+    if (this.#leadTerm === 0) return "other";
+    return this.#members.isAlone() ? "alone" : "leader";
+  }
+
+  #onTicks(count: number): void {
+    for (let done = 0; done < count; done++) this.#loop.node.tick();
+    this.#doChores();
+  }
+
+  /** Runs with the ticks, or in their place with the leader's messages. */
+  #doChores(): void {
+    const { clock, counters, emit, timing } = this.#loop;
     this.#reads.onTick();
     const now = clock.now();
     if (now - this.#lastPromotionMs >= PROMOTE_EVERY_MS) {
       this.#lastPromotionMs = now;
       this.#members.maybePromote();
     }
-    if (now - this.#lastReportMs >= REPORT_MS) {
+    // A timer may be a little later than the next one.
+    if (now - this.#lastReportMs > REPORT_MS - timing.tickMs) {
       this.#lastReportMs = now;
       void this.#members.maybeAnnounceAddress();
       this.#taker.maybeStart();
@@ -233,6 +253,7 @@ export class RaftLoop {
       this.#leadTerm = leadsAs;
       this.#loseLead();
     }
+    this.#ticker.repace();
     this.#reads.onLeader(lead);
     this.#members.report();
   }
@@ -286,6 +307,7 @@ export class RaftLoop {
       this.#members.apply(entry);
       if (this.#stopped) break;
     }
+    if (change !== undefined && this.#leadTerm !== 0) this.#ticker.repace();
     this.#proposals.hand(entries);
     this.#taker.committed(entries);
     const { hardState } = this.#loop.node.basicStatus();
