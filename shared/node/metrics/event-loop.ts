@@ -1,18 +1,23 @@
 /**
- * Measures the event loop's delays by how late a timer fires. Node's own monitor can't keep a
- * sliding window, and at its usual resolution it wakes an idle process 100 times a second.
+ * Measures the event loop's pauses. Node's own monitor can't keep a sliding window, and it wakes an
+ * idle process 100 times a second. An immediate that is not referenced wakes nothing, and yet runs
+ * in each iteration of the loop, so it sees how long each one has worked.
  */
 import { type EventLoopUtilization, performance } from "node:perf_hooks";
 import { gauge, type MetricFamily, type MetricLabels } from "../../metrics.ts";
 
-const PERIOD_MS = 250;
+/** The quantiles are those of the delays that an event at each multiple of this time would meet. */
+const RESOLUTION_MS = 10;
+/** Only a timer shows that an idle process was stopped, or got no processor. */
+const TIMER_MS = 1_000;
 const TURN_MS = 15_000;
 const QUANTILES = [0.5, 0.9, 0.99] as const;
 
-/** What the timer saw in one turn. */
+/** What the loop did in one turn. */
 interface Turn {
   readonly sinceMs: number;
   readonly utilization: EventLoopUtilization;
+  /** Leaves out the events that would have met an idle loop. */
   readonly delaysMs: number[];
   longestPauseMs: number;
 }
@@ -20,9 +25,22 @@ interface Turn {
 export class EventLoopLag {
   #older: Turn = beginTurn();
   #younger: Turn = beginTurn();
+  /** The loop's time at work, until the end of the last iteration. */
+  #activeMs = performance.now() - performance.nodeTiming.idleTime;
   #firedMs = performance.now();
-  #activeMs = performance.eventLoopUtilization().active;
-  readonly #timer: NodeJS.Timeout = setInterval(() => this.#sample(), PERIOD_MS).unref();
+  readonly #timer: NodeJS.Timeout = setInterval(() => this.#onTimer(), TIMER_MS).unref();
+  readonly #onIteration = (): void => {
+    this.#immediate = setImmediate(this.#onIteration).unref();
+    const now = performance.now();
+    const activeMs = now - performance.nodeTiming.idleTime;
+    const pauseMs = activeMs - this.#activeMs;
+    this.#activeMs = activeMs;
+    const turn = this.#younger;
+    turn.longestPauseMs = Math.max(turn.longestPauseMs, pauseMs);
+    const mostMs = Math.min(pauseMs, TURN_MS);
+    for (let ms = now % RESOLUTION_MS; ms < mostMs; ms += RESOLUTION_MS) turn.delaysMs.push(ms);
+  };
+  #immediate: NodeJS.Immediate = setImmediate(this.#onIteration).unref();
 
   /** The worst pause of the last 15 to 30 seconds. */
   worstMs(): number {
@@ -30,10 +48,11 @@ export class EventLoopLag {
   }
 
   families(labels: MetricLabels): readonly MetricFamily[] {
-    const delaysMs = [...this.#older.delaysMs, ...this.#younger.delaysMs].sort((a, b) => a - b);
+    const delaysMs = [...this.#older.delaysMs, ...this.#younger.delaysMs].sort((a, b) => b - a);
+    const events = (performance.now() - this.#older.sinceMs) / RESOLUTION_MS;
     const quantiles = QUANTILES.map((quantile) => ({
       labels: { quantile: String(quantile), ...labels },
-      value: (delaysMs[Math.floor(delaysMs.length * quantile)] ?? 0) / 1000,
+      value: (delaysMs[Math.floor(events * (1 - quantile))] ?? 0) / 1000,
     }));
     const since = performance.eventLoopUtilization(this.#younger.utilization);
     return [
@@ -56,22 +75,18 @@ export class EventLoopLag {
 
   close(): void {
     clearInterval(this.#timer);
+    clearImmediate(this.#immediate);
   }
 
-  #sample(): void {
+  #onTimer(): void {
     const now = performance.now();
-    const { active } = performance.eventLoopUtilization();
-    const delayMs = Math.max(0, now - this.#firedMs - PERIOD_MS);
-    // A pause begins before the timer is due. After a long delay, the loop's work tells how early.
-    const pauseMs = delayMs < PERIOD_MS ? delayMs : Math.max(delayMs, active - this.#activeMs);
-    this.#firedMs = now;
-    this.#activeMs = active;
     if (now - this.#younger.sinceMs >= TURN_MS) {
       this.#older = this.#younger;
       this.#younger = beginTurn();
     }
-    this.#younger.delaysMs.push(delayMs);
-    this.#younger.longestPauseMs = Math.max(this.#younger.longestPauseMs, pauseMs);
+    const lateMs = now - this.#firedMs - TIMER_MS;
+    this.#younger.longestPauseMs = Math.max(this.#younger.longestPauseMs, lateMs);
+    this.#firedMs = now;
   }
 }
 
