@@ -71,6 +71,7 @@ export class AddressWatch {
       return;
     }
     this.#lookAfter(LOOK_MS + MS_AN_ADDRESS * found.length);
+    if (!this.#isInDoubt && areSame(found, this.#found)) return;
     const next = followAddresses(this.#current.addresses, found, defaultAdvertiseAddr);
     // A DHCP client may take an address away and add it again, so a loss counts at the second look.
     const isLoss = this.#isLoss(next);
@@ -95,4 +96,10 @@ export class AddressWatch {
     this.#current = next;
     this.#onChange(before);
   }
+}
+
+function areSame(a: readonly InterfaceAddress[], b: readonly InterfaceAddress[]): boolean {
+  const isSame = (one: InterfaceAddress, other: InterfaceAddress | undefined): boolean =>
+    one.interface === other?.interface && one.address === other.address && one.cidr === other.cidr;
+  return a.length === b.length && a.every((one, at) => isSame(one, b[at]));
 }

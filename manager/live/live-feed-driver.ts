@@ -52,6 +52,8 @@ export class LiveFeed {
   /** Of the last entry. */
   #atMs: Instant = 0;
   #status: RaftStatus | undefined;
+  /** The last `ManagersSeen` as JSON, unless the thread has got anything else since. */
+  #toldSeen = "";
   #problems: FollowedProblems | undefined;
   #ask: ((request: LiveUsageRequest) => Promise<Uint8Array>) | undefined;
 
@@ -66,6 +68,7 @@ export class LiveFeed {
       onUsageAsked: (message) => void this.#answer(message),
       onKeptProblems: (kept) => this.#problems?.restore(kept),
       onRestart: () => {
+        this.#toldSeen = "";
         this.#sendState();
         this.#sendProblems();
         if (this.#status !== undefined) this.#onStatus(this.#status);
@@ -92,7 +95,11 @@ export class LiveFeed {
     this.#status = status;
     // Before, so that the thread has what this manager has applied.
     this.#send();
-    this.#post({ kind: "managers", seen: managersSeen(status) });
+    // Raft repeats its status every second, which need not wake the thread.
+    const seen = managersSeen(status);
+    const text = JSON.stringify(seen);
+    if (text !== this.#toldSeen) this.#post({ kind: "managers", seen });
+    this.#toldSeen = text;
   }
 
   /** Call it before `start`. */
@@ -126,6 +133,7 @@ export class LiveFeed {
   }
 
   #post(message: ToLive): void {
+    this.#toldSeen = "";
     this.#thread.post(message);
   }
 

@@ -13,9 +13,11 @@ import {
   parseProcCgroup,
   usageFiles,
 } from "./cgroup.ts";
-import { readKernelFile } from "./kernel-file-driver.ts";
+import { readKernelCounter, readKernelFile } from "./kernel-file-driver.ts";
 
 const CGROUP_ROOT = "/sys/fs/cgroup";
+/** For these files the kernel takes a lock that all cgroups share. */
+const MAY_WAIT = /(\.stat|\/cgroup)$/;
 
 /**
  * Returns null unless the cgroup of `pid` contains `marker` (a container's id): the pid may be
@@ -67,6 +69,11 @@ export async function readCgroupUsage(
 /**
  * Returns "" for a file that cannot be read. A disabled controller has no file, and counts as 0.
  */
-function readOptional(path: string): Promise<string> {
-  return readKernelFile(path).catch(() => "");
+function readOptional(path: string): string | Promise<string> {
+  if (MAY_WAIT.test(path)) return readKernelFile(path).catch(() => "");
+  try {
+    return readKernelCounter(path);
+  } catch {
+    return "";
+  }
 }

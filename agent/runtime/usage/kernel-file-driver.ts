@@ -10,18 +10,33 @@ const PART_BYTES = 2048;
 
 const readPart = promisify(read);
 
+const part = Buffer.allocUnsafeSlow(PART_BYTES);
+
+/** For a file whose text the kernel has at hand. A turn in the thread pool would cost more. */
+export function readKernelCounter(path: string): string {
+  const file = openSync(path, "r");
+  try {
+    return readRest(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function readRest(file: number): string {
+  let text = "";
+  for (let bytes = readSync(file, part); bytes > 0; bytes = readSync(file, part)) {
+    text += part.toString("latin1", 0, bytes);
+  }
+  return text;
+}
+
 /** The kernel computes the text in the first read, which may wait for a lock. Only that one is async. */
 export async function readKernelFile(path: string): Promise<string> {
   const file = openSync(path, "r");
   try {
-    const part = Buffer.allocUnsafe(PART_BYTES);
-    let { bytesRead } = await readPart(file, part, 0, PART_BYTES, null);
-    let text = "";
-    while (bytesRead > 0) {
-      text += part.toString("latin1", 0, bytesRead);
-      bytesRead = readSync(file, part);
-    }
-    return text;
+    const first = Buffer.allocUnsafe(PART_BYTES);
+    const { bytesRead } = await readPart(file, first, 0, PART_BYTES, null);
+    return first.toString("latin1", 0, bytesRead) + readRest(file);
   } finally {
     closeSync(file);
   }
