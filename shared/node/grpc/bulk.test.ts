@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { Readable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { connect } from "node:tls";
-import fc from "fast-check";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { taskStreamsService } from "../../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../caller.ts";
@@ -12,7 +11,7 @@ import type { ClusterId, NodeId } from "../../ids.ts";
 import { silentLogger } from "../../logger.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../pki.ts";
 import { type KeyPair, TlsIdentity } from "../tls.ts";
-import { ByteStream, dataChunks } from "./byte-stream.ts";
+import { ByteStream } from "./byte-stream.ts";
 import { CALLER_LIMITS } from "./caller-limits.ts";
 import { GrpcChannel } from "./channel.ts";
 import { GrpcServer } from "./server.ts";
@@ -94,24 +93,6 @@ async function bytesOf(stream: Readable): Promise<Buffer> {
 const written = (stream: ByteStream, data: Buffer): Promise<unknown> =>
   new Promise((resolve) => stream.write(data, resolve));
 
-test("data messages have the bytes that protobufjs would write, and at most 256 KB", () => {
-  const source = randomBytes(600_000);
-  const edges = fc.constantFrom(0, 1, 127, 128, 16_383, 16_384, 262_143, 262_144, 262_145);
-  const lengths = fc.array(fc.oneof(edges, fc.nat(source.length)), { maxLength: 4 });
-  const property = fc.property(lengths, (sizes) => {
-    const pieces = sizes.map((size) => source.subarray(source.length - size));
-    const datas = [...dataChunks(pieces)].map(({ parts }) => {
-      const message = Buffer.concat(parts);
-      const data = OPEN.requestDeserialize(message).data ?? Buffer.alloc(0);
-      expect(OPEN.requestSerialize({ data }).equals(message)).toBe(true);
-      expect(data.length).toBeLessThanOrEqual(256 << 10);
-      return data;
-    });
-    expect(Buffer.concat(datas).equals(Buffer.concat(pieces))).toBe(true);
-  });
-  fc.assert(property);
-});
-
 test("the writes of one turn leave in one message, and a lone byte waits for no other", async () => {
   const [client, reader] = await pair();
   for (const word of ["one ", "two ", "three"]) client.write(word);
@@ -183,8 +164,8 @@ test("disconnects a node that keeps the widest window for many calls that do not
   const send = (bytes: Buffer) => new Promise((resolve) => socket.write(bytes, resolve));
   const pseudo = { ":method": "POST", ":scheme": "https", ":authority": "m", ":path": OPEN.path };
   const headers = headerBlock({ ...pseudo, ...requestMetadata().getMap() });
-  const [chunk] = dataChunks([Buffer.alloc(16_000)]);
-  const message = Buffer.concat([Buffer.alloc(5), ...(chunk?.parts ?? [])]);
+  const chunk = OPEN.requestSerialize({ data: Buffer.alloc(16_000) });
+  const message = Buffer.concat([Buffer.alloc(5), chunk]);
   message.writeUInt32BE(message.length - 5, 1);
   await send(Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
   await send(Buffer.concat([frame(SETTINGS, 0, 0), frame(SETTINGS, ACK, 0)]));
@@ -209,7 +190,7 @@ test("disconnects a node that keeps the widest window for many calls that do not
 
 test("tiny pieces that wait are gathered into blocks, and keep their order", async () => {
   const call = new Readable({ read() {} });
-  new UnreadMemory(MIB).watch(call, () => call.destroy());
+  new UnreadMemory(MIB).watch(call, { onArrival() {}, onTooMuch: () => call.destroy() });
   const data = randomBytes(40_000);
   for (const byte of data) call.push(Buffer.of(byte));
   const parts: Buffer[] = [];
@@ -224,7 +205,7 @@ test("bytes that were read, or whose call has ended, no longer count", async () 
   let refusals = 0;
   const stalled = (): Readable => {
     const call = new Readable({ read() {} });
-    memory.watch(call, () => refusals++);
+    memory.watch(call, { onArrival() {}, onTooMuch: () => refusals++ });
     call.push(Buffer.alloc(600_000));
     return call;
   };

@@ -5,45 +5,17 @@
 import { Duplex } from "node:stream";
 import type { skep } from "../../../proto/messages.ts";
 import { ClusterError } from "../../errors.ts";
-import { EncodedMessage } from "./encoded-message.ts";
+import { DataChunks, MAX_CHUNK_BYTES } from "./data-chunks.ts";
+import { LinkSpeed } from "./link-speed.ts";
 import type { MessageStream } from "./stream.ts";
 
 type Chunk = skep.v1.TaskStreamChunk.$Properties;
 export type ChunkStream = MessageStream<Chunk, Chunk>;
 
-/** Both ends accept messages of 1 MB. */
-const MAX_CHUNK_BYTES = 256 * 1024;
-/** The field `data` of a TaskStreamChunk: number 2, with a length. */
-const DATA_TAG = (2 << 3) | 2;
-
-/** Splits the pieces into messages that have only `data`, without a copy. */
-export function* dataChunks(pieces: readonly Buffer[]): Generator<EncodedMessage> {
-  let parts: Buffer[] = [];
-  let length = 0;
-  for (const piece of pieces) {
-    for (let at = 0; at < piece.length; ) {
-      const part = piece.subarray(at, at + MAX_CHUNK_BYTES - length);
-      parts.push(part);
-      at += part.length;
-      length += part.length;
-      if (length < MAX_CHUNK_BYTES) continue;
-      yield new EncodedMessage([dataHead(length), ...parts]);
-      [parts, length] = [[], 0];
-    }
-  }
-  if (length > 0) yield new EncodedMessage([dataHead(length), ...parts]);
-}
-
-function dataHead(length: number): Buffer {
-  const bytes = [DATA_TAG];
-  let rest = length;
-  for (; rest > 0x7f; rest >>>= 7) bytes.push((rest & 0x7f) | 0x80);
-  return Buffer.from([...bytes, rest]);
-}
-
 export class ByteStream extends Duplex {
   readonly #stream: ChunkStream;
   readonly #side: "client" | "server";
+  readonly #chunks = new DataChunks(new LinkSpeed());
   #hasAll = false;
   #isGathering = false;
 
@@ -97,7 +69,7 @@ export class ByteStream extends Duplex {
   }
 
   async #send(pieces: readonly Buffer[]): Promise<void> {
-    for (const chunk of dataChunks(pieces)) {
+    for (const chunk of this.#chunks.cut(pieces)) {
       if (!this.#stream.send(chunk)) await this.#stream.drained();
     }
   }

@@ -3,6 +3,7 @@ import { constants, type ServerHttp2Stream } from "node:http2";
 import { asClusterError, ClusterError } from "../../errors.ts";
 import { EncodedMessage } from "./encoded-message.ts";
 import type { MessageReader } from "./message-reader.ts";
+import type { SendWindow } from "./send-window.ts";
 import { toTrailers } from "./status.ts";
 import { type MessageStream, StreamLife } from "./stream.ts";
 
@@ -15,6 +16,7 @@ const HEAD_BYTES = 5;
 export interface ServerCallOptions<In, Out> {
   readonly peer: string;
   readonly reader: MessageReader;
+  readonly sendWindow: SendWindow;
   readonly decode: (bytes: Buffer) => In;
   readonly encode: (message: Out) => Buffer;
   readonly onBadRequest: (why: ClusterError) => void;
@@ -45,6 +47,7 @@ export class ServerCall<In, Out> extends StreamLife implements MessageStream<In,
   readonly #options: ServerCallOptions<In, Out>;
   readonly #timer: NodeJS.Timeout;
   #outcome: ClusterError | undefined;
+  #isBulk = false;
 
   constructor(http: ServerHttp2Stream, options: ServerCallOptions<In, Out>) {
     super();
@@ -141,17 +144,25 @@ export class ServerCall<In, Out> extends StreamLife implements MessageStream<In,
 
   #sendParts({ parts, length }: EncodedMessage): boolean {
     const http = this.#http;
+    const { sendWindow } = this.#options;
     const all = [frameFor(length, HEAD_BYTES), ...parts];
     // No "drain" would tell the sender when it may change the parts of so small a message.
-    if (length < http.writableHighWaterMark) return http.write(Buffer.concat(all));
+    const writes = length < http.writableHighWaterMark ? [Buffer.concat(all)] : all;
+    const last = writes.pop();
+    this.#isBulk = true;
     http.cork();
-    for (const part of all) http.write(part);
+    for (const part of writes) http.write(part);
+    http.write(last, () => sendWindow.count(length));
     http.uncork();
-    return false;
+    return !http.writableNeedDrain && !sendWindow.isFull;
   }
 
-  drained(): Promise<void> {
-    return this.closed || !this.#http.writableNeedDrain ? Promise.resolve() : this.sleep();
+  async drained(): Promise<void> {
+    if (!this.closed && this.#http.writableNeedDrain) await this.sleep();
+    const { sendWindow } = this.#options;
+    if (this.closed || !this.#isBulk || !sendWindow.isFull) return;
+    sendWindow.onRoom(() => this.wake());
+    await this.sleep();
   }
 
   end(): void {

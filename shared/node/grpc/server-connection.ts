@@ -6,6 +6,8 @@ import { constants, type Http2Server, type ServerHttp2Session } from "node:http2
 import type { TlsConnection } from "../listener/tls-listener.ts";
 import type { CallerKind, CallerLimits } from "./caller-limits.ts";
 import { CappedStream } from "./capped-stream.ts";
+import { LinkSpeed } from "./link-speed.ts";
+import { SendWindow } from "./send-window.ts";
 import type { MessageStream } from "./stream.ts";
 
 /** Between two of our pings. Clients send one or two. */
@@ -28,6 +30,7 @@ export class ServerConnection {
   readonly client: TlsConnection;
   readonly kind: CallerKind;
   readonly session: ServerHttp2Session;
+  readonly sendWindow: SendWindow;
   readonly streams: Map<Call, string> = new Map();
   readonly #timers: NodeJS.Timeout[] = [];
   #nextPing: NodeJS.Timeout;
@@ -43,6 +46,7 @@ export class ServerConnection {
       http,
       connection === undefined ? socket : new CappedStream(socket, connection.bytes),
     );
+    this.sendWindow = new SendWindow(this.session, new LinkSpeed());
     // "close" follows.
     this.session.on("error", () => {});
     this.session.on("ping", () => this.#control());

@@ -156,7 +156,7 @@ export class GrpcServer extends ServedMethods {
   }
 
   #onCall(
-    { client, track }: ServerConnection,
+    { client, track, sendWindow }: ServerConnection,
     { memory, widenWindow }: { readonly memory: RequestMemory; readonly widenWindow: () => void },
     http: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
@@ -172,6 +172,7 @@ export class GrpcServer extends ServedMethods {
       const unary = !method.requestStream && !method.responseStream;
       const call = new ServerCall<object, object>(http, {
         peer,
+        sendWindow,
         reader: new MessageReader({ maxBytes: maxRequestBytes(path), memory, holds: unary }),
         decode: method.requestDeserialize,
         encode: method.responseSerialize,

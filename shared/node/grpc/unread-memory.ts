@@ -7,6 +7,11 @@ import type { Readable } from "node:stream";
 
 const BLOCK_BYTES = 16 << 10;
 
+export interface Watcher {
+  readonly onArrival: (bytes: number) => void;
+  readonly onTooMuch: () => void;
+}
+
 /** Shared by all connections of a caller. */
 export class UnreadMemory {
   readonly #limit: number;
@@ -22,7 +27,7 @@ export class UnreadMemory {
    * Gathers into blocks the pieces that arrive while `call` is paused, and counts them. A paused
    * stream has no event for new data, so this wraps its `push`.
    */
-  watch(call: Readable, onTooMuch: () => void): void {
+  watch(call: Readable, { onArrival, onTooMuch }: Watcher): void {
     const push = call.push.bind(call);
     let block: Buffer | undefined;
     let filled = 0;
@@ -33,6 +38,7 @@ export class UnreadMemory {
       push(bytes);
     };
     call.push = (piece: Buffer | null): boolean => {
+      if (piece !== null) onArrival(piece.length);
       if (piece === null || call.readableFlowing === true) {
         flush();
         return push(piece);
