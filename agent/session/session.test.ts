@@ -99,6 +99,15 @@ describe("the status reporter", () => {
     expect(reporter.delayMs).toBeGreaterThan(0);
   });
 
+  test("lets a result wait if it is told so, until a result comes that may not", () => {
+    const reporter = new StatusReporter();
+    reporter.note(id("a"), status(1), true);
+    expect(reporter.delayMs).toBeGreaterThan(0);
+    reporter.note(id("b"), status(2));
+    expect(reporter.delayMs).toBe(0);
+    expect(reporter.next()?.updates).toHaveLength(2);
+  });
+
   test("keeps the time of each skipped state, once", () => {
     const reporter = new StatusReporter();
     const [preparing, ready] = [

@@ -29,11 +29,12 @@ export class StatusReporter {
   #seq = 0;
   #hasResult = false;
 
-  note(id: TaskId, status: TaskStatus): void {
+  /** @param mayWait true for a result that is no more urgent than progress */
+  note(id: TaskId, status: TaskStatus, mayWait = false): void {
     const [, replaced = status, skipped = []] = this.#waiting.get(id) ?? [];
     const earlier = ({ state }: StateTime): boolean => compareTaskStates(state, status.state) < 0;
     this.#waiting.set(id, [id, status, [...skipped, replaced].filter(earlier)]);
-    if (compareTaskStates(status.state, "running") >= 0) this.#hasResult = true;
+    if (!mayWait && compareTaskStates(status.state, "running") >= 0) this.#hasResult = true;
   }
 
   /**

@@ -8,7 +8,10 @@ import type { SessionStream } from "./session-stream-loop.ts";
 import { encodeReport, StatusReporter } from "./status-reporter.ts";
 
 export interface TaskExchangeOptions {
-  readonly worker: Pick<TaskWorker, "apply" | "statuses" | "onStatus" | "onHealth">;
+  readonly worker: Pick<
+    TaskWorker,
+    "apply" | "statuses" | "onStatus" | "onHealth" | "isAmidStarts"
+  >;
   readonly clock: Clock;
 }
 
@@ -31,7 +34,7 @@ export class TaskExchange {
   followWorker(): { close(): void } {
     const { worker, clock } = this.#options;
     const statuses = worker.onStatus((id, status) => {
-      this.#reporter.note(id, status);
+      this.#reporter.note(id, status, status.state === "running" && worker.isAmidStarts(id));
       this.flushSoon();
     });
     const health = worker.onHealth(({ taskId, status, output, exitCode }) => {

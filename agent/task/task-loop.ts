@@ -119,6 +119,11 @@ export class TaskLoop {
     return this.#observed === "unasked" ? undefined : this.#observed;
   }
 
+  /** The engine is starting the container, or the task waits for its turn. */
+  get isBeingStarted(): boolean {
+    return this.#operation?.kind === "start";
+  }
+
   get #ends(): boolean {
     return this.#gone || this.#desired === "shutdown" || this.#desired === "remove";
   }

@@ -160,6 +160,23 @@ describe("TaskWorker", () => {
     );
   });
 
+  test("a task is amid starts unless it is the first or the last of its service to run", async () => {
+    const { clock, worker: start } = bench();
+    const { worker } = await start();
+    const amid: string[] = [];
+    worker.onStatus((id, { state }) => {
+      if (state === "running" && worker.isAmidStarts(id)) amid.push(id);
+    });
+    worker.apply(change([], { complete: true, specs: [specOf({ profile: "start=1s" })] }));
+    const other = { ...task("other"), serviceId: "s2" as ServiceId };
+    for (const one of [task("first"), task("second"), other, task("third"), task("last")]) {
+      worker.apply(change([one]));
+      await clock.advance(100);
+    }
+    await clock.advance(10_000);
+    expect(amid).toEqual(["second", "third"]);
+  });
+
   test("stops a task on request, and removes its container with the task", async () => {
     const { clock, runtime, worker: start, log } = bench();
     const { worker } = await start();

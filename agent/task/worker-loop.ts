@@ -329,6 +329,20 @@ export class TaskWorker {
     return ids;
   }
 
+  /** True if another task of this one's service runs here, and the engine is starting a third. */
+  isAmidStarts(id: TaskId): boolean {
+    const { tasks } = this.#assignment;
+    const serviceId = tasks.get(id)?.task.serviceId;
+    let [oneRuns, oneStarts] = [false, false];
+    for (const loop of this.#loops.values()) {
+      if (loop.id === id || tasks.get(loop.id)?.task.serviceId !== serviceId) continue;
+      oneRuns ||= loop.status.state === "running";
+      oneStarts ||= loop.isBeingStarted;
+      if (oneRuns && oneStarts) return true;
+    }
+    return false;
+  }
+
   described(id: TaskId): MeasuredTask | undefined {
     const loop = this.#loops.get(id);
     const assigned = this.#assignment.tasks.get(id);
