@@ -1,93 +1,21 @@
-/** This node's certificate and trusted root, replaceable while connections are open. */
+/** Credentials for gRPC channels. */
 import { X509Certificate } from "node:crypto";
-import { createSecureContext, type PeerCertificate } from "node:tls";
+import { createSecureContext } from "node:tls";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { credentials, experimental } from "@grpc/grpc-js";
 import { ANONYMOUS, type Caller, callerFromSubject } from "../caller.ts";
+import { TlsKeys } from "./tls-keys.ts";
 
-/** A certificate chain, leaf first, and the leaf's private key (PKCS #8), in PEM. */
-export interface KeyPair {
-  readonly certPem: string;
-  readonly keyPem: string;
-}
+export type { KeyPair } from "./tls-keys.ts";
 
-interface CaUpdate {
-  readonly caCertificate: Buffer;
-}
-interface IdentityUpdate {
-  readonly certificate: Buffer;
-  readonly privateKey: Buffer;
-}
-
-const caUpdate = (rootPem: string): CaUpdate => ({ caCertificate: Buffer.from(rootPem) });
-
-export class TlsIdentity implements experimental.CertificateProvider {
-  readonly #caListeners = new Set<(update: CaUpdate | null) => void>();
-  readonly #identityListeners = new Set<(update: IdentityUpdate | null) => void>();
-  #identity: IdentityUpdate | undefined;
-  #pair: KeyPair | undefined;
-  #rootPem: string | undefined;
-
-  /** @param rootPem also holds the new root during a rotation */
-  constructor(rootPem?: string, pair?: KeyPair) {
-    if (rootPem !== undefined) this.setCa(rootPem);
-    if (pair !== undefined) this.setIdentity(pair);
-  }
-
-  setCa(rootPem: string): void {
-    this.#rootPem = rootPem;
-    for (const listener of this.#caListeners) listener(caUpdate(rootPem));
-  }
-
-  setIdentity(pair: KeyPair): void {
-    this.#pair = pair;
-    this.#identity = {
-      certificate: Buffer.from(pair.certPem),
-      privateKey: Buffer.from(pair.keyPem),
-    };
-    for (const listener of this.#identityListeners) listener(this.#identity);
-  }
-
-  get rootPem(): string | undefined {
-    return this.#rootPem;
-  }
-
-  get pair(): KeyPair | undefined {
-    return this.#pair;
-  }
-
+/** Channels follow the changes of the keys. */
+export class TlsIdentity extends TlsKeys implements experimental.CertificateProvider {
   get self(): Caller {
-    return this.#pair === undefined ? ANONYMOUS : callerOfPem(this.#pair.certPem);
+    return this.pair === undefined ? ANONYMOUS : callerOfPem(this.pair.certPem);
   }
 
   channelCredentials(): ChannelCredentials {
     return experimental.createCertificateProviderChannelCredentials(this, this);
-  }
-
-  addCaCertificateListener(listener: (update: CaUpdate | null) => void): void {
-    this.#caListeners.add(listener);
-    // Without a call the channel waits; null makes it fail.
-    queueMicrotask(() => {
-      const rootPem = this.#rootPem;
-      if (rootPem !== undefined && this.#caListeners.has(listener)) listener(caUpdate(rootPem));
-    });
-  }
-
-  removeCaCertificateListener(listener: (update: CaUpdate | null) => void): void {
-    this.#caListeners.delete(listener);
-  }
-
-  addIdentityCertificateListener(listener: (update: IdentityUpdate | null) => void): void {
-    this.#identityListeners.add(listener);
-    queueMicrotask(() => {
-      if (this.#identity !== undefined && this.#identityListeners.has(listener)) {
-        listener(this.#identity);
-      }
-    });
-  }
-
-  removeIdentityCertificateListener(listener: (update: IdentityUpdate | null) => void): void {
-    this.#identityListeners.delete(listener);
   }
 }
 
@@ -108,9 +36,4 @@ export function unverifiedCredentials(): ChannelCredentials {
 export function callerOfPem(certPem: string): Caller {
   const { subject } = new X509Certificate(certPem).toLegacyObject();
   return callerFromSubject(subject);
-}
-
-/** Only for peers that TLS has verified. */
-export function callerOfPeer(peer: PeerCertificate | undefined): Caller {
-  return peer?.subject === undefined ? ANONYMOUS : callerFromSubject(peer.subject);
 }

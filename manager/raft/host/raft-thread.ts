@@ -11,6 +11,7 @@ import type { FromLoop, ToLoop } from "../loop-protocol.ts";
 import type { RaftLoop } from "../node/raft-loop.ts";
 import { startLoop } from "../node/start.ts";
 import { type ConsensusOptions, DEFAULT_LOG_POLICY, DEFAULT_TIMING } from "../options.ts";
+import type { CallJoin } from "../peers/adapters/join-client.ts";
 import { TlsTransport } from "../peers/adapters/tls-transport.ts";
 
 export type RaftThreadOptions = Omit<ConsensusOptions, "machine" | "logger" | "signal">;
@@ -31,10 +32,11 @@ export function startRaft(
   options: RaftThreadOptions,
   emit: (message: FromLoop) => void,
   logger: Logger,
+  callJoin: CallJoin,
 ): RaftThread {
   let loop: RaftLoop | undefined;
   const early: ToLoop[] = [];
-  const started = runRaft(options, emit, logger).then((running) => {
+  const started = runRaft(options, emit, logger, callJoin).then((running) => {
     loop = running;
     for (const message of early) loop.handle(message);
   });
@@ -49,6 +51,7 @@ async function runRaft(
   options: RaftThreadOptions,
   emit: (message: FromLoop) => void,
   logger: Logger,
+  callJoin: CallJoin,
 ): Promise<RaftLoop> {
   const { nodeId, clusterId, advertiseAddr, raftPort, tls, storeEntries = true } = options;
   const rng = systemRng();
@@ -56,7 +59,7 @@ async function runRaft(
   // This comes first, since the leader checks that a joining node is reachable.
   const transport = await TlsTransport.open({
     ...{ clusterId, nodeId, listenHost: hostOf(options.listenAddr), advertiseAddr, raftPort },
-    ...{ tls, clock, rng, logger },
+    ...{ tls, callJoin, clock, rng, logger },
   });
   try {
     return await startLoop({

@@ -5,7 +5,7 @@
 import { X509Certificate } from "node:crypto";
 import type { PeerCertificate } from "node:tls";
 import { splitPem } from "../split-pem.ts";
-import type { TlsIdentity } from "../tls.ts";
+import type { TlsKeys } from "../tls-keys.ts";
 import type { TlsConnection } from "./tls-listener.ts";
 
 const CHECK_EVERY_MS = 1_000;
@@ -21,11 +21,11 @@ interface Checked {
 }
 
 export class OpenConnections {
-  readonly #identity: TlsIdentity;
+  readonly #identity: TlsKeys;
   readonly #open = new Map<TlsConnection, Checked>();
   readonly #timer: NodeJS.Timeout;
 
-  constructor(identity: TlsIdentity) {
+  constructor(identity: TlsKeys) {
     this.#identity = identity;
     this.#timer = setInterval(() => this.#check(Date.now()), CHECK_EVERY_MS);
   }

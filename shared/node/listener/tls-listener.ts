@@ -16,7 +16,7 @@ import type { Caller } from "../../caller.ts";
 import { ClusterError } from "../../errors.ts";
 import type { Logger } from "../../logger.ts";
 import { RepeatedWarning } from "../../repeated-warning.ts";
-import { callerOfPeer, type TlsIdentity } from "../tls.ts";
+import { callerOfPeer, type TlsKeys } from "../tls-keys.ts";
 import { Arrival } from "./arrival.ts";
 import { HandshakeQueue, type QueueLimits } from "./handshake-queue.ts";
 import { OpenConnections } from "./open-connections.ts";
@@ -35,7 +35,7 @@ export interface TlsListenerOptions {
   readonly host: string;
   readonly port: number;
   /** New connections use its current certificate. */
-  readonly identity: TlsIdentity;
+  readonly identity: TlsKeys;
   readonly alpn: readonly string[];
   /** Called after each handshake, and by `recheck`. */
   readonly admit: (caller: Caller, from: PeerAddress) => ClusterError | undefined;
@@ -232,7 +232,7 @@ export class TlsListener {
   }
 }
 
-function contextOf({ rootPem, pair }: TlsIdentity): SecureContextOptions {
+function contextOf({ rootPem, pair }: TlsKeys): SecureContextOptions {
   if (rootPem === undefined || pair === undefined) {
     throw new ClusterError("FAILED_PRECONDITION", "a listener needs a certificate and its root");
   }

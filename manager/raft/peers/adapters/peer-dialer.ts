@@ -2,7 +2,7 @@
 import { connect, type TLSSocket } from "node:tls";
 import { SERVER_NAMES } from "../../../../shared/caller.ts";
 import { ClusterError } from "../../../../shared/errors.ts";
-import { callerOfPeer, type TlsIdentity } from "../../../../shared/node/tls.ts";
+import { callerOfPeer, type TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { type Frame, PeerStream } from "./peer-stream.ts";
 
 /** The Raft port's ALPN protocol (RFC 7301). */
@@ -15,7 +15,7 @@ export interface Target {
   readonly address: string;
   /** The peer must show this node's certificate. */
   readonly nodeId: string;
-  readonly identity: TlsIdentity;
+  readonly identity: TlsKeys;
 }
 
 export interface DialOptions extends Target {

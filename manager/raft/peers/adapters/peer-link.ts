@@ -8,7 +8,7 @@ import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";
 import type { Clock, Timer } from "../../../../shared/clock.ts";
 import { ClusterError } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/logger.ts";
-import type { TlsIdentity } from "../../../../shared/node/tls.ts";
+import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import type { Rng } from "../../../../shared/rng.ts";
 import type { SnapshotReader } from "../../log/snapshot-store.ts";
 import type { MemberAddress } from "../../membership.ts";
@@ -41,7 +41,7 @@ export interface PeerLinkOptions {
   readonly address: string;
   readonly hello: skep.v1.RaftHello.$Properties;
   readonly members: () => readonly MemberAddress[];
-  readonly identity: TlsIdentity;
+  readonly identity: TlsKeys;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;

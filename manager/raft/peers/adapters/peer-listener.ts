@@ -5,7 +5,7 @@ import { ClusterError, type ErrorCode } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/logger.ts";
 import { formatPeer, type PeerAddress } from "../../../../shared/node/listener/peer-address.ts";
 import { type TlsConnection, TlsListener } from "../../../../shared/node/listener/tls-listener.ts";
-import type { TlsIdentity } from "../../../../shared/node/tls.ts";
+import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { RepeatedWarning } from "../../../../shared/repeated-warning.ts";
 import type { MemberAddress } from "../../membership.ts";
 import type { TransportCounters, TransportEvents } from "../transport.ts";
@@ -31,7 +31,7 @@ const PEERS_FAULTS: ReadonlySet<ErrorCode> = new Set([
 export interface PeerListenerOptions {
   readonly host: string;
   readonly port: number;
-  readonly identity: TlsIdentity;
+  readonly identity: TlsKeys;
   readonly clusterId: string;
   /** Undefined before the loop runs: the leader probes a joiner before it admits it. */
   readonly events: () => TransportEvents | undefined;

@@ -1,15 +1,12 @@
 /** The Transport port over TLS: this manager's Raft port, and links to those of others. */
 import type { Message } from "raft-ts";
-import { raftService } from "../../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../../../shared/caller.ts";
 import type { Clock } from "../../../../shared/clock.ts";
 import type { Logger } from "../../../../shared/logger.ts";
-import { GrpcChannel } from "../../../../shared/node/grpc/channel.ts";
-import { TlsIdentity } from "../../../../shared/node/tls.ts";
+import { TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import type { Rng } from "../../../../shared/rng.ts";
 import { PROTOCOL_VERSION } from "../../../../shared/version.ts";
 import type { SnapshotReader } from "../../log/snapshot-store.ts";
-import { type MemberAddress, parseMember, raftAddress } from "../../membership.ts";
+import { type MemberAddress, raftAddress } from "../../membership.ts";
 import type { TlsMaterial } from "../../options.ts";
 import type {
   JoinRequest,
@@ -18,11 +15,11 @@ import type {
   TransportCounters,
   TransportEvents,
 } from "../transport.ts";
+import type { CallJoin } from "./join-client.ts";
 import { provePeer } from "./peer-dialer.ts";
 import { PeerLink } from "./peer-link.ts";
 import { PeerListener } from "./peer-listener.ts";
 
-const JOIN_TIMEOUT_MS = 20_000;
 const CLOSE_GRACE_MS = 500;
 
 export interface TlsTransportOptions {
@@ -32,6 +29,7 @@ export interface TlsTransportOptions {
   readonly advertiseAddr: string;
   readonly raftPort: number;
   readonly tls: TlsMaterial;
+  readonly callJoin: CallJoin;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -39,10 +37,11 @@ export interface TlsTransportOptions {
 
 export class TlsTransport implements Transport {
   readonly #options: TlsTransportOptions;
-  readonly #identity: TlsIdentity;
+  readonly #identity: TlsKeys;
   readonly #links = new Map<number, PeerLink>();
   /** Members sent these addresses themselves: they are newer than the log's. */
   readonly #heard = new Map<number, MemberAddress>();
+  #tls: TlsMaterial;
   #peers: readonly MemberAddress[] = [];
   #members: readonly MemberAddress[] = [];
   #events: TransportEvents | undefined;
@@ -51,7 +50,8 @@ export class TlsTransport implements Transport {
 
   private constructor(options: TlsTransportOptions) {
     this.#options = options;
-    this.#identity = new TlsIdentity(options.tls.caPem, options.tls);
+    this.#tls = options.tls;
+    this.#identity = new TlsKeys(options.tls.caPem, options.tls);
   }
 
   /** Serves no peer before `start`. */
@@ -167,25 +167,8 @@ export class TlsTransport implements Transport {
     }
   }
 
-  async requestJoin(address: string, request: JoinRequest): Promise<JoinResponse> {
-    const credentials = this.#identity.channelCredentials();
-    const channel = new GrpcChannel({ address, credentials, serverName: SERVER_NAMES.manager });
-    try {
-      const { addr, raftPort, raftId } = request;
-      const response = await channel.call(
-        raftService.join,
-        { addr, raftPort, raftId, protocolVersion: PROTOCOL_VERSION },
-        { timeoutMs: JOIN_TIMEOUT_MS },
-      );
-      const members = (response.members ?? []).map(parseMember);
-      return {
-        raftId: response.raftId ?? 0,
-        clusterId: response.clusterId ?? "",
-        members: members.filter((member) => member !== undefined),
-      };
-    } finally {
-      channel.close();
-    }
+  requestJoin(address: string, request: JoinRequest): Promise<JoinResponse> {
+    return this.#options.callJoin({ address, request, tls: this.#tls });
   }
 
   counters(): TransportCounters {
@@ -193,6 +176,7 @@ export class TlsTransport implements Transport {
   }
 
   updateTls(tls: TlsMaterial): void {
+    this.#tls = tls;
     this.#identity.setCa(tls.caPem);
     this.#identity.setIdentity(tls);
     for (const link of this.#links.values()) link.renew();
