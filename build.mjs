@@ -12,14 +12,22 @@ const CODE_CACHE = "dist/code-cache.js";
 const LIBRARIES = ["acme-client", "ioredis", "yaml"];
 const common = { bundle: true, platform: "node", target: "node20.11", logLevel: "warning" };
 
-/** A script cannot import, so Node's own modules come through `require`. */
+/**
+ * A script cannot import, so Node's own modules come through `require`. esbuild gives each importer
+ * of a CommonJS module a copy with a getter for every export, which adds up to megabytes. So all
+ * importers share one ES module, which makes the only copies.
+ */
 const requireBuiltins = {
   name: "require-builtins",
   setup(bundler) {
-    bundler.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
-      isBuiltin(path) && kind !== "require-call" ? { path, namespace: "builtin" } : undefined,
-    );
+    bundler.onResolve({ filter: /^[a-z]/ }, ({ path, kind, namespace }) => {
+      if (!isBuiltin(path) || kind === "require-call") return undefined;
+      return { path, namespace: namespace === "builtin" ? "required" : "builtin" };
+    });
     bundler.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
+      contents: `export * from "${path}"; import all from "${path}"; export default all;`,
+    }));
+    bundler.onLoad({ filter: /./, namespace: "required" }, ({ path }) => ({
       contents: `module.exports = require("${path}");`,
     }));
   },
