@@ -3,6 +3,7 @@ import { messageOf } from "../shared/errors.ts";
 import type { Logger } from "../shared/logger.ts";
 import { closeInheritedFiles } from "../shared/node/inherited-files.ts";
 import { createLogger } from "../shared/node/logger.ts";
+import { compactHeapAtRest } from "../shared/node/resting-heap.ts";
 import { sourceStack } from "../shared/node/source-stack.ts";
 import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
 import { SKEP_VERSION } from "../shared/version.ts";
@@ -86,6 +87,7 @@ async function main(): Promise<void> {
   // Otherwise busy tasks would delay heartbeats and the node's networks.
   const refusal = raiseThreadPriority("above-normal");
   if (refusal !== undefined) logger.info({ reason: refusal }, "cannot raise skepd's priority");
+  compactHeapAtRest(logger);
   try {
     stopOn(["SIGTERM", "SIGINT"], logger, await startDaemon(config, logger));
   } catch (error) {

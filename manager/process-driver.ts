@@ -6,6 +6,7 @@ import type { Logger } from "../shared/logger.ts";
 import type { FromManager, ManagerStart, ToManager } from "../shared/manager-ipc.ts";
 import { systemClock, systemRng } from "../shared/node/clock.ts";
 import { createLogger, type LogLevel } from "../shared/node/logger.ts";
+import { compactHeapAtRest } from "../shared/node/resting-heap.ts";
 import { sourceStack } from "../shared/node/source-stack.ts";
 import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
 import { LockedError } from "./identity-driver.ts";
@@ -44,6 +45,8 @@ async function start(message: ManagerStart, raftThread: Worker): Promise<void> {
   const refusal = raiseThreadPriority("above-normal");
   if (refusal !== undefined)
     logger.info({ reason: refusal }, "cannot raise the manager's priority");
+  // The raft thread's heap is small, and that thread must not pause.
+  compactHeapAtRest(logger);
   try {
     running = await startManager({
       start: message,
