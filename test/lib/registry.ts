@@ -54,6 +54,8 @@ export async function startRegistry(): Promise<Registry> {
 
 export interface HostsRegistry {
   readonly address: string;
+  /** Of its servers. */
+  readonly pids: readonly number[];
   /** As if its owner had deleted the tag. */
   removeTag(repository: string, tag: string): void;
   /** Refuses every login until `restorePassword`. */
@@ -70,11 +72,14 @@ export async function startHostsRegistry(hosts: Hosts): Promise<HostsRegistry> {
   mkdirSync(folder);
   const address = `${LOOPBACK}:5000`;
   const args = configure(folder, address);
+  const pids: number[] = [];
   await Promise.all(
     hosts.nodes.map(async (host) => {
       // The program is this machine's, because a host with Docker 20.10 lacks it.
       const [enter = "", ...words] = [...host.station.enter, "docker-registry", ...args];
-      spawn(enter, words, { stdio: "ignore" }).unref();
+      const server = spawn(enter, words, { stdio: "ignore" });
+      server.unref();
+      if (server.pid !== undefined) pids.push(server.pid);
       await eventually("the registry answers", 20_000, async () => {
         return (await host.run("curl", "-s", `http://${address}/v2/`)).code === 0;
       });
@@ -88,6 +93,7 @@ export async function startHostsRegistry(hosts: Hosts): Promise<HostsRegistry> {
   const repositories = join(folder, "data/docker/registry/v2/repositories");
   return {
     address,
+    pids,
     removeTag: (repository, tag) =>
       rmSync(join(repositories, repository, "_manifests/tags", tag), { recursive: true }),
     revokePassword: () => setPassword("another"),

@@ -12,6 +12,7 @@ import { type Host, startHosts } from "../../lib/hosts.ts";
 import { oneOf, readOptions, wholeNumber } from "../../lib/options.ts";
 import { startHostsRegistry } from "../../lib/registry.ts";
 import { eventually } from "../../lib/wait.ts";
+import { usageOf } from "../cluster/process-usage.ts";
 import { median } from "../raft/quantile.ts";
 import { CONTENTS, layOutLayers, MB, makeImage } from "./content.ts";
 import { type HostCost, watchCost } from "./cost.ts";
@@ -44,11 +45,14 @@ interface Round {
   readonly answerMs: number;
   readonly runsMs: number;
   readonly costs: readonly HostCost[];
+  readonly registryCpuMs: number;
 }
 
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => process.exit(130));
 const hosts = await startHosts({ count: 3, managers, engine });
 const source = hosts.first;
+const registry = await startHostsRegistry(hosts);
+const registryCpu = (): number => registry.pids.reduce((ms, pid) => ms + usageOf(pid).cpuMs, 0);
 const docker = (host: Host, socket: string, ...args: readonly string[]): Promise<string> =>
   host.runLong(BOUND_MS, "docker", "-H", socket, ...args);
 
@@ -91,6 +95,7 @@ async function measure(side: Side, image: string, roots: readonly string[]): Pro
   await source.runLong(BOUND_MS, "sync", "--file-system", hosts.folder);
   const starts = await Promise.all(hosts.nodes.map(nextStart));
   const watches = hosts.nodes.map(watchCost);
+  const registryBeforeMs = registryCpu();
   const since = performance.now();
   const create = ["service", "create", "--detach", "--name=app", "--stop-signal=KILL"];
   if (side === "registry") await docker(source, source.engineAddress, "push", "--quiet", image);
@@ -104,6 +109,7 @@ async function measure(side: Side, image: string, roots: readonly string[]): Pro
   await Promise.all(runs);
   if (side === "skep") await allManagersKeep(image);
   const costs = watches.map((cost) => cost());
+  const registryCpuMs = registryCpu() - registryBeforeMs;
   await check(image, mark);
   if (side === "skep") await source.dockerOk("service", "rm", "app");
   else await Promise.all(hosts.nodes.map((host) => host.engine("rm", "--force", "app")));
@@ -112,7 +118,7 @@ async function measure(side: Side, image: string, roots: readonly string[]): Pro
       return (await host.engine("ps", "--all", "--quiet")) === "";
     });
   }
-  return { answerMs, runsMs, costs };
+  return { answerMs, runsMs, costs, registryCpuMs };
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
@@ -136,11 +142,13 @@ function print(side: Side, all: readonly Round[]): void {
     console.log(`  ${host.name} receives ${received.toFixed(0)} MB; CPU: ${cpu.join(", ")}`);
     if (side === "skep") console.log(`         memory grows: ${growth.join(", ")}`);
   }
+  if (side === "registry") {
+    console.log(`  the registry's CPU: ${seconds(median(all.map((one) => one.registryCpuMs)))}`);
+  }
 }
 
 try {
   await hosts.init();
-  const registry = await startHostsRegistry(hosts);
   const roots = layOutLayers(join(hosts.folder, "content"), { bytes, layers, content });
   const results = new Map<Side, Round[]>(sides.map((side) => [side, []]));
   for (let round = 1; round <= rounds; round++) {
