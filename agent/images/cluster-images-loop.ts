@@ -131,6 +131,8 @@ export class ClusterImages {
     const kept = new Set(images.kept.map((image) => image.digest));
     const unknown = [...inUse].filter(([one]) => !kept.has(one) && !this.#foreign.has(one));
     const ask = async ([digest, name]: readonly [Digest, string]): Promise<void> => {
+      // The manager that took the command is sending it.
+      if (images.copyOf(name) !== undefined) return;
       if (await images.has(name, signal)) await this.#keep({ digest, name, source: "" });
       else this.#foreign.set(digest, clock.now() + FOREIGN_MS);
     };
