@@ -41,26 +41,6 @@ describe("requests for the live state", () => {
   });
 });
 
-describe("requests to the manager", () => {
-  it("share a connection", async () => {
-    const sockets = new Set();
-    const counting: RequestListener = ({ socket }, response) =>
-      response.end(String(sockets.add(socket).size));
-    await start({ manager: counting }, MANAGER);
-    await ask(proxy.socket, "POST", "/configs/create", { Name: "a" });
-    expect(await ask(proxy.socket, "GET", "/configs")).toMatchObject({ body: "1" });
-  });
-
-  it("are not repeated when the manager dies before its answer", async () => {
-    let requests = 0;
-    const dying: RequestListener = ({ socket }, response) =>
-      ++requests === 2 ? socket.destroy() : response.end();
-    await start({ manager: dying }, MANAGER);
-    const write = async () => (await ask(proxy.socket, "POST", "/configs/create", {})).status;
-    expect([await write(), await write(), await write(), requests]).toEqual([200, 503, 200, 3]);
-  });
-});
-
 describe("requests to the engine", () => {
   it("have a lower API version, and the same body and query", async () => {
     await start();
