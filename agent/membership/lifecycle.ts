@@ -94,6 +94,8 @@ export interface JoinedNode {
   readonly nodeAddr: string;
   /** True while no device has `nodeAddr`, though one had it. */
   readonly isAddressGone?: boolean;
+  /** The node polls its addresses, except while the caller reports the changes of its devices. */
+  monitorDevices?(): DeviceMonitor;
   managers(): readonly ManagerAddr[];
   /** The session calls this for every Welcome, ClusterView and Redirect. */
   learn(update: Partial<ClusterUpdate>): void;
@@ -125,3 +127,9 @@ export interface RunningAgent {
 }
 
 export type StartAgent = (membership: NodeInCluster) => Promise<RunningAgent> | RunningAgent;
+
+export interface DeviceMonitor {
+  /** A device or an address of this machine may have changed. */
+  changed(): void;
+  close(): void;
+}

@@ -1,10 +1,12 @@
 /**
  * Watches the machine's devices for follow-addresses.ts. It polls, because Node.js has no netlink
- * sockets and a node without an engine may lack `ip`. A look is one call into the kernel.
+ * sockets and a node without an engine may lack `ip`. A look takes a millisecond or two, so the watch
+ * sleeps while the networks' `ip monitor` reports no change.
  */
 import type { Clock, Timer } from "../../shared/clock.ts";
 import { messageOf } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/logger.ts";
+import type { DeviceMonitor } from "../membership/lifecycle.ts";
 import { ADDRESS_NAMES, type InterfaceAddress } from "./addresses.ts";
 import { type Followed, followAddresses, hostIn } from "./follow-addresses.ts";
 import type { StoredAddresses } from "./phase.ts";
@@ -19,6 +21,8 @@ export interface AddressWatchOptions {
 const LOOK_MS = 1_000;
 /** A look costs more with each container's device, so a full machine looks less often. */
 const MS_AN_ADDRESS = 10;
+/** A monitor may lose an event. */
+const MONITORED_MS = 30_000;
 
 export class AddressWatch {
   readonly #options: AddressWatchOptions;
@@ -29,6 +33,10 @@ export class AddressWatch {
   #timer: Timer | undefined;
   /** The last look missed an address for the first time. */
   #isInDoubt = false;
+  readonly #monitors = new Set<DeviceMonitor>();
+  /** A monitor has reported a change since the last look. */
+  #isStirred = false;
+  #isAsleep = false;
 
   constructor(options: AddressWatchOptions, stored: StoredAddresses) {
     this.#options = options;
@@ -46,7 +54,24 @@ export class AddressWatch {
   }
 
   stop(): void {
+    this.#isAsleep = false;
     this.#timer?.cancel();
+  }
+
+  monitor(): DeviceMonitor {
+    const changed = (): void => {
+      this.#isStirred = true;
+      if (this.#isAsleep) this.#lookAfter(LOOK_MS / 2);
+    };
+    const close = (): void => {
+      this.#monitors.delete(monitor);
+      changed();
+    };
+    const monitor = { changed, close };
+    this.#monitors.add(monitor);
+    // The monitor may not listen yet.
+    changed();
+    return monitor;
   }
 
   /** The operator has chosen other addresses. */
@@ -56,6 +81,8 @@ export class AddressWatch {
   }
 
   #lookAfter(ms: number): void {
+    this.#timer?.cancel();
+    this.#isAsleep = ms === MONITORED_MS;
     this.#timer = this.#options.clock.after(ms, () => this.#look());
   }
 
@@ -70,8 +97,11 @@ export class AddressWatch {
       this.#lookAfter(10 * LOOK_MS);
       return;
     }
-    this.#lookAfter(LOOK_MS + MS_AN_ADDRESS * found.length);
-    if (!this.#isInDoubt && areSame(found, this.#found)) return;
+    const isSame = !this.#isInDoubt && areSame(found, this.#found);
+    const maySleep = isSame && this.#monitors.size > 0 && !this.#isStirred;
+    this.#isStirred = false;
+    this.#lookAfter(maySleep ? MONITORED_MS : LOOK_MS + MS_AN_ADDRESS * found.length);
+    if (isSame) return;
     const next = followAddresses(this.#current.addresses, found, defaultAdvertiseAddr);
     // A DHCP client may take an address away and add it again, so a loss counts at the second look.
     const isLoss = this.#isLoss(next);

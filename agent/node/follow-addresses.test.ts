@@ -205,3 +205,28 @@ test("the watch does not take a device's other address during a renewal", async 
   await clock.advance(1_020);
   expect(show(watch.current)).toBe("10.0.0.9:2377");
 });
+
+test("the watch sleeps while a monitor reports nothing, and polls again without it", async () => {
+  const clock = new HandClock();
+  let [text, looks] = [START, 0];
+  const watch = watchOf(clock, () => {
+    looks++;
+    return text;
+  });
+  watch.start(() => {});
+  const monitor = watch.monitor();
+  await clock.advance(3_000);
+  looks = 0;
+  await clock.advance(20_000);
+  expect(looks).toBe(0);
+  text = "";
+  monitor.changed();
+  await clock.advance(1_500);
+  expect(show(watch.current)).toBe("10.0.0.1:2377 gone");
+  await clock.advance(3_000);
+  monitor.close();
+  await clock.advance(3_000);
+  text = "eth0 10.0.0.2/24";
+  await clock.advance(1_020);
+  expect(show(watch.current)).toBe("10.0.0.2:2377");
+});

@@ -225,6 +225,7 @@ export class ClusterMember {
       get isAddressGone() {
         return watch.current.gone.includes(dataName(watch.current.addresses));
       },
+      monitorDevices: () => watch.monitor(),
       get listenAddr() {
         return watch.current.addresses.listenAddr;
       },

@@ -48,7 +48,7 @@ export interface KernelNetworkOptions {
   readonly runFolder: string;
   readonly engine: string;
   /** Each pass reads this again, since the address may change. */
-  readonly own: Pick<JoinedNode, "nodeAddr" | "isAddressGone">;
+  readonly own: Pick<JoinedNode, "nodeAddr" | "isAddressGone" | "monitorDevices">;
   readonly managers: () => readonly string[];
   readonly model: NetworkModel;
   readonly wireguard: Pick<TunnelsOptions, "folder" | "port" | "keyPeriodMs">;
@@ -314,7 +314,8 @@ export class KernelNetwork implements NodeNetwork {
       containers: this.#containers,
       commands: this.#commands,
       passes: this.#reconciler,
-      canProbe: this.#networkHost.pid === undefined,
+      isOwnNamespace: this.#networkHost.pid === undefined,
+      node: this.#options.own,
       clock,
       logger,
       signal,

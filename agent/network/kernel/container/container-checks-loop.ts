@@ -8,6 +8,7 @@ import { messageOf } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/logger.ts";
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
+import type { DeviceMonitor, JoinedNode } from "../../../membership/lifecycle.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { LOOK_EVERY_MS } from "../pass-driver.ts";
 import type { ReconcileLoop } from "../reconcile-loop.ts";
@@ -21,7 +22,8 @@ export interface ContainerChecksOptions {
   readonly commands: Pick<NetCommands, "follow">;
   readonly passes: Pick<ReconcileLoop, "look">;
   /** True if the agent is in the engine's namespace, and so reaches the containers' addresses. */
-  readonly canProbe: boolean;
+  readonly isOwnNamespace: boolean;
+  readonly node: Pick<JoinedNode, "monitorDevices">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -35,10 +37,10 @@ const READ_EVERY_MS = 600_000;
 
 /** Runs until the signal aborts. */
 export function watchContainers(options: ContainerChecksOptions): void {
-  const { containers, passes, canProbe, clock, logger, signal } = options;
+  const { containers, passes, isOwnNamespace, clock, logger, signal } = options;
   let readAt = clock.now();
   const pass = async (): Promise<Instant> => {
-    const mustRead = !canProbe || Math.abs(clock.now() - readAt) >= READ_EVERY_MS;
+    const mustRead = !isOwnNamespace || Math.abs(clock.now() - readAt) >= READ_EVERY_MS;
     if (mustRead) readAt = clock.now();
     if (await containers.verify(mustRead ? undefined : probeTable, signal)) {
       logger.warn({}, "restoring a container's virtual addresses or routes");
@@ -54,22 +56,27 @@ export function watchContainers(options: ContainerChecksOptions): void {
 
 /** The kernel tells the host of every namespace that has the other end of one of its veths. */
 async function followNamespaces(options: ContainerChecksOptions): Promise<void> {
-  const { containers, commands, passes, clock, signal } = options;
+  const { containers, commands, passes, isOwnNamespace, node, clock, signal } = options;
+  let devices: DeviceMonitor | undefined;
   const onLine = (line: string): void => {
     if (isOfOtherNamespace(line)) containers.suspectAll();
+    if (!isOfOwnNamespace(line)) return;
     // The host's own routes, addresses and MTU decide what the pass plans.
-    else if (isOfOwnNamespace(line)) passes.look("other", LOOK_EVERY_MS);
+    passes.look("other", LOOK_EVERY_MS);
+    devices?.changed();
   };
   while (!signal.aborted) {
     // No monitor has run for a while.
     containers.suspectAll();
     passes.look("other", LOOK_EVERY_MS);
+    devices = isOwnNamespace ? node.monitorDevices?.() : undefined;
     await commands.follow(
       "ip",
       ["monitor", "link", "address", "route", "all-nsid"],
       onLine,
       signal,
     );
+    devices?.close();
     await sleep(clock, PERIOD_MS, signal);
   }
 }
