@@ -70,7 +70,8 @@ export class Reconciler {
     if (due === null || signal.aborted) return;
     const from = clock.now();
     this.#seenAt = from;
-    const delayMs = Math.max(0, Math.min(due - from, LOOK_MS));
+    // All reconcilers look at the same instants, so that an idle process wakes once for them.
+    const delayMs = Math.max(0, Math.min(due - from, LOOK_MS - (from % LOOK_MS)));
     this.#timer = clock.after(delayMs, () => {
       const now = clock.now();
       this.#clockWentBack = now < from + delayMs - CLOCK_SLACK_MS;

@@ -53,7 +53,7 @@ export class DataPlanePass {
   #inForce: InForce = { overlays: [], topology: NOTHING, placesOf: new Map() };
   #refused: ReadonlyMap<string, LeftOut> = new Map();
   #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
-  /** When the last pass began, if it was a check that left nothing to do. */
+  /** When the last pass that applied anything ended, if it was a check that left nothing to do. */
   #verifiedAt: Instant | undefined;
 
   constructor(options: PassOptions) {
@@ -78,12 +78,13 @@ export class DataPlanePass {
   /** Returns false if `hurry` interrupted the check for foreign changes. */
   async run(look: Look, signal: AbortSignal, hurry: AbortSignal): Promise<boolean> {
     const { clock, lookAgain } = this.#options;
-    const isAtRest = look === "unwatched" && (await this.#isAtRest(signal));
-    // A requested change may share this pass, so the pass goes on without its check.
-    const verifiedAt = isAtRest ? this.#verifiedAt : look === "no" ? undefined : clock.now();
+    if (look === "unwatched" && (await this.#isAtRest(signal))) {
+      lookAgain("unwatched", LOOK_EVERY_MS);
+      return true;
+    }
     this.#verifiedAt = undefined;
-    const { isWhole, isSettled } = await this.#apply(isAtRest ? "no" : look, signal, hurry);
-    if (isWhole && isSettled) this.#verifiedAt = verifiedAt;
+    const { isWhole, isSettled } = await this.#apply(look, signal, hurry);
+    if (look !== "no" && isWhole && isSettled) this.#verifiedAt = clock.now();
     if (this.#owner !== undefined) lookAgain("unwatched", LOOK_EVERY_MS);
     return isWhole;
   }

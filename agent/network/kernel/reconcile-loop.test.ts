@@ -150,3 +150,17 @@ test("a look for unwatched changes does not replace a wider one", async () => {
   await clock.advance(30_000);
   expect(looks).toEqual(["rules", "other", "unwatched"]);
 });
+
+test("a caller never gets a pass that only looks for unwatched changes", async () => {
+  const { all, looks, hold, clock } = reconciler();
+  await all.next(NEVER);
+  const release = hold();
+  const first = all.next(NEVER);
+  await turn();
+  all.look("unwatched");
+  await clock.advance(10_000);
+  const second = all.next(NEVER);
+  release();
+  await Promise.all([first, second]);
+  expect(looks).toEqual(["rules", "no", "other"]);
+});

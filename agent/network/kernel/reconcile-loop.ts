@@ -141,7 +141,8 @@ export class ReconcileLoop {
     // Without our own rules, no other change has an effect.
     const urgent = this.#look === "rules" || clock.now() - since >= OVERDUE_MS;
     const isAwaited = this.#awaited > this.#succeeded;
-    const look = isAwaited && !urgent ? "no" : this.#look;
+    // A pass for unwatched changes may apply nothing, so it can't serve a caller.
+    const look = !isAwaited ? this.#look : urgent ? wider(this.#look, "other") : "no";
     const hurry = new AbortController();
     if (look !== "no") {
       this.#look = "no";

@@ -2,7 +2,7 @@
  * Measures the CPU time and memory of a manager and a worker at rest, under Skep, Docker Swarm and
  * Nomad in turns. Each system starts once, settles, and is then measured for some rounds.
  *
- *     npm run bench:footprint [-- --rounds 3 --settle 45 --seconds 40 --tasks 10]
+ *     npm run bench:footprint [-- --rounds 3 --settle 60 --seconds 30 --tasks 10]
  *                             [--managers 1] [--only skep,swarm,nomad] [--processes]
  */
 import { readFileSync } from "node:fs";
@@ -21,8 +21,8 @@ type System = (typeof SYSTEMS)[number];
 
 const values = readOptions({
   rounds: { type: "string", default: "3" },
-  settle: { type: "string", default: "45" },
-  seconds: { type: "string", default: "40" },
+  settle: { type: "string", default: "60" },
+  seconds: { type: "string", default: "30" },
   tasks: { type: "string", default: "10" },
   managers: { type: "string", default: "1" },
   only: { type: "string", default: SYSTEMS.join(",") },

@@ -172,9 +172,9 @@ export class HostPlane {
       signal,
     );
     if (!hasSettings(settings, stdout)) return false;
-    // The pass's `apply` closes a port that this finds taken.
+    const taken = this.taken.join();
     await this.#mesh.lookForPorts(topology, signal);
-    return true;
+    return this.taken.join() === taken;
   }
 
   async addPort({ port, bridge }: BridgePort, signal: AbortSignal): Promise<void> {
