@@ -20,13 +20,14 @@ interface Case {
   readonly nodes?: readonly Node[];
   readonly others?: readonly Task[];
   readonly isGlobal?: boolean;
+  readonly state?: "updating" | "completed";
 }
 
 /** The task `old` runs on node a, and `next` is to replace it. */
 function updated(spec: ServiceSpec, options: Case = {}): Scheduling {
   const { next = spec, nodes = [node("a", ROOM)], others = [], isGlobal = false } = options;
   const UpdateConfig = { Order: "start-first" } as const;
-  const updateStatus = { state: "updating", message: "", startedMs: 0 } as const;
+  const updateStatus = { state: options.state ?? "updating", message: "", startedMs: 0 };
   const s = new Scheduling({
     nodes,
     services: [{ ...service("web", { UpdateConfig, ...next }, 2), updateStatus }],
@@ -47,6 +48,11 @@ const IN_PLACE = { nodeId: "a", desiredState: "ready", replaces: "old" };
 test.each<[string, ServiceSpec, Case?]>([
   ["a host-mode port", PORT],
   ["a host-mode port of a global service", PORT, { isGlobal: true }],
+  [
+    "a host-mode port, on a node that was paused until the update completed",
+    { ...PORT, Mode: { Global: {} } },
+    { isGlobal: true, state: "completed" },
+  ],
   ["a reservation that fits once", memory(3)],
   ["the only GPU", GPU],
   ["the limit of replicas", { TaskTemplate: { Placement: { MaxReplicas: 1 } } }],

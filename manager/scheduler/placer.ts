@@ -259,7 +259,7 @@ export class Placer {
       holdReason(this.#view.volumes, task, task.nodeId) ??
       (rejection && explain(new Map([[rejection, 1]])));
     if (whyNot !== undefined) {
-      const inPlace = this.#placeInPlace(task, now);
+      const inPlace = ours > 0 ? this.#placeInPlace(task, now) : undefined;
       if (inPlace !== undefined) return inPlace;
       const change = explanation(task, whyNot, now);
       if (change !== undefined) this.#view.putTask(change.after, now);

@@ -31,7 +31,7 @@ export class ServiceRecord {
   current: number | undefined = undefined;
   /** Why none of its tasks may be placed yet. */
   waitsFor: string | undefined = undefined;
-  /** True during an update or rollback that may start new tasks before old ones stop. */
+  /** True while an update or rollback may start new tasks before old ones stop. */
   startsFirst = false;
 
   constructor(id: ServiceId) {

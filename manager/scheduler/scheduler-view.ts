@@ -141,8 +141,10 @@ export class SchedulerView {
 
   putService({ id, specVersion, spec, waitsFor, updateStatus, hold }: Service): void {
     const record = this.#ensureService(id);
-    const isUpdating = updateStatus?.state.endsWith("completed") === false && hold === undefined;
-    const startsFirst = isUpdating && mayStartFirst(spec);
+    const isUpdating = updateStatus?.state.endsWith("completed") === false;
+    // A global service's update completes without paused nodes, and reaches them later.
+    const replaces = isUpdating || (updateStatus !== undefined && spec.Mode?.Global !== undefined);
+    const startsFirst = replaces && hold === undefined && mayStartFirst(spec);
     if (record.waitsFor !== waitsFor || record.startsFirst !== startsFirst) {
       record.startsFirst = startsFirst;
       record.waitsFor = waitsFor;
