@@ -71,9 +71,17 @@ export function featuresOfShape(shape: Shape, above: readonly string[] = []): re
 
 /** The values that an object has for a feature. As in protobuf, an empty value counts as none. */
 export function valuesOf(object: unknown, { path }: Feature): readonly unknown[] {
-  let values: readonly unknown[] = [object];
-  for (const key of path) {
-    values = values.flatMap((value) => (value as Record<string, unknown> | undefined)?.[key]);
-  }
-  return values.filter((value) => value && !(value instanceof Uint8Array && value.length === 0));
+  return valuesAt(object, path, 0);
+}
+
+const NO_VALUES: readonly unknown[] = [];
+
+/** Makes no list for an absent field, because the store asks for each write of a task. */
+function valuesAt(value: unknown, path: readonly string[], at: number): readonly unknown[] {
+  if (!value || (value instanceof Uint8Array && value.length === 0)) return NO_VALUES;
+  const key = path[at];
+  if (key === undefined) return [value];
+  const inner = (value as Record<string, unknown>)[key];
+  if (!Array.isArray(inner)) return valuesAt(inner, path, at + 1);
+  return inner.flatMap((item) => valuesAt(item, path, at + 1));
 }

@@ -46,7 +46,9 @@ export function newFeature(
   let found: Feature | undefined;
   for (const feature of features) {
     if (feature.level <= (found?.level ?? above)) continue;
-    const values = valuesOf(after, feature).filter((one) => feature.accepts?.(String(one)) ?? true);
+    const present = valuesOf(after, feature);
+    if (present.length === 0) continue;
+    const values = present.filter((one) => feature.accepts?.(String(one)) ?? true);
     if (values.length > 0 && !isSame(values, valuesOf(before, feature))) found = feature;
   }
   return found;
