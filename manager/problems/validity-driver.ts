@@ -1,8 +1,8 @@
 /** Reads when certificates are valid, each one once. */
-import { X509Certificate } from "node:crypto";
+import { readValidity } from "../../shared/node/x509.ts";
 import type { Validity, ValidityOf } from "./certificates.ts";
 
-/** Reading one takes about 0.3 ms, and a cluster may have thousands. */
+/** A new leader of thousands of nodes must not read them all in one turn. */
 const READS_A_PASS = 50;
 const MAX_KEPT = 20_000;
 
@@ -23,6 +23,5 @@ export class Validities {
 /** Simulated nodes have no real certificate. */
 function validityOf(pem: string): Validity | undefined {
   if (!pem.includes("BEGIN CERTIFICATE")) return undefined;
-  const { validFrom, validTo } = new X509Certificate(pem);
-  return { notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
+  return readValidity(pem);
 }

@@ -19,6 +19,7 @@ import {
   keyIdOf,
   readFields,
   readSigningRequest,
+  readValidity,
   spkiOf,
   writeCertificate,
   writeSigningRequest,
@@ -45,6 +46,8 @@ test("OpenSSL reads names, addresses and dates on both sides of 2050 as written"
   const names = ["shop.example", "10.0.0.1", "::1"];
   const pem = await writeCertificate({ ...content, names }, { subject, key });
   const certificate = new X509Certificate(pem);
+  const { notBeforeMs, notAfterMs } = content;
+  expect(readValidity(`${pem}${pem}`)).toEqual({ notBeforeMs, notAfterMs });
   expect(certificate.subject).toBe("O=Bücher & Co\nCN=shop");
   expect(certificate.subjectAltName).toBe(
     "DNS:shop.example, IP Address:10.0.0.1, IP Address:0:0:0:0:0:0:0:1",

@@ -67,10 +67,9 @@ const SIGNATURES: ReadonlyMap<string, { readonly hash: string; readonly id: Buff
 
 const EC_KEY = oid("1.2.840.10045.2.1");
 const UNCOMPRESSED = Buffer.of(0x04);
-/** P-256 and P-384. */
 const NODE_KEYS = [
-  { algorithm: sequence(EC_KEY, oid("1.2.840.10045.3.1.7")), coordinateBytes: 32 },
-  { algorithm: sequence(EC_KEY, oid("1.3.132.0.34")), coordinateBytes: 48 },
+  { crv: "P-256", algorithm: sequence(EC_KEY, oid("1.2.840.10045.3.1.7")), coordinateBytes: 32 },
+  { crv: "P-384", algorithm: sequence(EC_KEY, oid("1.3.132.0.34")), coordinateBytes: 48 },
 ];
 
 /** The curve of an elliptic key, else the key's type. */
@@ -205,13 +204,9 @@ export async function writeSigningRequest(
  * and its owner has signed the request.
  */
 export function readSigningRequest(pem: string): Buffer {
-  const [, base64] = pem.split(new RegExp(`-----(?:BEGIN|END) ${REQUEST_LABEL}-----`));
-  if (base64 === undefined) throw new RangeError(`expected a ${REQUEST_LABEL} in PEM`);
-  const [body, algorithm, signature] = readSequence(Buffer.from(base64, "base64"));
+  const [body, algorithm, signature] = readSequence(fromPem(REQUEST_LABEL, pem));
   const spki = present(readSequence(present(body).bytes)[2]).bytes;
-  if (!isNodeKey(spki))
-    throw new RangeError("a key of another kind, expected ECDSA P-256 or P-384");
-  const key = createPublicKey({ key: spki, format: "der", type: "spki" });
+  const key = nodeKeyOf(spki);
   const { hash } = [...SIGNATURES.values()].find(({ id }) => algorithm?.bytes.equals(id)) ?? {};
   if (hash === undefined) throw new RangeError("its signature is of an unknown kind");
   if (!verify(hash, present(body).bytes, key, present(signature).content.subarray(1))) {
@@ -224,11 +219,17 @@ export function readSigningRequest(pem: string): Buffer {
  * Accepts one encoding, before OpenSSL sees the key. It would also take the point at infinity, for
  * which anyone can sign, and with which Node.js aborts the process.
  */
-function isNodeKey(spki: Buffer): boolean {
-  return NODE_KEYS.some(({ algorithm, coordinateBytes }) => {
-    const point = Buffer.concat([UNCOMPRESSED, spki.subarray(-2 * coordinateBytes)]);
-    return spki.equals(sequence(algorithm, bitString(point)));
-  });
+function nodeKeyOf(spki: Buffer): KeyObject {
+  for (const { crv, algorithm, coordinateBytes } of NODE_KEYS) {
+    const point = spki.subarray(-2 * coordinateBytes);
+    const expected = sequence(algorithm, bitString(Buffer.concat([UNCOMPRESSED, point])));
+    if (!spki.equals(expected)) continue;
+    const x = point.toString("base64url", 0, coordinateBytes);
+    const y = point.toString("base64url", coordinateBytes);
+    // OpenSSL 3 would set up all its decoders for a key in DER. It checks the point either way.
+    return createPublicKey({ key: { kty: "EC", crv, x, y }, format: "jwk" });
+  }
+  throw new RangeError("a key of another kind, expected ECDSA P-256 or P-384");
 }
 
 /** On a thread of the pool, because a large RSA key takes 10 ms. */
@@ -255,7 +256,7 @@ export interface CertificateFields extends Omit<CertificateContent, "keyUsage" |
 /** Reads the first certificate of a PEM text, after OpenSSL has accepted it. */
 export function readFields(pem: string): CertificateFields {
   const certificate = new X509Certificate(pem);
-  const fields = fieldsOf(certificate);
+  const fields = fieldsOf(certificate.raw);
   const [, , issuer, , subject, spki] = fields;
   const constraints = extensionIn(fields, "basicConstraints");
   const limit = constraints && readSequence(constraints.bytes).find((x) => x.tag === TAG.integer);
@@ -272,9 +273,26 @@ export function readFields(pem: string): CertificateFields {
   };
 }
 
+/**
+ * Reads when the first certificate of a PEM text is valid, without OpenSSL, which would decode its
+ * key too. Only for certificates that were checked before.
+ */
+export function readValidity(pem: string): Pick<CertificateContent, "notBeforeMs" | "notAfterMs"> {
+  const [, , , validity] = fieldsOf(fromPem("CERTIFICATE", pem));
+  const [from, to] = readSequence(present(validity).bytes);
+  return { notBeforeMs: instantOf(present(from)), notAfterMs: instantOf(present(to)) };
+}
+
+function instantOf({ tag, content }: DerElement): Instant {
+  const text = content.toString();
+  const century = text < "50" ? "20" : "19";
+  const digits = tag === TAG.utcTime ? `${century}${text}` : text;
+  return Date.parse(digits.replace(/^(....)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:"));
+}
+
 /** Names a certificate to its CA (RFC 9773 §4.1). Undefined if it does not name its issuer's key. */
 export function renewalIdOf(pem: string): string | undefined {
-  const fields = fieldsOf(new X509Certificate(pem));
+  const fields = fieldsOf(new X509Certificate(pem).raw);
   const authority = extensionIn(fields, "authorityKeyId");
   const keyId = authority && readElements(authority.content).find(({ tag }) => tag === implicit(0));
   if (keyId === undefined) return undefined;
@@ -282,8 +300,8 @@ export function renewalIdOf(pem: string): string | undefined {
 }
 
 /** Returns the signed fields from the serial number on. */
-function fieldsOf(certificate: X509Certificate): readonly DerElement[] {
-  const [body] = readSequence(certificate.raw);
+function fieldsOf(certificate: Buffer): readonly DerElement[] {
+  const [body] = readSequence(certificate);
   return readSequence(present(body).bytes).filter(({ tag }) => tag !== explicit(0));
 }
 
@@ -300,6 +318,12 @@ function extensionIn(
 function present(field: DerElement | undefined): DerElement {
   if (field === undefined) throw new RangeError("a field is missing");
   return field;
+}
+
+function fromPem(label: string, pem: string): Buffer {
+  const [, base64] = pem.split(new RegExp(`-----(?:BEGIN|END) ${label}-----`));
+  if (base64 === undefined) throw new RangeError(`expected a ${label} in PEM`);
+  return Buffer.from(base64, "base64");
 }
 
 function toPem(label: string, der: Buffer): string {

@@ -4,7 +4,7 @@
  *
  * Clients may come without a certificate. An expired or foreign one counts as none.
  */
-import { constants } from "node:crypto";
+import { constants, X509Certificate } from "node:crypto";
 import { createServer, type Server, type Socket } from "node:net";
 import {
   createServer as createTlsServer,
@@ -16,6 +16,7 @@ import type { Caller } from "../../caller.ts";
 import { ClusterError } from "../../errors.ts";
 import type { Logger } from "../../logger.ts";
 import { RepeatedWarning } from "../../repeated-warning.ts";
+import { splitPem } from "../split-pem.ts";
 import { callerOfPeer, type TlsKeys } from "../tls-keys.ts";
 import { Arrival } from "./arrival.ts";
 import { HandshakeQueue, type QueueLimits } from "./handshake-queue.ts";
@@ -238,13 +239,24 @@ function contextOf({ rootPem, pair }: TlsKeys): SecureContextOptions {
   }
   return {
     ca: rootPem,
-    cert: pair.certPem,
+    cert: withRoot(pair.certPem, rootPem),
     key: pair.keyPem,
     // TLS 1.3 has no renegotiation.
     minVersion: "TLSv1.3",
     // Every connection must show its certificate, since the root may have changed.
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
+}
+
+/** Given a lone certificate, OpenSSL would find its root and verify it anew in every handshake. */
+function withRoot(certPem: string, rootPem: string): string {
+  if (splitPem(certPem).length > 1) return certPem;
+  const leaf = new X509Certificate(certPem);
+  const root = splitPem(rootPem).find((pem) => {
+    const one = new X509Certificate(pem);
+    return leaf.checkIssued(one) && leaf.verify(one.publicKey);
+  });
+  return root === undefined ? certPem : `${certPem.trimEnd()}\n${root}`;
 }
 
 /** Identifies a TCP connection; its TLS socket gives the same value. */
