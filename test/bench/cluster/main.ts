@@ -82,10 +82,13 @@ async function measure(cluster: BenchCluster, { agents, replicasPerService }: Si
 
 async function measureNewCluster(size: Size, build: Build): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
-  // After a signal, the managers may still write for a moment.
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  process.once("exit", remove);
   let cluster: BenchCluster | undefined;
+  const remove = (): void => {
+    // After a signal they still run, and would write new files.
+    for (const manager of cluster?.managers ?? []) manager.kill();
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  };
+  process.once("exit", remove);
   try {
     const options = { folder, count: managers, profileFolder: values.profile, build };
     cluster = new BenchCluster(await startManagers(options), size.agents, build);

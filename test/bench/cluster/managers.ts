@@ -118,6 +118,10 @@ export class BenchManager {
     return new BenchManager({ ...this.#start, how }, this.#build);
   }
 
+  kill(): void {
+    if (!this.isStopped && this.#exit === undefined) process.kill(this.pid, "SIGKILL");
+  }
+
   async stop(): Promise<void> {
     this.isStopped = true;
     await this.#supervisor.stop(STOP_MS);
