@@ -1,6 +1,6 @@
 import { messageOf } from "../../shared/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
-import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
+import { CHANGES_A_WRITE, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import { executeAction } from "./allocator-actions.ts";
 import { AllocatorView } from "./allocator-view.ts";
@@ -45,7 +45,8 @@ export class AllocatorLoop {
         for (const action of some) this.#view.restore(tx, action, again);
       });
     try {
-      const refused = await updateEach(store, actions, write, signal);
+      const overtakes = actions.length <= SMALL_WRITE;
+      const refused = await updateEach(store, actions, write, signal, overtakes);
       undo(undone, true);
       for (const { item, error } of refused) {
         // Waits until the object changes, so that it does not hold up the others.

@@ -99,7 +99,7 @@ export class LeaderWrites {
     const { store, features, views = NO_VIEWS } = this.#ports;
     const specNow = () => store.view((tx) => tx.get("service", id as ServiceId)?.spec);
     const before = specNow();
-    const warnings = [...((await store.update(plan, signal)) ?? [])];
+    const warnings = [...((await store.update(plan, signal, true)) ?? [])];
     const spec = specNow();
     if (spec === undefined) return warnings;
     for (const { checkWritten } of features) {

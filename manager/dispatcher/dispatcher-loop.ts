@@ -319,7 +319,7 @@ export class LeaderLoop {
       this.#networks.note(change);
       this.#noteChange(change);
     }
-    this.#reports.levelMayHaveRisen();
+    this.#reports.noteChanges(batch.changes);
     this.#window.add(this.#assigned.values());
     this.#assigned.clear();
   }

@@ -10,8 +10,9 @@ import type { Logger } from "../../shared/logger.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { AddressClaim } from "../ca/node-address.ts";
-import type { Store, WriteTx } from "../store/types.ts";
+import type { Change, Store, WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
+import { WritePace } from "../store/write-pace.ts";
 import {
   applyNodeUpdate,
   type NodeUpdate,
@@ -20,6 +21,7 @@ import {
   orphanTasks,
   planOrphans,
 } from "./node-writes.ts";
+import { SmallStarts } from "./small-starts.ts";
 import { applyStatuses, type StatusBatch, StatusQueue } from "./statuses.ts";
 
 export interface ReportOptions {
@@ -41,6 +43,7 @@ export class ReportLoop {
   readonly #options: ReportOptions;
   readonly #lead: AbortSignal;
   readonly #statuses = new StatusQueue();
+  readonly #smallStarts = new SmallStarts();
   readonly #nodes = new NodeWrites();
   /** Reports that were not accepted in full (contested.ts), with the description as it was sent. */
   readonly #contested = new Map<NodeId, NodeDescription | undefined>();
@@ -49,20 +52,33 @@ export class ReportLoop {
   /** Descriptions as they were sent, of which the devices are not stored yet. */
   readonly #withheld = new Map<NodeId, NodeDescription>();
   readonly #statusWriter: Reconciler;
+  readonly #nodePace: WritePace;
+  readonly #overtaker: Reconciler;
   readonly #nodeWriter: Reconciler;
   readonly #orphanWriter: Reconciler;
 
   constructor(options: ReportOptions, lead: AbortSignal) {
     this.#options = options;
     this.#lead = lead;
+    this.#nodePace = new WritePace(options.clock);
     this.#statusWriter = this.#writer(STATUSES, () => this.#writeStatuses());
+    this.#overtaker = this.#writer(STATUSES, () => this.#overtake(), false);
     this.#nodeWriter = this.#writer(NODES, () => this.#writeNodes());
     this.#orphanWriter = this.#writer(ORPHANS, () => this.#writeOrphans());
   }
 
   statuses(batch: StatusBatch): void {
     this.#statuses.add(batch);
+    if (this.#smallStarts.nodes.has(batch.nodeId)) this.#overtaker.wake();
     this.#statusWriter.wake();
+  }
+
+  noteChanges(changes: readonly Change[]): void {
+    this.#options.store.view((tx) => {
+      for (const change of changes) this.#smallStarts.note(tx, change);
+    });
+    if (this.#statuses.size > 0 && this.#smallStarts.nodes.size > 0) this.#overtaker.wake();
+    this.#levelMayHaveRisen();
   }
 
   node(nodeId: NodeId, told: NodeUpdate): void {
@@ -93,7 +109,7 @@ export class ReportLoop {
   }
 
   /** Stores the nodes' devices once a write, such as a service with a device, has raised the level. */
-  levelMayHaveRisen(): void {
+  #levelMayHaveRisen(): void {
     if (this.#withheld.size === 0 || !this.#storesDevices()) return;
     for (const [nodeId, description] of [...this.#withheld]) this.node(nodeId, { description });
   }
@@ -121,13 +137,13 @@ export class ReportLoop {
     this.#orphanWriter.wake();
   }
 
-  #writer(what: string, write: () => Promise<void>): Reconciler {
+  #writer(what: string, write: () => Promise<void>, gathers = true): Reconciler {
     const { clock, logger } = this.#options;
     return new Reconciler({
       ...{ clock, signal: this.#lead, retryMs: 0 },
       pass: async () => {
         // Includes everything from this turn of the event loop.
-        await sleep(clock, 0);
+        if (gathers) await sleep(clock, 0);
         await write();
         return null;
       },
@@ -138,21 +154,35 @@ export class ReportLoop {
   }
 
   async #writeStatuses(): Promise<void> {
-    const { clock, onWritten } = this.#options;
     while (this.#statuses.size > 0 && !this.#lead.aborted) {
-      const batches = this.#statuses.take();
-      await this.#write(
-        STATUSES,
-        batches,
-        (tx, batch) => applyStatuses(tx, batch, clock.now()),
-        () => this.#statuses.putBack(batches),
-      );
-      for (const { session, seq } of batches) onWritten(session, seq);
+      await this.#writeBatches(this.#statuses.take());
     }
+  }
+
+  async #overtake(): Promise<void> {
+    const batches = this.#statuses.takeOf(this.#smallStarts.nodes);
+    if (batches.length > 0) await this.#writeBatches(batches);
+  }
+
+  async #writeBatches(batches: readonly StatusBatch[]): Promise<void> {
+    const { clock, onWritten } = this.#options;
+    const { nodes } = this.#smallStarts;
+    await this.#write(
+      STATUSES,
+      batches,
+      (tx, batch) => applyStatuses(tx, batch, clock.now()),
+      () => {
+        this.#statuses.putBack(batches);
+        this.#statusWriter.wake();
+      },
+      batches.every(({ nodeId }) => nodes.has(nodeId)),
+    );
+    for (const { session, seq } of batches) onWritten(session, seq);
   }
 
   async #writeNodes(): Promise<void> {
     while (this.#nodes.size > 0 && !this.#lead.aborted) {
+      await this.#nodePace.turn();
       const taken = this.#nodes.take();
       const contested = new Map<NodeId, string>();
       const now = this.#options.clock.now();
@@ -190,10 +220,12 @@ export class ReportLoop {
     reports: readonly Report[],
     write: (tx: WriteTx, report: Report) => void,
     putBack: () => void = () => {},
+    overtakes = false,
   ): Promise<void> {
     const { store, clock, complain } = this.#options;
     try {
-      for (const { item, error } of await updateEach(store, reports, write, this.#lead)) {
+      const refused = await updateEach(store, reports, write, this.#lead, overtakes);
+      for (const { item, error } of refused) {
         complain(item.nodeId, `${what} cannot be written: ${messageOf(error)}`);
       }
     } catch (error) {

@@ -56,6 +56,6 @@ test("a node's devices are stored only once something else has raised the level"
 
   const Labels = { "skep.device": "/dev/fuse" };
   await store.update((tx) => tx.create("service", service("web", { Labels })));
-  reports.levelMayHaveRisen();
+  reports.noteChanges([]);
   await vi.waitFor(() => expect(stored()?.devices).toEqual(DEVICES), soon);
 });

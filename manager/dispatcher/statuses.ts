@@ -49,6 +49,14 @@ export class StatusQueue {
     return taken;
   }
 
+  /** Takes all batches of these nodes, out of turn. */
+  takeOf(nodes: ReadonlySet<NodeId>): readonly StatusBatch[] {
+    if (nodes.size === 0) return [];
+    const taken = this.#batches.filter(({ nodeId }) => nodes.has(nodeId));
+    if (taken.length > 0) this.#batches = this.#batches.filter(({ nodeId }) => !nodes.has(nodeId));
+    return taken;
+  }
+
   putBack(batches: readonly StatusBatch[]): void {
     this.#batches = [...batches, ...this.#batches];
   }

@@ -7,7 +7,7 @@ import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
-import { CHANGES_A_WRITE, type ReadTx } from "../store/types.ts";
+import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
 import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
@@ -18,8 +18,6 @@ import { Wakeups } from "./wakeups.ts";
 /** A round ends after this many, and other work gets a turn. A new leader checks every task. */
 const SERVICES_A_ROUND = 512;
 const TASKS_A_ROUND = 5_000;
-/** A service with so few slots to check or fill does not wait for large ones. */
-const SMALL_BACKLOG = 32;
 /** The second half is for small services. */
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 
@@ -57,6 +55,7 @@ export class OrchestratorLoop {
       },
       plan: (tx, clockWentBack) => this.#plan(tx, clockWentBack),
       execute: (round) => this.#execute(round, signal),
+      overtake: (round) => this.#overtake(round),
       failure: "orchestrator write failed",
     });
   }
@@ -80,13 +79,31 @@ export class OrchestratorLoop {
       const backlog = this.#view.services.get(id)?.backlog ?? 0;
       // The other services stay marked. Planning them now would only pause the leader.
       const hasRoom = groups.length < CHANGES_A_WRITE && slots < TASKS_A_ROUND;
-      const overtakes = backlog <= SMALL_BACKLOG && groups.length < GROUPS_A_WRITE;
+      const overtakes = backlog <= SMALL_WRITE && groups.length < GROUPS_A_WRITE;
       if (!hasRoom && !overtakes && planned.length > 0) continue;
       planned.push(id);
       slots += backlog;
       for (const group of this.#planService(id)) groups.push(group);
     }
     return { planned, groups };
+  }
+
+  /** Plans the small services while a large write is under way, unless they are a backlog too. */
+  #overtake(underWay: Round): Round | undefined {
+    const { dirty, services } = this.#view;
+    if (underWay.groups.length <= SMALL_WRITE || dirty.size > SERVICES_A_ROUND) return undefined;
+    const planned: ServiceId[] = [];
+    let slots = 0;
+    for (const id of dirty) {
+      const view = services.get(id);
+      if (view === undefined || Math.max(view.slots.size, view.backlog) > SMALL_WRITE) continue;
+      if (underWay.planned.includes(id)) continue;
+      planned.push(id);
+      slots += view.backlog;
+      if (slots > SMALL_WRITE) return undefined;
+    }
+    if (planned.length === 0) return undefined;
+    return { planned, groups: planned.flatMap((id) => this.#planService(id)) };
   }
 
   async #execute({ planned, groups }: Round, signal: AbortSignal): Promise<Instant | null> {

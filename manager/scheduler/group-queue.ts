@@ -23,6 +23,21 @@ export class GroupQueue<T extends Queued> {
     this.#items.push(group);
   }
 
+  /**
+   * Takes the groups that have at most `most` tasks, out of turn. Takes none if they have more
+   * together, or if the queue has more groups than that: then they are the backlog.
+   */
+  takeSmall(most: number): readonly T[] {
+    if (this.#items.length - this.#next > most) return [];
+    const waiting = this.#items.slice(this.#next);
+    const small = waiting.filter(({ tasks }) => tasks.size <= most);
+    if (small.reduce((sum, { tasks }) => sum + tasks.size, 0) > most) return [];
+    this.#items = waiting.filter(({ tasks }) => tasks.size > most);
+    this.#next = 0;
+    for (const group of small) group.queued = false;
+    return small.filter(({ tasks }) => tasks.size > 0);
+  }
+
   /** Skips empty groups. */
   take(): T | undefined {
     while (this.#next < this.#items.length) {

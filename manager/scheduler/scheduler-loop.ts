@@ -7,7 +7,7 @@ import type { Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { messageOf } from "../../shared/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
-import { CHANGES_A_WRITE, type ReadTx, type WriteTx } from "../store/types.ts";
+import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { commitClaims } from "../volumes/claim.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
@@ -141,6 +141,8 @@ export class SchedulerLoop {
   #decideUntil(deadline: number): Batches {
     const view = this.#view;
     const { clock } = this.#options;
+    const small = this.#decideSmall();
+    if (small.length > 0) return [small];
     const batches: Decision[][] = [];
     let decisions: Decision[] = [];
     const mayGoOn = (): boolean => {
@@ -167,6 +169,14 @@ export class SchedulerLoop {
       }
     }
     return decisions.length > 0 ? [...batches, decisions] : batches;
+  }
+
+  /** While batches are under way, the small groups get one more, which overtakes them. */
+  #decideSmall(): readonly Decision[] {
+    const { fresh, freshPreassigned } = this.#view;
+    const isOpen = this.#inFlight > 0 && this.#inFlight <= MAX_IN_FLIGHT;
+    if (!isOpen || freshPreassigned.size > 0) return [];
+    return fresh.takeSmall(SMALL_WRITE).flatMap((group) => this.#tryGroup(group, SMALL_WRITE));
   }
 
   #tryGroup(group: PendingGroup, limit: number): readonly Decision[] {

@@ -22,6 +22,11 @@ export interface Duty<Plan> {
   readonly plan: (tx: ReadTx, clockWentBack: boolean) => Plan;
   /** Resolves with the time of the next plan if nothing changes; null for never. */
   readonly execute: (plan: Plan) => Promise<Instant | null>;
+  /**
+   * Plans a little work that need not wait until `underWay` is executed; undefined if there is none.
+   * The two plans must not depend on each other, because either may be written first.
+   */
+  readonly overtake?: (underWay: Plan) => Plan | undefined;
   /** The warning after an error. */
   readonly failure: string;
   readonly retryMs?: number;
@@ -31,18 +36,46 @@ export interface Duty<Plan> {
 export function runDuty<Plan>(
   { store, clock, logger }: DutyOptions,
   signal: AbortSignal,
-  { load = () => {}, apply, plan, execute, failure, retryMs = RETRY_MS }: Duty<Plan>,
+  { load = () => {}, apply, plan, execute, overtake, failure, retryMs = RETRY_MS }: Duty<Plan>,
 ): () => void {
+  const onFailure = (error: unknown): void => logger.warn({ error: messageOf(error) }, failure);
+  const options = { clock, signal, retryMs, onFailure };
+  let underWay: Plan | undefined;
+  let overtaking: Promise<unknown> | undefined;
   const reconciler = new Reconciler({
-    ...{ clock, signal, retryMs },
-    pass: (clockWentBack) => execute(store.view((tx) => plan(tx, clockWentBack))),
-    onFailure: (error) => logger.warn({ error: messageOf(error) }, failure),
+    ...options,
+    pass: async (clockWentBack) => {
+      // INVARIANT: a plan sees the outcome of every earlier plan.
+      if (overtaking !== undefined) await Promise.allSettled([overtaking]);
+      overtaking = undefined;
+      underWay = store.view((tx) => plan(tx, clockWentBack));
+      try {
+        return await execute(underWay);
+      } finally {
+        underWay = undefined;
+      }
+    },
   });
+  const overtaker =
+    overtake &&
+    new Reconciler({
+      ...options,
+      pass: async () => {
+        const small = underWay === undefined ? undefined : overtake(underWay);
+        if (small === undefined) return null;
+        // The next plan takes over what this one leaves, and its timers.
+        reconciler.wake();
+        overtaking = execute(small);
+        await overtaking;
+        return null;
+      },
+    });
   const { subscription } = store.watch(load, ({ reset, changes }) => {
     if (reset) store.view(load);
     let hasWork = reset;
     for (const change of changes) hasWork = apply(change) || hasWork;
     if (hasWork) reconciler.wake();
+    if (hasWork && underWay !== undefined) overtaker?.wake();
   });
   signal.addEventListener("abort", () => subscription.close(), { once: true });
   reconciler.wake();

@@ -22,6 +22,7 @@ import type {
   Subscription,
   WriteTx,
 } from "./types.ts";
+import { WriteQueue } from "./write-queue.ts";
 
 /** The last closure in a batch may exceed these. */
 const BATCH_BYTES = 1 << 20;
@@ -34,6 +35,7 @@ const UNKNOWN: Origin = { writtenMs: 0, raftId: 0 };
 interface Job {
   readonly write: (tx: WriteTx) => unknown;
   readonly signal: AbortSignal | undefined;
+  readonly overtakes: boolean;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -56,7 +58,7 @@ export class RaftStore implements Store, StateMachine {
   readonly #listeners: Set<(batch: ChangeBatch) => void> = new Set();
   #state: State = new State();
   #consensus: Consensus | undefined;
-  #queue: Job[] = [];
+  readonly #queue: WriteQueue<Job> = new WriteQueue();
   #flushing = false;
   #pendingVersion = 0;
   /** Of this manager; it never changes. */
@@ -78,7 +80,7 @@ export class RaftStore implements Store, StateMachine {
     return read(this.#state);
   }
 
-  update<R>(write: (tx: WriteTx) => R, signal?: AbortSignal): Promise<R> {
+  update<R>(write: (tx: WriteTx) => R, signal?: AbortSignal, overtakes = false): Promise<R> {
     return new Promise<R>((resolve, reject) => {
       if (signal?.aborted) return reject(cancelled(signal));
       const onAbort = (): void => reject(cancelled(signal));
@@ -87,8 +89,10 @@ export class RaftStore implements Store, StateMachine {
         signal?.removeEventListener("abort", onAbort);
         how();
       };
-      this.#queue.push({
-        ...{ write, signal },
+      this.#queue.add({
+        write,
+        signal,
+        overtakes,
         resolve: (result) => settle(() => resolve(result as R)),
         reject: (error) => settle(() => reject(error)),
       });
@@ -162,21 +166,17 @@ export class RaftStore implements Store, StateMachine {
     this.#flushing = true;
     // Collects closures of the same turn.
     await Promise.resolve();
-    while (this.#queue.length > 0) {
-      const queue = this.#queue;
-      this.#queue = [];
-      let at = 0;
-      while (at < queue.length) at = await this.#commitSome(queue, at);
-    }
+    while (!this.#queue.isEmpty) await this.#commitSome();
     this.#flushing = false;
   }
 
-  /** Returns the index of the first job that did not fit. */
-  async #commitSome(queue: readonly Job[], from: number): Promise<number> {
+  async #commitSome(): Promise<void> {
+    const turn = this.#queue.take();
+    const { jobs, maxActions } = turn;
     const consensus = this.#consensus;
     if (consensus?.leadership() === undefined) {
-      for (const job of queue.slice(from)) job.reject(notLeader());
-      return queue.length;
+      for (const job of jobs) job.reject(notLeader());
+      return;
     }
     const entry = new EntryDraft();
     const nextVersion = (): number => --this.#pendingVersion;
@@ -184,9 +184,9 @@ export class RaftStore implements Store, StateMachine {
     const now = this.#clock.now();
     const overlay = new OverlayTx(this.#state, entry, now, nextVersion, leader, this.#features);
     const done: { readonly job: Job; readonly result: unknown }[] = [];
-    let at = from;
-    for (; at < queue.length && !isFull(entry); at++) {
-      const job = queue[at];
+    let at = 0;
+    for (; at < jobs.length && entry.actions < maxActions && !isFull(entry); at++) {
+      const job = jobs[at];
       if (job === undefined || job.signal?.aborted) continue;
       try {
         const room = MAX_ENTRY_BYTES - entry.bytes;
@@ -196,8 +196,8 @@ export class RaftStore implements Store, StateMachine {
         job.reject(error);
       }
     }
+    this.#queue.wrote(turn, at, entry.actions);
     await this.#propose(consensus, entry, overlay.level, done);
-    return at;
   }
 
   async #propose(

@@ -155,8 +155,10 @@ export interface Store {
    * - the closure's error, without changes;
    * - ABORTED when this manager does not lead, without changes;
    * - UNAVAILABLE when it loses the lead and the outcome is unknown.
+   *
+   * @param overtakes for a small write that somebody waits for: it may run before earlier closures
    */
-  update<R>(write: (tx: WriteTx) => R, signal?: AbortSignal): Promise<R>;
+  update<R>(write: (tx: WriteTx) => R, signal?: AbortSignal, overtakes?: boolean): Promise<R>;
   /**
    * Reads a snapshot, then reports every later change exactly once. `onBatch` runs synchronously
    * for each entry, so it must be quick and must not throw.
@@ -172,6 +174,9 @@ export interface Store {
  * applying it pauses each manager, for some 10 ms.
  */
 export const CHANGES_A_WRITE = 250;
+
+/** A write of so few changes, and a service of so few tasks, overtakes a backlog. */
+export const SMALL_WRITE = 32;
 
 /** Says who wrote an entry, and when. Both are zero if the entry does not say. */
 export interface Origin {

@@ -28,11 +28,16 @@ export async function updateEach<T>(
   items: readonly T[],
   write: (tx: WriteTx, item: T) => void,
   signal: AbortSignal,
+  overtakes = false,
 ): Promise<readonly Refused<T>[]> {
   try {
-    await store.update((tx) => {
-      for (const item of items) write(tx, item);
-    }, signal);
+    await store.update(
+      (tx) => {
+        for (const item of items) write(tx, item);
+      },
+      signal,
+      overtakes,
+    );
     return [];
   } catch (error) {
     if (isPassing(error)) throw error;

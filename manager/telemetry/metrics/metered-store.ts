@@ -39,17 +39,25 @@ export class MeteredStore implements Store {
     }
   }
 
-  async update<R>(write: (tx: WriteTx) => R, signal?: AbortSignal): Promise<R> {
+  async update<R>(
+    write: (tx: WriteTx) => R,
+    signal?: AbortSignal,
+    overtakes?: boolean,
+  ): Promise<R> {
     const startedAt = performance.now();
     try {
-      return await this.#store.update((tx) => {
-        const enteredAt = performance.now();
-        try {
-          return write(tx);
-        } finally {
-          this.lock.recordMs(performance.now() - enteredAt);
-        }
-      }, signal);
+      return await this.#store.update(
+        (tx) => {
+          const enteredAt = performance.now();
+          try {
+            return write(tx);
+          } finally {
+            this.lock.recordMs(performance.now() - enteredAt);
+          }
+        },
+        signal,
+        overtakes,
+      );
     } finally {
       this.writeTx.recordMs(performance.now() - startedAt);
     }
