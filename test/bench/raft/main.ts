@@ -142,4 +142,10 @@ const columns = [
   heads("raft"),
 ];
 console.log(columns.join(" | "));
-for (const count of counts) await compare(count).finally(stopAll);
+for (const count of counts) {
+  try {
+    await compare(count);
+  } finally {
+    await stopAll();
+  }
+}
