@@ -1,10 +1,11 @@
 // Bundles each program with all that it needs into one script in dist/bundles/, and compiles it.
 // dist/agent/main.js and the like only start their bundle: see shared/node/code-cache.ts.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { build } from "esbuild";
 import { writeLicences } from "./deploy/package/licences.mjs";
+import { prune } from "./deploy/package/prune.mjs";
 
 const PROGRAMS = ["agent/**/main.ts", "manager/**/main.ts", "manager/**/*-main.ts", "cli/skep.ts"];
 const CODE_CACHE = "dist/code-cache.js";
@@ -123,22 +124,7 @@ for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
   write(starter, `require(${to(CODE_CACHE)}).runBundle(require.resolve(${to(bundle)}));\n`);
 }
 
-/** Node's recursive listing follows symbolic links, which may lead to files that are not ours. */
-function filesBelow(folder) {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return filesBelow(path);
-    return entry.isFile() ? [path] : [];
-  });
-}
-
-// What an earlier build left would be packed too.
-for (const file of filesBelow("dist")) {
-  // A program, its source map or its cache.
-  const program = /^(.*\.js)(\.map|\..*cache)?$/.exec(file)?.[1];
-  const isOurs = program !== undefined && !file.startsWith("dist/web/");
-  if (isOurs && !built.has(program)) rmSync(file);
-}
+prune("dist", built);
 
 const { writeCaches } = await import(`./${CODE_CACHE}`);
 await writeCaches("dist/bundles");
