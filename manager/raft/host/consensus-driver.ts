@@ -2,12 +2,13 @@
 import type { Worker } from "node:worker_threads";
 import { ClusterError } from "../../../shared/errors.ts";
 import { StateLockedError } from "../log/keyring.ts";
-import { type ToLoop, toWireError } from "../loop-protocol.ts";
+import type { ToLoop } from "../loop-protocol.ts";
 import type { ConsensusOptions, RunningConsensus } from "../options.ts";
 import { callJoin } from "../peers/adapters/join-client.ts";
 import { HostConsensus } from "./host-consensus.ts";
+import { answerJoin } from "./join-relay-driver.ts";
 import type { RaftThreadOptions } from "./raft-thread.ts";
-import { type FromThread, type JoinReply, ownBuffers } from "./thread-protocol.ts";
+import { type FromThread, ownBuffers } from "./thread-protocol.ts";
 
 const THREAD_END_MS = 2_000;
 const APPLIED_LATER_MS = 5;
@@ -31,7 +32,7 @@ export async function startConsensusThread(
     const receive = (message: FromThread): void => {
       if (message.kind === "log") logger[message.level](message.fields, message.message);
       else if (message.kind === "start-failed") reject(startError(message));
-      else if (message.kind === "call-join") void answerJoin(message);
+      else if (message.kind === "call-join") void answerJoin(message, callJoin);
       else host.receive(message);
     };
     const fail = (error: Error): void => {
@@ -88,14 +89,6 @@ function lazyApplied(post: (message: ToLoop) => void): (message: ToLoop) => void
       flush();
     }, APPLIED_LATER_MS);
   };
-}
-
-async function answerJoin({ call, reply }: FromThread & { kind: "call-join" }): Promise<void> {
-  const answer: JoinReply = await callJoin(call).then(
-    (response) => ({ response }),
-    (error: unknown) => ({ error: toWireError(error) }),
-  );
-  reply.postMessage(answer);
 }
 
 function threadOptions(options: ConsensusOptions): RaftThreadOptions {

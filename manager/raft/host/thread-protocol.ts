@@ -1,8 +1,6 @@
 /** Messages between the threads, besides the loop's own. */
-import type { MessagePort } from "node:worker_threads";
 import type { FromLoop, ToLoop, WireError } from "../loop-protocol.ts";
-import type { JoinCall } from "../peers/adapters/join-client.ts";
-import type { JoinResponse } from "../peers/transport.ts";
+import type { RelayedJoin } from "./join-relay-driver.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
@@ -14,11 +12,8 @@ export type FromThread =
       readonly fields: object;
       readonly message: string;
     }
-  | { readonly kind: "call-join"; readonly call: JoinCall; readonly reply: MessagePort }
+  | RelayedJoin
   | { readonly kind: "start-failed"; readonly error: WireError; readonly locked: boolean };
-
-/** The one message on the `reply` port of "call-join". */
-export type JoinReply = { readonly response: JoinResponse } | { readonly error: WireError };
 
 /** Buffers made for this message only: moved, not copied. */
 export function ownBuffers(message: FromThread | ToLoop): ArrayBuffer[] {

@@ -1,14 +1,12 @@
 /** Entry point of the raft thread. */
-import { once } from "node:events";
-import { MessageChannel, parentPort } from "node:worker_threads";
+import { parentPort } from "node:worker_threads";
 import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { raiseThreadPriority } from "../../../shared/node/thread-priority.ts";
 import { StateLockedError } from "../log/keyring.ts";
-import type { JoinCall } from "../peers/adapters/join-client.ts";
-import type { JoinResponse } from "../peers/transport.ts";
+import { joinThrough } from "./join-relay-driver.ts";
 import { type RaftThreadOptions, startRaft } from "./raft-thread.ts";
-import { type FromThread, type JoinReply, type LogLevel, ownBuffers } from "./thread-protocol.ts";
+import { type FromThread, type LogLevel, ownBuffers } from "./thread-protocol.ts";
 
 const port = parentPort;
 if (port === null) throw new Error("this file is the entry of a worker thread");
@@ -16,17 +14,6 @@ if (port === null) throw new Error("this file is the entry of a worker thread");
 function post(message: FromThread): void {
   port?.postMessage(message, ownBuffers(message));
   if (message.kind === "stopped") port?.close();
-}
-
-/** The main thread makes this rare call, so that this thread needs no megabytes for grpc-js. */
-async function callJoin(call: JoinCall): Promise<JoinResponse> {
-  const { port1: answers, port2: reply } = new MessageChannel();
-  port?.postMessage({ kind: "call-join", call, reply } satisfies FromThread, [reply]);
-  const [answer] = (await once(answers, "message")) as [JoinReply];
-  answers.close();
-  if ("response" in answer) return answer.response;
-  const { code, message, leaderAddr } = answer.error;
-  throw new ClusterError(code, message, { leaderAddr });
 }
 
 function threadLogger(context: object): Logger {
@@ -58,7 +45,7 @@ function cloneable(fields: object): object {
 raiseThreadPriority("high");
 
 port.once("message", (options: RaftThreadOptions) => {
-  const raft = startRaft(options, post, threadLogger({}), callJoin);
+  const raft = startRaft(options, post, threadLogger({}), joinThrough(port));
   port.on("message", raft.handle);
   raft.started.catch((error: unknown) => {
     const code = error instanceof ClusterError ? error.code : "UNAVAILABLE";
