@@ -6,7 +6,6 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTicks } from "../../agent/runtime/process/task-folder-driver.ts";
-import { MALLOC_ENV } from "../../shared/malloc.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { CliError, EXIT } from "../exit.ts";
 import type { LocalNode, LocalPlan } from "./plan.ts";
@@ -58,7 +57,6 @@ export function startNode(
   const child = spawn(command, args, {
     stdio: ["ignore", log, log],
     detached: true,
-    env: { ...MALLOC_ENV, ...process.env },
   });
   closeSync(log);
   return { node, process: child };

@@ -2,7 +2,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { ClusterError, isErrorCode } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
-import { MALLOC_ENV } from "../../../shared/malloc.ts";
 import type { FromManager, ManagerStart, ToManager } from "../../../shared/manager-ipc.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
 import type { Child, ChildEvents } from "../../supervisor/supervisor-loop.ts";
@@ -46,7 +45,6 @@ export class ManagerProcess implements Child {
     // and orphan.ts.
     this.#child = fork(options.modulePath, [options.start.stateDir], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
-      env: { ...MALLOC_ENV, ...process.env },
       serialization: "json",
       execArgv: [...(options.execArgv ?? process.execArgv), ...heap],
     });

@@ -3,7 +3,6 @@ import type { ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type LocalNode, METRICS_PORT } from "../../../cli/local/plan.ts";
-import { MALLOC_ENV } from "../../../shared/malloc.ts";
 import { type CommandResult, runCommand, TestNode } from "../cluster.ts";
 import { commandPid } from "../command-pid.ts";
 import { launchDaemon, terminate } from "../engine.ts";
@@ -14,12 +13,7 @@ import { type Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
-const ENVIRONMENT = [
-  "HOME=/root",
-  "LANG=C.UTF-8",
-  // As skepd's unit has it.
-  ...Object.entries(MALLOC_ENV).map(([name, value]) => `${name}=${value}`),
-];
+const ENVIRONMENT = ["HOME=/root", "LANG=C.UTF-8"];
 
 export interface HostOptions {
   /** From 1: the last byte of its addresses. */
