@@ -55,6 +55,7 @@ async function run(args: readonly string[], Warnings: readonly string[] = []) {
   const program = new Command().enablePositionalOptions().exitOverride();
   registerService(program, {
     api: () => ({ call }),
+    now: () => 0,
     write: (text) => (result.stdout += text),
     note: (text) => (result.stderr += text),
   });

@@ -51,6 +51,7 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/stacks/shop/difference/whole?from=1&to=2", WRITE],
   ["GET", "/skep/v1/stacks/shop/rollback?to=1", WRITE],
   ["POST", "/skep/v1/stacks/shop/rollback", WRITE],
+  ["GET", "/skep/v1/images/progress", WRITE],
   ["GET", "/skep/v1/top?by=task", READ],
   ["GET", "/skep/v1/usage?since=1", READ],
   ["POST", "/services/web/update?version=7", WRITE],
