@@ -64,7 +64,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks under attack", () => {
     const vni = Number(await first.dockerOk("network", "inspect", "-f", option, "front"));
     const arrives = async (who: Place, host: Host, source?: ForgedSource): Promise<boolean> => {
       const before = await datagramsIn(target);
-      const inner = { vni, from: peer.address, to: target.address, port: 9 };
+      const inner = { vni, from: peer.address, to: target.address, port: 7 };
       await sendFrame(who, { host: host.address, ...inner }, source);
       await pause(SETTLE_MS);
       return (await datagramsIn(target)) > before;
