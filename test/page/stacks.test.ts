@@ -121,7 +121,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
   });
 
   test("gives a read-only login no rollback and no earlier values of variables", async () => {
-    await page.evaluate(`{
+    await page.addInitScript(`{
       const session = JSON.parse(localStorage.getItem("skep-session"));
       localStorage.setItem("skep-session", JSON.stringify({ ...session, role: "read-only" }));
     }`);
