@@ -21,7 +21,9 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
 
   beforeAll(async () => {
     const engine = ["docker-28", "docker-28-containerd", "podman", "docker-28"] as const;
-    hosts = await startHosts({ count: 4, managers: 3, engine });
+    // So short that every test here also shows that no needed image leaves a node.
+    const flags = ["--unused-image-life=4s"];
+    hosts = await startHosts({ count: 4, managers: 3, engine, flags });
     hosts.image();
     await hosts.init();
     registry = await startHostsRegistry(hosts);
@@ -327,6 +329,27 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
       await deploy(WITH_LOGIN);
       expect(await imageOf(service)).toBe(pinned);
     });
+  });
+
+  test("an image that no service uses leaves the nodes, unless a user has named it", async () => {
+    await build(builder, "brief:1", "brief");
+    const global = ["--name", "brief", "--mode", "global", ...QUIET, "brief:1"];
+    await builder.dockerOk("service", "create", ...global);
+    expect(await versions("brief", 4)).toEqual(Array(4).fill("brief"));
+    const idOn = async (host: Host): Promise<string> => {
+      const task = await host.engine("ps", "-q", "--filter", "name=brief");
+      return host.engine("inspect", "--format", "{{.Image}}", task);
+    };
+    const ids = await Promise.all(hosts.nodes.map(idOn));
+    await hosts.node(1).engine("tag", ids[1], "mine:1");
+    await builder.dockerOk("service", "rm", "brief");
+    const holders = async (): Promise<readonly string[]> => {
+      const lists = hosts.nodes.map((host) => host.engine("images", "-aq", "--no-trunc"));
+      const has = (await Promise.all(lists)).map((list, index) => list.includes(ids[index]));
+      return hosts.nodes.filter((_, index) => has[index]).map(({ name }) => name);
+    };
+    await eventually("two nodes lose it", BOUND_MS, async () => (await holders()).length <= 2);
+    expect(await holders()).toEqual([builder.name, hosts.node(1).name]);
   });
 
   test("a worker's image counts only when an operator trusts that node", async () => {
