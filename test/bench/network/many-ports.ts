@@ -8,6 +8,8 @@ const FIRST_PORT = 10_001;
 /** A machine has no room for a container per port. */
 const PORTS_A_SERVICE = 1_000;
 const BOUND_MS = 300_000;
+/** Every engine has the image. Sharing it would be timed too, and `bench:images` measures that. */
+const CREATE = "/services/create?resolveImage=never";
 
 /** @returns milliseconds until the last port of each service answers on every node */
 export async function publishMany(
@@ -19,7 +21,7 @@ export async function publishMany(
   const lastPorts: number[] = [];
   for (let first = from; first < to; first += PORTS_A_SERVICE) {
     const end = Math.min(to, first + PORTS_A_SERVICE);
-    await api.call("/services/create", { method: "POST", body: serviceOf(first, end) });
+    await api.call(CREATE, { method: "POST", body: serviceOf(first, end) });
     lastPorts.push(FIRST_PORT + end - 1);
   }
   for (const port of lastPorts) {
