@@ -246,6 +246,46 @@ describe("when all nodes come to a new leader", () => {
     const down = lead(10, (second) => (second === 1 ? ids(10).slice(1) : [n1]));
     expect(down).toEqual([[n0, 6_000]]);
   });
+
+  test("none goes down when the crowd has given up its first sessions, and comes again", () => {
+    const all = ids(1_000);
+    const liveness = new Liveness(timingOf(undefined, all.length));
+    liveness.lead(all, 0);
+    const down = Array.from({ length: 30 }).flatMap((_, second) => {
+      const at = 1_000 * second;
+      if (second === 2) for (const id of all) liveness.connect(id, "late", at);
+      if (second === 3) for (const id of all) liveness.disconnect(id, "late", at);
+      const arriving = second < 5 ? [] : all.slice(110 * (second - 5), 110 * (second - 4));
+      for (const id of arriving) liveness.connect(id, `s-${id}`, at);
+      return run(liveness, at, at + 750, all).down;
+    });
+    expect(down).toEqual([]);
+  });
+
+  test("none goes down when the crowd is back, falls silent, and is heard again one by one", () => {
+    const all = ids(1_000);
+    const liveness = new Liveness(timingOf(undefined, all.length));
+    liveness.lead(all, 0);
+    const down = Array.from({ length: 30 }).flatMap((_, second) => {
+      const at = 1_000 * second;
+      if (second === 2) for (const id of all) liveness.connect(id, `s-${id}`, at);
+      return run(liveness, at, at + 750, all.slice(0, Math.max(0, 110 * (second - 4)))).down;
+    });
+    expect(down).toEqual([]);
+  });
+
+  test("a node whose every stream breaks hides a dead one for three attempts only", () => {
+    const liveness = new Liveness(timingOf(undefined, 10));
+    liveness.lead(ids(10), 0);
+    const down = Array.from({ length: 30 }).flatMap((_, second) => {
+      const at = 1_000 * second;
+      if (second === 1) for (const id of ids(10).slice(2)) liveness.connect(id, `s-${id}`, at);
+      if (second % 2 === 1) liveness.connect(n1, "short", at);
+      else liveness.disconnect(n1, "short", at);
+      return run(liveness, at, at + 750, ids(10)).down;
+    });
+    expect(down).toEqual([[n0, 8_000]]);
+  });
 });
 
 describe("heartbeat timing", () => {

@@ -66,6 +66,11 @@ const BRAKE_MIN_NODES = 6;
 /** A missing node's handshakes with a follower and with the leader, on slow and busy machines. */
 const RETURN_MS_A_NODE = 30;
 const MAX_RETURN_MS = 60_000;
+/**
+ * An agent gives up a session whose welcome comes late, so a crowd may have to come more than once.
+ * There is a limit, so that a node that keeps reconnecting hides no dead nodes.
+ */
+const RETURNS_A_NODE = 3;
 const SUSPECT_PERIODS = 1.9;
 export const HEARTBEAT_FAILURE = "heartbeat failure";
 const RESTART_FAILURE = "its agent stopped and did not come back in time";
@@ -79,8 +84,8 @@ const FAILURES: Readonly<Record<Presence["kind"], string>> = {
 
 /** A crowd of nodes was missing at once, as after a change of leader. */
 interface MassReturn {
-  /** Each node counts once, so that a node that keeps reconnecting hides no dead nodes. */
-  readonly back: Set<NodeId>;
+  /** How often each node has come back. */
+  readonly back: Map<NodeId, number>;
   readonly since: Instant;
   /** Its start, or the latest return. */
   quietSince: Instant;
@@ -125,10 +130,12 @@ export class Liveness {
 
   #noteReturn(nodeId: NodeId, now: Instant): void {
     const mass = this.#massReturn;
-    if (mass === undefined || mass.back.has(nodeId)) return;
+    if (mass === undefined) return;
+    const returns = mass.back.get(nodeId) ?? 0;
+    if (returns >= RETURNS_A_NODE) return;
     const presence = this.#nodes.get(nodeId);
     if (presence === undefined || !this.#suspect(presence, now)) return;
-    mass.back.add(nodeId);
+    mass.back.set(nodeId, returns + 1);
     mass.quietSince = now;
   }
 
@@ -197,7 +204,7 @@ export class Liveness {
     const { timeoutMs, reconnectMs } = this.#timing;
     const neededMs = Math.min(suspects * RETURN_MS_A_NODE, MAX_RETURN_MS);
     const isCrowd = most || neededMs > reconnectMs;
-    if (isCrowd) this.#massReturn ??= { back: new Set(), since: now, quietSince: now };
+    if (isCrowd) this.#massReturn ??= { back: new Map(), since: now, quietSince: now };
     if (this.#massReturn === undefined) return false;
     const { since, quietSince } = this.#massReturn;
     // A slow return means overload, and the last nodes may need several attempts.
