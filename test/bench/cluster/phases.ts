@@ -15,6 +15,8 @@ const BOUND_MS = 60_000;
 const COUNT_EVERY_MS = 1_000;
 const PROGRESS_MS = 10_000;
 const QUIET_SERVICES = 100;
+/** One garbage collection can double the time of a single list. */
+const LISTS = 10;
 /** Between the single services that are created during the burst. */
 const SINGLE_EVERY_MS = 200;
 
@@ -76,6 +78,21 @@ export async function awaitStandbys(cluster: BenchCluster, agents: number): Prom
   console.log(`they open ${wanted} standby connections, spread over ${costOf(phase)}`);
 }
 
+/**
+ * At a fixed rate. If each waited for the answer to the one before, a leader that answers slowly
+ * would get fewer of them while it is busy, and so a better median.
+ */
+async function createSingles(
+  cluster: BenchCluster,
+  until: Promise<void>,
+): Promise<readonly CreatedService[]> {
+  const done = until.then(() => true);
+  const requests: Promise<CreatedService>[] = [];
+  do requests.push(cluster.createSingle(`single-${requests.length}`));
+  while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
+  return Promise.all(requests);
+}
+
 /** The clock stops when the leader acknowledges that the last RUNNING is committed. */
 export async function startTasks(
   cluster: BenchCluster,
@@ -87,9 +104,7 @@ export async function startTasks(
   const singles: CreatedService[] = [];
   const phase = await cluster.measure("tasks", async () => {
     large.push(...(await Promise.all(names.map((name) => cluster.createService(name, replicas)))));
-    const done = untilRunning(cluster, replicas * services).then(() => true);
-    do singles.push(await cluster.createSingle(`single-${singles.length}`));
-    while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
+    singles.push(...(await createSingles(cluster, untilRunning(cluster, replicas * services))));
     await untilRunning(cluster, replicas * services + singles.length);
   });
   const [burstMs, amongMs] = [await timesOf(cluster, large), await timesOf(cluster, singles)];
@@ -145,11 +160,14 @@ export async function printTraces({ leader }: BenchCluster): Promise<void> {
 
 export async function listTasks(cluster: BenchCluster): Promise<Figure> {
   let bytes = 0;
-  const phase = await cluster.measure("list", async () => {
-    for await (const chunk of await cluster.leader.api.stream("/tasks")) bytes += chunk.length;
+  const phase = await cluster.measure("lists", async () => {
+    for (let list = 0; list < LISTS; list++) {
+      for await (const chunk of await cluster.leader.api.stream("/tasks")) bytes += chunk.length;
+    }
   });
-  console.log(`\nGET /tasks, ${(bytes / 1e6).toFixed(1)} MB: ${costOf(phase)}`);
-  return { name: "a list of all tasks, ms", value: phase.wallMs };
+  const size = (bytes / LISTS / 1e6).toFixed(1);
+  console.log(`\n${LISTS} times GET /tasks, ${size} MB each: ${costOf(phase)}`);
+  return { name: "a list of all tasks, ms", value: phase.wallMs / LISTS };
 }
 
 /** Replacements wait for the restart delay after they are placed, so placing is timed. */
