@@ -20,6 +20,10 @@ const LISTS = 10;
 /** Between the single services that are created during the burst. */
 const SINGLE_EVERY_MS = 200;
 
+interface ListedTask {
+  readonly Spec: { readonly Placement?: { readonly Constraints?: readonly string[] } };
+}
+
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`;
 
 function costOf({ wallMs, leader }: Phase): string {
@@ -189,8 +193,11 @@ export async function killAgent(cluster: BenchCluster): Promise<Figure> {
 /** All agents come to the next leader at once, which must take none of them for dead. */
 export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<Figure> {
   const { leader } = cluster;
-  const taskCount = async (): Promise<number> =>
-    (await cluster.leader.api.call<unknown[]>("/tasks")).length;
+  // The single services' agent was killed, and their replacements are due about now.
+  const taskCount = async (): Promise<number> => {
+    const tasks = await cluster.leader.api.call<ListedTask[]>("/tasks");
+    return tasks.filter(({ Spec }) => !Spec.Placement?.Constraints?.length).length;
+  };
   const [tasks, agents] = [await taskCount(), cluster.count("connected")];
   const lost = cluster.count("lost");
   const phase = await cluster.measure("change of leader", async () => {
