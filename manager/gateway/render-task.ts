@@ -3,7 +3,7 @@
 import { cached } from "../../shared/cached.ts";
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
-import { type NetworkId, type NodeId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
 import { withAbsence } from "../orchestrator/failover.ts";
 import { withHoldReason } from "../start-order/shown-tasks.ts";
@@ -34,26 +34,12 @@ export function taskRenderer(tx: FrozenTx): (task: Task) => string {
   const specText = (task: Task): string => text(renderTaskSpec(specOf(tx, task)));
   const networkText = (id: NetworkId): string =>
     cached(networks, id, () => text(renderNetworkOf(tx, id)));
-  const explained = taskExplainer(tx);
   return (stored) => {
-    const task = explained(stored);
+    const task = withHoldReason(tx, withAbsence(tx, stored));
     if (task.ownSpec !== undefined) return taskText(task, specText(task), networkText);
     const versions = cached(specs, task.serviceId, () => new Map<number, string>());
     const spec = cached(versions, task.specVersion, () => specText(task));
     return taskText(task, spec, networkText);
-  };
-}
-
-/** Gives a task the error that says why it waits. It looks each node and service up once. */
-function taskExplainer(tx: FrozenTx): (task: Task) => Task {
-  const down = new Map<NodeId, boolean>();
-  const held = new Map<ServiceId, boolean>();
-  const isDown = (id: NodeId): boolean => tx.get("node", id)?.status.state === "down";
-  const hasHold = (id: ServiceId): boolean => tx.get("service", id)?.hold !== undefined;
-  return (task) => {
-    const { nodeId, serviceId } = task;
-    const shown = cached(down, nodeId, () => isDown(nodeId)) ? withAbsence(tx, task) : task;
-    return cached(held, serviceId, () => hasHold(serviceId)) ? withHoldReason(tx, shown) : shown;
   };
 }
 
