@@ -4,6 +4,7 @@
  */
 import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";
 import type { Clock } from "../../../../shared/clock.ts";
+import { abortWith } from "../../../../shared/node/abort-with.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { type BridgePort, type Removed, toldBy, touchedBy } from "./monitor-line.ts";
@@ -21,23 +22,23 @@ export interface WatcherOptions {
 const AGAIN: Backoff = { firstMs: 100, mostMs: 5_000 };
 /** A monitor says nothing when it begins to listen. It does so within this time. */
 const START_MS = 500;
+/** `nft monitor` grows with every change that it hears of. It lasts this long after the first. */
+const RULE_MONITOR_LIFE_MS = 300_000;
+/** It then runs beside its successor, so that no change goes unheard and none needs a check. */
+const OVERLAP_MS = 10_000;
 
 /** Runs the monitors until `signal` aborts, and restarts one that ends. */
 export async function watchForeign(options: WatcherOptions, signal: AbortSignal): Promise<void> {
   const { commands, clock, lacks, onPort, onForeign } = options;
-  const follow = async (
-    command: "ip" | "nft",
-    args: readonly string[],
-    onLine: (line: string) => void,
-  ): Promise<void> => {
+  const keepUp = async (watched: "rules" | "other", follow: () => Promise<void>): Promise<void> => {
     let failures = 0;
     while (!signal.aborted) {
       const [isRestart, since] = [failures > 0, clock.now()];
       const started = clock.after(START_MS, () => {
         // Nothing has reported the changes since the last monitor ended.
-        if (isRestart) onForeign(command === "nft" ? "rules" : "other");
+        if (isRestart) onForeign(watched);
       });
-      await commands.follow(command, args, onLine, signal);
+      await follow();
       started.cancel();
       failures = clock.now() - since < AGAIN.mostMs ? failures + 1 : 1;
       // While a monitor keeps failing, these checks stand in for it.
@@ -52,9 +53,33 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
     else if (told === "look" || lacks(told)) onForeign("other");
   };
   await Promise.all([
-    follow("nft", ["monitor"], ruleReader(options)),
-    follow("ip", ["monitor", "link", "address", "neigh"], onDevice),
+    keepUp("rules", () => followRules(options, signal)),
+    keepUp("other", () =>
+      commands.follow("ip", ["monitor", "link", "address", "neigh"], onDevice, signal),
+    ),
   ]);
+}
+
+/** Runs one `nft monitor` after the other, until one ends by itself or `signal` aborts. */
+async function followRules(options: WatcherOptions, signal: AbortSignal): Promise<void> {
+  const { commands, clock } = options;
+  for (;;) {
+    const end = new AbortController();
+    abortWith(end, [signal]);
+    const read = ruleReader(options);
+    const isWorn = await new Promise<boolean>((resolve, reject) => {
+      let hasHeard = false;
+      const wear = (): void => resolve(!signal.aborted);
+      const onLine = (line: string): void => {
+        if (!hasHeard) void sleep(clock, RULE_MONITOR_LIFE_MS, end.signal).then(wear);
+        hasHeard = true;
+        read(line);
+      };
+      commands.follow("nft", ["monitor"], onLine, end.signal).then(() => resolve(false), reject);
+    });
+    if (!isWorn) return end.abort();
+    void sleep(clock, OVERLAP_MS, end.signal).then(() => end.abort());
+  }
 }
 
 /**
