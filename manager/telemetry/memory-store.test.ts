@@ -56,3 +56,20 @@ test("takes the room for many new tasks from all others, not from one", async ()
   const { tasks } = await store.usage({ sinceMs: 0, untilMs: undefined, taskIds: ["a"] });
   expect(tasks.map(({ timestampMs }) => timestampMs)).toEqual([3, 4, 5, 6, 7, 8, 9, 10, 12]);
 });
+
+test("frees the room of ended tasks once their samples are too old to be read", async () => {
+  let now = 0;
+  const store = new MemoryTelemetryStore(() => now, { ...DEFAULT_RETENTION, samples: 5 });
+  const record = (...tasks: readonly string[]): void =>
+    store.recordUsage({
+      node: { nodeId: NODE, timestampMs: now, cpuRatio: 0, memoryBytes: 0, memoryTotalBytes: 0 },
+      tasks: tasks.map((task) => sample(task, now)),
+    });
+  record("a", "b", "c", "d");
+  now += DEFAULT_RETENTION.maxAgeMs / 2;
+  record("recent");
+  now += DEFAULT_RETENTION.maxAgeMs / 2 + 1;
+  for (let times = 0; times < 4; times++) record("new");
+  const { tasks } = await store.usage({ sinceMs: 0, untilMs: undefined, taskIds: [] });
+  expect(tasks.map(({ taskId }) => taskId)).toEqual(["new", "new", "new", "new", "recent"]);
+});

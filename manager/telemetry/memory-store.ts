@@ -18,8 +18,10 @@ import {
   type UsageQuery,
 } from "./telemetry-store.ts";
 
+const SWEEP_MS = 60_000;
+
 /** Lists of items by id; the most recently written list comes last. */
-class Series<T> {
+class Series<T extends { readonly timestampMs: Instant }> {
   readonly #lists = new Map<string, T[]>();
   readonly #perList: number;
   readonly #retention: Retention;
@@ -49,6 +51,15 @@ class Series<T> {
     this.#lists.delete(silent[0]);
   }
 
+  /** Drops the lists whose newest item is older, such as those of ended tasks. */
+  dropBefore(oldestMs: Instant): void {
+    for (const [id, list] of this.#lists) {
+      if (list.some(({ timestampMs }) => timestampMs >= oldestMs)) return;
+      this.#held -= list.length;
+      this.#lists.delete(id);
+    }
+  }
+
   get(id: string): readonly T[] {
     return this.#lists.get(id) ?? [];
   }
@@ -71,6 +82,7 @@ export class MemoryTelemetryStore implements TelemetryStore {
   readonly #events: SwarmEvent[] = [];
   readonly #live = new LiveEvents();
   #lastIndex = -1;
+  #sweptMs = 0;
 
   constructor(now: () => Instant, retention: Retention = DEFAULT_RETENTION) {
     this.#now = now;
@@ -81,6 +93,7 @@ export class MemoryTelemetryStore implements TelemetryStore {
   }
 
   recordUsage({ node, tasks }: UsageBatch): void {
+    this.#sweep();
     this.#nodes.push(node.nodeId, node);
     for (const sample of tasks) this.#tasks.push(sample.taskId, sample);
   }
@@ -130,6 +143,15 @@ export class MemoryTelemetryStore implements TelemetryStore {
   }
 
   async close(): Promise<void> {}
+
+  #sweep(): void {
+    const now = this.#now();
+    if (Math.abs(now - this.#sweptMs) < SWEEP_MS) return;
+    this.#sweptMs = now;
+    for (const series of [this.#tasks, this.#nodes, this.#health]) {
+      series.dropBefore(now - this.#retention.maxAgeMs);
+    }
+  }
 
   #within<T extends { readonly timestampMs: Instant }>(
     items: readonly T[],
