@@ -105,6 +105,18 @@ describe("GET /skep/v1/live", () => {
     expect(ahead[0]?.kind).toBe("state");
   });
 
+  it("keeps a line for ten minutes", async () => {
+    for (const index of [1, 2, 3, 4]) {
+      write(index);
+      await clock.advance(400_000);
+    }
+    const recent = await read("/skep/v1/live?since=2");
+    const old = await read("/skep/v1/live?since=1");
+    await eventually("both", 5_000, () => recent.length >= 3 && old.length >= 1);
+    expect(indexesOf(recent).slice(0, 3)).toEqual([3, 4, 4]);
+    expect(old[0]).toMatchObject({ kind: "state", index: 4 });
+  });
+
   it("cuts off a reader that falls behind, and no other", async () => {
     const quick = await read("/skep/v1/live");
     const slow = await ask("/skep/v1/live");

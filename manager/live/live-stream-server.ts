@@ -10,10 +10,12 @@ import type { LiveChanges, LiveLine, LiveState } from "../../shared/live/protoco
 const MAX_BEHIND_BYTES = 8 << 20;
 /** For readers that resume. */
 const KEPT_BYTES = 8 << 20;
+const KEPT_MS = 600_000;
 const MAX_READERS = 500;
 
 interface KeptLine {
   readonly index: number;
+  readonly atMs: Instant;
   readonly bytes: Buffer;
   /** Of all bytes sent so far: lines about the managers have the index of the one before. */
   readonly offset: number;
@@ -87,7 +89,7 @@ export class LiveStream {
     if (isRecent) return known;
     const { index, atMs } = now;
     const bytes = encodeLine({ kind: "state", index, atMs, state: now.state() });
-    this.#first = { index, bytes, offset: this.#offset };
+    this.#first = { index, atMs, bytes, offset: this.#offset };
     return this.#first;
   }
 
@@ -105,19 +107,19 @@ export class LiveStream {
   }
 
   send(line: LiveLine, bytes: Buffer = encodeLine(line)): void {
-    if (line.kind === "changes") this.#keep(line.index, bytes);
+    if (line.kind === "changes") this.#keep(line.index, line.atMs, bytes);
     else this.#latest.set(line.kind, bytes);
     this.#write(bytes);
   }
 
-  #keep(index: number, bytes: Buffer): void {
-    this.#kept.push({ index, bytes, offset: this.#offset });
+  #keep(index: number, atMs: Instant, bytes: Buffer): void {
+    this.#kept.push({ index, atMs, bytes, offset: this.#offset });
     this.#offset += bytes.length;
     this.#keptBytes += bytes.length;
     let dropped = 0;
-    while (this.#keptBytes > KEPT_BYTES) {
-      const oldest = this.#kept[dropped++];
-      if (oldest === undefined) break;
+    for (const oldest of this.#kept) {
+      if (this.#keptBytes <= KEPT_BYTES && oldest.atMs >= atMs - KEPT_MS) break;
+      dropped++;
       this.#keptBytes -= oldest.bytes.length;
       this.#keptAfter = oldest.index;
     }
