@@ -27,7 +27,7 @@ const REPLICAS = 3;
 const PROGRAMS = ["skepd", "skep-manager", "name server", "dockerd", "containerd", "nft", "ip"];
 /** A manager's folders that fill for longer than a run lasts, and what ends that. */
 const FILLING = [
-  { figure: "log and history", folder: "swarm/raft", until: "a snapshot, or a week" },
+  { figure: "log and history", folder: "swarm/raft", until: "a week" },
   { figure: "kept images", folder: "swarm/images", until: "a week" },
 ];
 const FAST = ["--stop-signal=SIGKILL", "--update-parallelism=0", "--update-monitor=100ms"];
@@ -120,6 +120,8 @@ const minutes: number[] = [];
 try {
   hosts.image();
   await hosts.init();
+  // A manager has its log in memory too. With Swarm's default, an hour would end before a snapshot.
+  await hosts.first.dockerOk("swarm", "update", "--snapshot-interval=500");
   await hosts.first.dockerOk("network", "create", "--driver=overlay", "app");
   await hosts.first.engine("create", "--name=template", WEB_IMAGE);
   const since = performance.now();
