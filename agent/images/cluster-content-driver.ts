@@ -1,9 +1,11 @@
 /** Reads the content of images from the managers, which keep what the cluster's services use. */
+
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { messageOf } from "../../shared/errors.ts";
 import type { Digest, NodeId } from "../../shared/ids.ts";
 import type { Logger } from "../../shared/logger.ts";
+import { abortWith } from "../../shared/node/abort-with.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import type { Rng } from "../../shared/rng.ts";
@@ -90,17 +92,19 @@ export class ClusterContent {
     signal: AbortSignal,
   ): Promise<IncomingMessage | undefined> {
     const socket = this.#options.connect(addr);
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error("no answer")), timeoutMs);
-    const either = AbortSignal.any([signal, late.signal]);
+    const end = new AbortController();
+    abortWith(end, [signal]);
+    const timer = setTimeout(() => end.abort(new Error("no answer")), timeoutMs);
     try {
       const upstream = new Upstream({ kind: "open", socket }, `the manager at ${addr}`);
       const headers = from > 0 ? { range: `bytes=${from}-` } : {};
       const target = `/v2/image/${path.kind}/${path.digest}`;
-      const answer = await upstream.ask({ method, target, headers, signal: either });
+      const answer = await upstream.ask({ method, target, headers, signal: end.signal });
+      answer.once("close", () => end.abort());
       if (answer.statusCode === 200 || answer.statusCode === 206) return answer;
       socket.destroy();
     } catch (error) {
+      end.abort();
       // Another manager may have it.
       signal.throwIfAborted();
       const fields = { manager: addr, error: messageOf(error) };

@@ -1,8 +1,10 @@
 /**
  * Waits until the managers report that no node sends new connections to a task, or until a timeout.
  */
+
 import type { Clock } from "../../shared/clock.ts";
 import type { TaskId } from "../../shared/ids.ts";
+import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 
 /** Longer than the managers wait for the slowest agent. */
@@ -24,8 +26,8 @@ export class Withdrawals {
   }
 
   async wait(taskId: TaskId, signal: AbortSignal, isSite = false): Promise<void> {
-    const either = AbortSignal.any([signal, this.#of(taskId).signal]);
-    await sleep(this.#clock, isSite ? SITE_BOUND_MS : BOUND_MS, either);
+    const boundMs = isSite ? SITE_BOUND_MS : BOUND_MS;
+    await duringAll([signal, this.#of(taskId).signal], (both) => sleep(this.#clock, boundMs, both));
   }
 
   release(taskId: TaskId): void {

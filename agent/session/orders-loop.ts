@@ -1,4 +1,5 @@
 /** For a topic whose orders are carried out once each: runs them, and reports on them. */
+import { abortWith } from "../../shared/node/abort-with.ts";
 import type { Topic } from "../../shared/topic.ts";
 import type { NodeTopics } from "./node-topic.ts";
 
@@ -27,7 +28,8 @@ export function carryOutOrders<Order extends object, Report extends object>(
   const working = new Set<Promise<void>>();
 
   async function carryOut(key: string, order: Order, end: AbortController): Promise<void> {
-    const during = AbortSignal.any([signal, stop.signal, end.signal]);
+    abortWith(end, [signal, stop.signal]);
+    const during = end.signal;
     if (during.aborted) return;
     const report = (row: Report): void => {
       if (!during.aborted) reports.report(key, row);

@@ -4,6 +4,7 @@
  * INVARIANT: no task stays paused. The guard (../runtime/pause/main.ts) resumes the tasks when skepd
  * dies or the time is up, skepd does when the guard dies, and the next skepd does when both have.
  */
+
 import { spawn } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,6 +12,7 @@ import { overlap, parseFolderName } from "../../shared/domain/folders.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import type { TaskId } from "../../shared/ids.ts";
+import { abortWith, duringAll } from "../../shared/node/abort-with.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -95,7 +97,8 @@ export class Pauser {
         }
         if (held.length > 0) {
           const targets = held.map(({ target }) => target);
-          return await this.#guard(targets, request, AbortSignal.any([signal, early.signal]));
+          const guard = (both: AbortSignal): Promise<number> => this.#guard(targets, request, both);
+          return await duringAll([signal, early.signal], guard);
         }
         await request.work(signal);
         return 0;
@@ -137,7 +140,8 @@ export class Pauser {
         : failure(`the pause failed: ${complaint.trim() || "its guard was ended"}`);
     const broken = new AbortController();
     void exit.then((code) => broken.abort(errorOf(code)));
-    const during = AbortSignal.any([signal, broken.signal]);
+    abortWith(broken, [signal]);
+    const during = broken.signal;
     let beganMs = clock.now();
     let code: number | null;
     try {

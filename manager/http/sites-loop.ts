@@ -1,4 +1,5 @@
 /** Sends the edges their orders, and publishes what they report. */
+
 import type { Clock, Instant } from "../../shared/clock.ts";
 import {
   EDGE_KEY,
@@ -12,6 +13,7 @@ import {
 } from "../../shared/http/sites-topic.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import type { RequestTotals } from "../../shared/live/activity.ts";
+import { abortWith } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Rows } from "../../shared/topic.ts";
 import type { ActingPorts } from "../feature.ts";
@@ -105,7 +107,8 @@ class Edges implements EdgeReports {
     this.watch(() => {
       if (![...this.#since].some(isNew)) reported.abort();
     }, reported.signal);
-    await sleep(this.#clock, FIRST_REPORT_MS, AbortSignal.any([signal, reported.signal]));
+    abortWith(reported, [signal]);
+    await sleep(this.#clock, FIRST_REPORT_MS, reported.signal);
     reported.abort();
     return true;
   }

@@ -1,5 +1,7 @@
 /** Sends the cluster's problems, their ends and its deploys to webhooks. */
+
 import { join } from "node:path";
+import { abortWith } from "../../shared/node/abort-with.ts";
 import type { ManagerFeature } from "../feature.ts";
 import { RAFT_DIR } from "../raft/log/raft-folders.ts";
 import { addReceiver, noteTest, removeReceiver } from "./actions.ts";
@@ -21,7 +23,10 @@ export const NOTIFY: ManagerFeature = {
     views.publish(ATTEMPT_COUNTS, ports.counts, signal);
     void watchQuorum(ports, signal);
     const lead = (leadership = consensus.leadership()): void => {
-      if (leadership) startNotifying(ports, problems, AbortSignal.any([leadership.signal, signal]));
+      if (!leadership) return;
+      const end = new AbortController();
+      abortWith(end, [leadership.signal, signal]);
+      startNotifying(ports, problems, end.signal);
     };
     signal.addEventListener("abort", consensus.onLeadership(lead).close, { once: true });
     lead();

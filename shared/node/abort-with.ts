@@ -2,7 +2,10 @@ import { setMaxListeners } from "node:events";
 
 /**
  * Aborts `controller` with the first of `sources`. Every user must abort it in the end, which ends
- * this. `AbortSignal.any` would keep 3 KB for each user's listener as long as a source lives (Node 20).
+ * this.
+ *
+ * Not `AbortSignal.any`, which leaks in Node 20: a source keeps an entry for each signal made from
+ * it, and a signal with a listener is never collected, nor is anything that the listener refers to.
  */
 export function abortWith(controller: AbortController, sources: readonly AbortSignal[]): void {
   for (const source of sources) {
@@ -13,5 +16,19 @@ export function abortWith(controller: AbortController, sources: readonly AbortSi
     source.addEventListener("abort", forward, { once: true });
     const stop = (): void => source.removeEventListener("abort", forward);
     controller.signal.addEventListener("abort", stop, { once: true });
+  }
+}
+
+/** Runs `work` with a signal that aborts with the first of `sources`, and after the work. */
+export async function duringAll<T>(
+  sources: readonly AbortSignal[],
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const end = new AbortController();
+  abortWith(end, sources);
+  try {
+    return await work(end.signal);
+  } finally {
+    end.abort();
   }
 }

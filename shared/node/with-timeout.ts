@@ -7,20 +7,17 @@
  * | `bounded` | a `Clock`, so that simulations control it | the work's signal aborts |
  * | `waitInBackground` | a `Clock` | the caller gets an error, and the work continues |
  */
+
 import type { Clock } from "../clock.ts";
 import { messageOf } from "../errors.ts";
 import type { Logger } from "../logger.ts";
+import { abortWith } from "./abort-with.ts";
 
-/**
- * Returns a signal that aborts with `signal`, or after `ms`.
- *
- * Not `AbortSignal.any([signal, AbortSignal.timeout(ms)])`: Node 20 holds its members weakly, so
- * the timeout may be collected before it fires, and the wait never ends. A listener keeps it.
- */
+/** Returns a signal that aborts with `signal`, or after `ms`. */
 export function withTimeout(signal: AbortSignal, ms: number): AbortSignal {
-  const timeout = AbortSignal.timeout(ms);
-  timeout.addEventListener("abort", () => {}, { once: true });
-  return AbortSignal.any([signal, timeout]);
+  const bound = new AbortController();
+  abortWith(bound, [signal, AbortSignal.timeout(ms)]);
+  return bound.signal;
 }
 
 /** Runs `work` with a signal that aborts after `ms` on the clock, or with `signal`. */

@@ -1,8 +1,10 @@
 /** Makes one pass over the data plane: the engine's networks, the host, tunnels and containers. */
+
 import type { Clock, Instant } from "../../../shared/clock.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { groupBy } from "../../../shared/group-by.ts";
 import type { TaskId } from "../../../shared/ids.ts";
+import { duringAll } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { NetworkModel } from "../model.ts";
 import type { LeftOut } from "../parse-rows.ts";
@@ -174,7 +176,7 @@ export class DataPlanePass {
     hurry: AbortSignal,
   ): Promise<boolean> {
     try {
-      await this.#options.host.verify(plans, topology, AbortSignal.any([signal, hurry]));
+      await duringAll([signal, hurry], (both) => this.#options.host.verify(plans, topology, both));
       return true;
     } catch (error) {
       if (signal.aborted || !hurry.aborted) throw error;
