@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { messageOf } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { compactHeapAtRest } from "../../shared/node/resting-heap.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { sourceStack } from "../../shared/node/source-stack.ts";
 import { NetCommands } from "../network/kernel/commands/commands-driver.ts";
@@ -23,6 +24,8 @@ import { openSockets } from "./sockets/sockets-driver.ts";
 const ORPHAN_LOOK_MS = 120_000;
 const OPEN_BOUND_MS = 20_000;
 const LAST_WORDS_MS = 100;
+/** The heap has about 4 MiB, and V8 alone lets more garbage than that pile up over hours. */
+const HEAP_GROWTH_BYTES = 2 ** 20;
 const RESOLV_CONF = "/etc/resolv.conf";
 const RESOLV_CONF_LIFE_MS = 1_000;
 
@@ -91,6 +94,8 @@ process.on("disconnect", () => void endAfterLastContainer());
 // The server ignores Ctrl-C, which is meant for the agent.
 process.on("SIGINT", () => {});
 process.on("SIGTERM", () => process.exit(0));
+// It has no log. The agent compacts its heap too, and says if Node.js can't.
+compactHeapAtRest({ debug: () => {}, info: () => {} }, HEAP_GROWTH_BYTES);
 
 try {
   const device = await openSockets(listeners, AbortSignal.timeout(OPEN_BOUND_MS));

@@ -25,6 +25,10 @@ test.each([
   expect(shouldCompact({ ...RESTING, ...change })).toBe(expected);
 });
 
+test("compacts after less growth if asked to", () => {
+  expect(shouldCompact({ ...RESTING, compactedBytes: 29 * MIB }, MIB)).toBe(true);
+});
+
 const folder = mkdtempSync(join(tmpdir(), "skep-resting-heap-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const library = join(folder, "resting-heap.mjs");

@@ -30,20 +30,27 @@ export interface HeapLook {
   readonly compactedBytes: number | undefined;
 }
 
-export function shouldCompact(look: HeapLook): boolean {
+export function shouldCompact(look: HeapLook, growthBytes: number = MIN_GROWTH_BYTES): boolean {
   const { quietLooks, usedBytes, residentBytes, compactedBytes = 0 } = look;
-  const hasGrown = residentBytes >= compactedBytes + MIN_GROWTH_BYTES;
+  const hasGrown = residentBytes >= compactedBytes + growthBytes;
   return quietLooks >= QUIET_LOOKS && usedBytes <= MAX_USED_BYTES && hasGrown;
 }
 
-/** Watches the calling thread for the rest of its life, but does not keep the thread alive. */
-export function compactHeapAtRest(logger: Logger): void {
+/**
+ * Watches the calling thread for the rest of its life, but does not keep the thread alive.
+ *
+ * @param growthBytes less than this since the last compaction is not worth another
+ */
+export function compactHeapAtRest(
+  logger: Pick<Logger, "debug" | "info">,
+  growthBytes: number = MIN_GROWTH_BYTES,
+): void {
   let quietLooks = 0;
   let compactedBytes: number | undefined;
   const look = async (utilization: number): Promise<void> => {
     quietLooks = utilization < QUIET_UTILIZATION ? quietLooks + 1 : 0;
     const { used_heap_size: usedBytes, total_physical_size: residentBytes } = getHeapStatistics();
-    if (!shouldCompact({ quietLooks, usedBytes, residentBytes, compactedBytes })) {
+    if (!shouldCompact({ quietLooks, usedBytes, residentBytes, compactedBytes }, growthBytes)) {
       return lookAfter(LOOK_MS);
     }
     if (compactedBytes === undefined) await dropUnusedBytecode();
