@@ -167,6 +167,7 @@ export class SnapshotStore {
       if (keep(mark) || (this.#pins.get(name) ?? 0) > 0) continue;
       await disk.remove(join(dir, name));
       this.#keyIds.delete(name);
+      this.#pins.delete(name);
     }
     await disk.syncDir(dir);
   }
