@@ -79,9 +79,9 @@ export class Incoming {
     const { nodeId } = session;
     const report = this.#orRefuse(nodeId, () => parseMessage(wire));
     const { telemetry, reports, timeoutMs, clock } = this.#options;
-    const timestampMs = clock.now();
-    // With the spread first, V8 gives each sample a class of its own, which triples its size.
-    const stamped = <T>(sample: T) => ({ nodeId, timestampMs, ...sample });
+    const origin = { nodeId, timestampMs: clock.now() };
+    // Not a spread: V8 would give each sample a hidden class of its own.
+    const stamped = <T>(sample: T) => Object.assign({}, sample, origin);
     const debtMs = this.#spend(nodeId, weightOf(report));
     if (debtMs > 0) this.#slowDown(session, Math.min(debtMs, timeoutMs()));
     switch (report.kind) {
