@@ -5,7 +5,7 @@
  */
 import type { Clock } from "../../shared/clock.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
-import { abortWith } from "../../shared/node/abort-with.ts";
+import { duringAll } from "../../shared/node/abort-with.ts";
 import { waitFor } from "../../shared/node/wait-for.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Leadership } from "../raft/consensus.ts";
@@ -91,9 +91,7 @@ async function takeLead(ports: RepairPorts, signal: AbortSignal): Promise<Leader
 async function askForLead({ consensus, examine }: RepairPorts, signal: AbortSignal): Promise<void> {
   const { leader, raftId } = consensus.status();
   if (leader === undefined || leader.raftId === raftId) return;
-  const over = new AbortController();
-  abortWith(over, [signal]);
-  await examine(leader, over.signal)({ handOverTo: raftId }).finally(() => over.abort());
+  await duringAll([signal], (during) => examine(leader, during)({ handOverTo: raftId }));
 }
 
 async function rewrite(

@@ -62,24 +62,28 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
 
 /** Runs one `nft monitor` after the other, until one ends by itself or `signal` aborts. */
 async function followRules(options: WatcherOptions, signal: AbortSignal): Promise<void> {
-  const { commands, clock } = options;
   for (;;) {
     const end = new AbortController();
     abortWith(end, [signal]);
-    const read = ruleReader(options);
-    const isWorn = await new Promise<boolean>((resolve, reject) => {
-      let hasHeard = false;
-      const wear = (): void => resolve(!signal.aborted);
-      const onLine = (line: string): void => {
-        if (!hasHeard) void sleep(clock, RULE_MONITOR_LIFE_MS, end.signal).then(wear);
-        hasHeard = true;
-        read(line);
-      };
-      commands.follow("nft", ["monitor"], onLine, end.signal).then(() => resolve(false), reject);
-    });
-    if (!isWorn) return end.abort();
-    void sleep(clock, OVERLAP_MS, end.signal).then(() => end.abort());
+    if ((await runRuleMonitor(options, end.signal)) === "ended") return end.abort();
+    void sleep(options.clock, OVERLAP_MS, end.signal).then(() => end.abort());
   }
+}
+
+/** A monitor that is "old" goes on until `signal` aborts. */
+function runRuleMonitor(options: WatcherOptions, signal: AbortSignal): Promise<"old" | "ended"> {
+  const { commands, clock } = options;
+  const read = ruleReader(options);
+  let hasHeard = false;
+  return new Promise((resolve, reject) => {
+    const onAge = (): void => resolve(signal.aborted ? "ended" : "old");
+    const onLine = (line: string): void => {
+      if (!hasHeard) void sleep(clock, RULE_MONITOR_LIFE_MS, signal).then(onAge);
+      hasHeard = true;
+      read(line);
+    };
+    commands.follow("nft", ["monitor"], onLine, signal).then(() => resolve("ended"), reject);
+  });
 }
 
 /**
