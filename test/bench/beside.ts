@@ -34,14 +34,34 @@ export const BESIDE_OPTIONS = {
 /** The benchmarks start managers as skepd does, and those of 0.1.0 start differently. */
 const COMPARABLE = RELEASES.filter((release) => release !== "0.1.0");
 
+/**
+ * Lets the other build run until that gives way too. The shorter the steps between, the more alike
+ * the machine's speed is for both.
+ */
+type GiveWay = () => Promise<void>;
+
+/** One build's run. */
+export interface Turn {
+  readonly build: Build;
+  readonly giveWay: GiveWay;
+  /** Names the build first if the other has printed since. */
+  readonly print: (text: string) => void;
+}
+
+export const ALONE: Turn = {
+  build: THIS_BUILD,
+  giveWay: async () => {},
+  print: (text) => console.log(text),
+};
+
 /** Without `--beside`, this build runs alone. */
 export async function runBeside(
   options: { readonly beside?: string | undefined; readonly turns: string },
-  run: (build: Build) => Promise<readonly Figure[]>,
+  run: (turn: Turn) => Promise<readonly Figure[]>,
 ): Promise<void> {
   const turns = wholeNumber("turns", options.turns, 1);
   if (options.beside === undefined) {
-    for (let turn = 0; turn < turns; turn++) await run(THIS_BUILD);
+    for (let turn = 0; turn < turns; turn++) await run(ALONE);
     return;
   }
   const name = oneOf("beside", options.beside, COMPARABLE);
@@ -50,13 +70,41 @@ export async function runBeside(
   const theirs: Figure[] = [];
   for (let turn = 0; turn < turns; turn++) {
     // Each goes first in every other turn, in case the machine slows down during the run.
-    for (const build of turn % 2 === 0 ? [release, THIS_BUILD] : [THIS_BUILD, release]) {
-      console.log(`\n==== ${build.name}, turn ${turn + 1} of ${turns}`);
-      (build === release ? theirs : ours).push(...(await run(build)));
-    }
+    const builds = turn % 2 === 0 ? [release, THIS_BUILD] : [THIS_BUILD, release];
+    let printing: Build | undefined;
+    await oneAtATime(builds, async (build, giveWay) => {
+      const print = (text: string): void => {
+        if (printing !== build) console.log(`\n==== ${build.name}, turn ${turn + 1} of ${turns}`);
+        printing = build;
+        console.log(text);
+      };
+      (build === release ? theirs : ours).push(...(await run({ build, giveWay, print })));
+    });
   }
   console.log(`\n==== medians of ${turns} turns; less is better\n`);
   console.log(comparison(ours, theirs, name));
+}
+
+/** Runs `work` for each item. One runs until it ends or gives way, and then the next goes on. */
+export async function oneAtATime<T>(
+  items: readonly T[],
+  work: (item: T, giveWay: GiveWay) => Promise<void>,
+): Promise<void> {
+  const waiting: (() => void)[] = [];
+  const queueUp = (): Promise<void> => new Promise((resolve) => waiting.push(resolve));
+  const wakeNext = (): void => waiting.shift()?.();
+  const giveWay = (): Promise<void> => {
+    const back = queueUp();
+    wakeNext();
+    return back;
+  };
+  const all = items.map(async (item) => {
+    await queueUp();
+    await work(item, giveWay);
+    wakeNext();
+  });
+  wakeNext();
+  await Promise.all(all);
 }
 
 function comparison(ours: readonly Figure[], theirs: readonly Figure[], release: string): string {

@@ -1,6 +1,6 @@
 /** A cluster of real managers and fake agents, and what its processes use during a phase. */
 import { setTimeout as pause } from "node:timers/promises";
-import { type Build, THIS_BUILD } from "../beside.ts";
+import { ALONE, type Turn } from "../beside.ts";
 import { Fleet } from "./fleet-process.ts";
 import type { BenchManager } from "./managers.ts";
 import { usageOf } from "./process-usage.ts";
@@ -42,12 +42,15 @@ export class BenchCluster {
   fleets: readonly Fleet[];
   /** The last fleet: one agent, which can be killed alone. */
   readonly single: Fleet;
+  readonly turn: Turn;
   readonly phases: Phase[] = [];
   /** Their tasks can run on no other agent. */
   singleServices = 0;
   readonly #agents: number;
 
-  constructor(managers: readonly BenchManager[], agents: number, build: Build = THIS_BUILD) {
+  constructor(managers: readonly BenchManager[], agents: number, turn: Turn = ALONE) {
+    const { build } = turn;
+    this.turn = turn;
     this.managers = managers;
     this.single = new Fleet(build);
     this.#agents = agents;

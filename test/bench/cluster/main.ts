@@ -15,7 +15,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { oneOf, readOptions, refuseRemoved, wholeNumber } from "../../lib/options.ts";
-import { BESIDE_OPTIONS, type Build, type Figure, runBeside, THIS_BUILD } from "../beside.ts";
+import { ALONE, BESIDE_OPTIONS, type Figure, runBeside, type Turn } from "../beside.ts";
 import { BenchCluster } from "./bench-cluster.ts";
 import {
   burstFigures,
@@ -63,24 +63,29 @@ interface Run {
   readonly compared: readonly Figure[];
 }
 
+/** Gives way only while its cluster is at rest, without handshakes for standby connections. */
 async function measure(cluster: BenchCluster, { agents, replicasPerService }: Size): Promise<Run> {
   const joinCpuMs = await phases.joinNodes(cluster, agents);
   const compared = [joinFigure(joinCpuMs)];
   if (until === "joins") return { compared };
   if (!values.cold) await phases.awaitStandbys(cluster, agents);
+  await cluster.turn.giveWay();
   const burst = await phases.startTasks(cluster, services, replicasPerService);
   const figures = { ...burst, joinCpuMs, quietMs: await phases.startOneAtATime(cluster) };
   compared.push(...burstFigures(figures));
-  phases.printFairness(figures);
+  phases.printFairness(cluster, figures);
   await phases.printTraces(cluster);
   if (until === "burst") return { figures, compared };
-  compared.push(await phases.listTasks(cluster), await phases.killAgent(cluster));
+  compared.push(await phases.listTasks(cluster));
+  await cluster.turn.giveWay();
+  compared.push(await phases.killAgent(cluster));
+  await cluster.turn.giveWay();
   if (managers >= 3) compared.push(await phases.stopLeader(cluster, values.kill));
   compared.push(await phases.restartManagers(cluster));
   return { figures, compared };
 }
 
-async function measureNewCluster(size: Size, build: Build): Promise<Run> {
+async function measureNewCluster(size: Size, turn: Turn): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
   let cluster: BenchCluster | undefined;
   const remove = (): void => {
@@ -90,8 +95,8 @@ async function measureNewCluster(size: Size, build: Build): Promise<Run> {
   };
   process.once("exit", remove);
   try {
-    const options = { folder, count: managers, profileFolder: values.profile, build };
-    cluster = new BenchCluster(await startManagers(options), size.agents, build);
+    const options = { folder, count: managers, profileFolder: values.profile, build: turn.build };
+    cluster = new BenchCluster(await startManagers(options), size.agents, turn);
     const { pid } = cluster.leader;
     const run = await measure(cluster, size);
     await cluster.stop();
@@ -104,19 +109,19 @@ async function measureNewCluster(size: Size, build: Build): Promise<Run> {
   }
 }
 
-function run(agents: number, build: Build): Promise<Run> {
+function run(agents: number, turn: Turn): Promise<Run> {
   const tasks = wholeNumber("tasks", values.tasks ?? String(TASKS_AN_AGENT * agents), 1);
-  console.log(
+  turn.print(
     `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
       `${cpus().length} processors shared by all\n`,
   );
-  return measureNewCluster({ agents, replicasPerService: Math.ceil(tasks / services) }, build);
+  return measureNewCluster({ agents, replicasPerService: Math.ceil(tasks / services) }, turn);
 }
 
 async function plot(file: string): Promise<void> {
   const runs: (readonly [Figures, agents: number])[] = [];
   for (const agents of PLOTTED_AGENTS) {
-    const { figures } = await run(agents, THIS_BUILD);
+    const { figures } = await run(agents, ALONE);
     if (figures !== undefined) runs.push([figures, agents]);
   }
   const of = (figure: (figures: Figures, agents: number) => number): readonly number[] =>
@@ -136,5 +141,9 @@ if (values.plot !== undefined) await plot(values.plot);
 else {
   const usual = values.full ? "5000" : values.small ? "200" : "1000";
   const agents = wholeNumber("agents", values.agents ?? usual, 2);
-  await runBeside(values, async (build) => (await run(agents, build)).compared);
+  await runBeside(values, async (turn) => {
+    // A cold cluster is never at rest, so it ends before the other starts.
+    const own = values.cold ? { ...turn, giveWay: ALONE.giveWay } : turn;
+    return (await run(agents, own)).compared;
+  });
 }

@@ -14,8 +14,8 @@ import { type Build, THIS_BUILD } from "../beside.ts";
 import type { Probed } from "./protocol.ts";
 
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
-/** The first three bytes of the managers' addresses. */
-export const SUBNET: string = `127.${20 + (process.pid % 200)}.250`;
+/** The first two bytes of the managers' addresses. */
+const NETWORK = `127.${20 + (process.pid % 200)}`;
 const START_MS = 60_000;
 const STOP_MS = 20_000;
 const log = createLogger({ name: "bench", level: "warn", format: "json" });
@@ -132,7 +132,7 @@ export async function startManagers(options: ManagersOptions): Promise<readonly 
   const managers: BenchManager[] = [];
   for (let number = 1; number <= options.count; number++) {
     const [first] = managers;
-    const start = startOf(options.folder, number);
+    const start = startOf(options, number);
     const how = first === undefined ? init : await askToJoin(first, start);
     managers.push(
       new BenchManager({ ...start, how }, options.build ?? THIS_BUILD, options.profileFolder),
@@ -152,10 +152,14 @@ const init: ManagerStart["how"] = {
   dataPathPort: 0,
 };
 
-function startOf(folder: string, number: number): Omit<ManagerStart, "how"> {
+function startOf(
+  { folder, build = THIS_BUILD }: ManagersOptions,
+  number: number,
+): Omit<ManagerStart, "how"> {
   const stateDir = join(folder, `manager-${number}`);
   mkdirSync(stateDir, { recursive: true });
-  const addr = `${SUBNET}.${number}:${CONTROL_PORT}`;
+  // A release's cluster runs beside this build's.
+  const addr = `${NETWORK}.${build === THIS_BUILD ? 250 : 251}.${number}:${CONTROL_PORT}`;
   return {
     kind: "start",
     stateDir,

@@ -57,11 +57,11 @@ async function untilRunning(cluster: BenchCluster, tasks: number): Promise<void>
 export async function joinNodes(cluster: BenchCluster, agents: number): Promise<number> {
   const { Worker: token } = await joinTokens(cluster.leader);
   const joined = await cluster.measure("certificates", () => cluster.join(agents, token));
-  console.log(`${agents} nodes get certificates: ${costOf(joined)}`);
+  cluster.turn.print(`${agents} nodes get certificates: ${costOf(joined)}`);
   const connected = await cluster.measure("sessions", () =>
     Promise.all(cluster.fleets.map((fleet) => fleet.connect())),
   );
-  console.log(`${agents} agents connect: ${costOf(connected)}`);
+  cluster.turn.print(`${agents} agents connect: ${costOf(connected)}`);
   await eventually("all nodes are ready", BOUND_MS, async () => {
     const nodes = await cluster.leader.api.call<{ Status: { State: string } }[]>("/nodes");
     return nodes.filter(({ Status }) => Status.State === "ready").length >= agents;
@@ -79,7 +79,7 @@ export async function awaitStandbys(cluster: BenchCluster, agents: number): Prom
       return open.reduce((sum, one) => sum + one) >= wanted;
     }),
   );
-  console.log(`they open ${wanted} standby connections, spread over ${costOf(phase)}`);
+  cluster.turn.print(`they open ${wanted} standby connections, spread over ${costOf(phase)}`);
 }
 
 /**
@@ -113,11 +113,15 @@ export async function startTasks(
   });
   const [burstMs, amongMs] = [await timesOf(cluster, large), await timesOf(cluster, singles)];
   const took = seconds(quantile(burstMs, 1));
-  console.log(`\n${burstMs.length} tasks RUNNING in ${took}: ${tasksPerSecond({ burstMs })}/s`);
-  console.log(`changes of the leader ${phase.leaderChanges}, sessions lost ${phase.lostSessions}`);
-  console.log(useTable(phase, burstMs.length, "A TASK"));
-  console.log(`create to RUNNING, all at once:   ${spread(burstMs)}`);
-  console.log(`a single service among them:      ${spread(amongMs)}`);
+  cluster.turn.print(
+    `\n${burstMs.length} tasks RUNNING in ${took}: ${tasksPerSecond({ burstMs })}/s`,
+  );
+  cluster.turn.print(
+    `changes of the leader ${phase.leaderChanges}, sessions lost ${phase.lostSessions}`,
+  );
+  cluster.turn.print(useTable(phase, burstMs.length, "A TASK"));
+  cluster.turn.print(`create to RUNNING, all at once:   ${spread(burstMs)}`);
+  cluster.turn.print(`a single service among them:      ${spread(amongMs)}`);
   const { cpuMs, pauseMs, rssMiB } = phase.leader;
   return { burstMs, amongMs, burstCpuMs: cpuMs, burstPauseMs: pauseMs, leaderMiB: rssMiB };
 }
@@ -139,39 +143,48 @@ export async function startOneAtATime(cluster: BenchCluster): Promise<readonly n
   const created: CreatedService[] = [];
   await cluster.measure("single services", async () => {
     while (created.length < QUIET_SERVICES) {
+      await cluster.turn.giveWay();
       const before = cluster.count("running");
       created.push(await cluster.createSingle(`quiet-${created.length}`));
       await untilRunning(cluster, before + 1);
     }
   });
   const times = await timesOf(cluster, created);
-  console.log(`one at a time on a quiet cluster: ${spread(times)}`);
+  cluster.turn.print(`one at a time on a quiet cluster: ${spread(times)}`);
   return times;
 }
 
-export function printFairness({ amongMs, quietMs }: Figures): void {
+export function printFairness(cluster: BenchCluster, { amongMs, quietMs }: Figures): void {
   const ratio = (quantile(amongMs, 0.99) / quantile(quietMs, 0.99)).toFixed(1);
-  console.log(`a single service's p99 in the burst is ${ratio} times the quiet one; the aim is 3`);
+  cluster.turn.print(
+    `a single service's p99 in the burst is ${ratio} times the quiet one; the aim is 3`,
+  );
 }
 
 /** Of a task in the burst, of a single service in it, and of one on the quiet cluster. */
-export async function printTraces({ leader }: BenchCluster): Promise<void> {
+export async function printTraces(cluster: BenchCluster): Promise<void> {
   for (const service of ["burst-0", "single-0", `quiet-${QUIET_SERVICES - 1}`]) {
-    const trace = await leader.api.call<TraceReport>(`/skep/v1/trace/${service}`);
-    console.log(`\n${traceText(trace).trimEnd()}`);
+    const trace = await cluster.leader.api.call<TraceReport>(`/skep/v1/trace/${service}`);
+    cluster.turn.print(`\n${traceText(trace).trimEnd()}`);
   }
 }
 
 export async function listTasks(cluster: BenchCluster): Promise<Figure> {
   let bytes = 0;
+  let wallMs = 0;
   const phase = await cluster.measure("lists", async () => {
     for (let list = 0; list < LISTS; list++) {
+      await cluster.turn.giveWay();
+      const since = performance.now();
       for await (const chunk of await cluster.leader.api.stream("/tasks")) bytes += chunk.length;
+      wallMs += performance.now() - since;
     }
   });
   const size = (bytes / LISTS / 1e6).toFixed(1);
-  console.log(`\n${LISTS} times GET /tasks, ${size} MB each: ${costOf(phase)}`);
-  return { name: "a list of all tasks, ms", value: phase.wallMs / LISTS };
+  cluster.turn.print(
+    `\n${LISTS} times GET /tasks, ${size} MB each: ${costOf({ ...phase, wallMs })}`,
+  );
+  return { name: "a list of all tasks, ms", value: wallMs / LISTS };
 }
 
 /** Replacements wait for the restart delay after they are placed, so placing is timed. */
@@ -186,7 +199,9 @@ export async function killAgent(cluster: BenchCluster): Promise<Figure> {
   const tasks = await cluster.runningTasks();
   const placedAt = tasks.reduce((last, one) => Math.max(last, one.assignedAt), killedAt);
   const took = seconds(placedAt - killedAt);
-  console.log(`an agent is killed: ${movable} of its tasks are on other nodes after ${took}`);
+  cluster.turn.print(
+    `an agent is killed: ${movable} of its tasks are on other nodes after ${took}`,
+  );
   return { name: "a killed agent's tasks are placed, s", value: (placedAt - killedAt) / 1_000 };
 }
 
@@ -205,7 +220,7 @@ export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<
     void leader.stop();
     const progress = setInterval(() => {
       const [ended, open] = [cluster.count("lost") - lost, cluster.count("connected")];
-      console.log(`  ${ended} sessions have ended, ${open} are open`);
+      cluster.turn.print(`  ${ended} sessions have ended, ${open} are open`);
     }, PROGRESS_MS);
     await eventually("all agents have a new session", BOUND_MS, () => {
       return cluster.count("lost") >= lost + agents && cluster.count("connected") >= agents;
@@ -214,8 +229,10 @@ export async function stopLeader(cluster: BenchCluster, kill: boolean): Promise<
   await leader.stop();
   const replaced = (await taskCount()) - tasks;
   const [ends, took] = [kill ? "is killed" : "stops", seconds(phase.wallMs)];
-  console.log(`the leader ${ends}: all agents are back after ${took}, ${replaced} tasks replaced`);
-  console.log(useTable(phase, agents, "AN AGENT"));
+  cluster.turn.print(
+    `the leader ${ends}: all agents are back after ${took}, ${replaced} tasks replaced`,
+  );
+  cluster.turn.print(useTable(phase, agents, "AN AGENT"));
   return { name: "all agents are back at a new leader, s", value: phase.wallMs / 1_000 };
 }
 
@@ -228,6 +245,6 @@ export async function restartManagers(cluster: BenchCluster): Promise<Figure> {
   const tookMs = performance.now() - since;
   const took = seconds(tookMs);
   const { rssMiB } = usageOf(cluster.leader.pid);
-  console.log(`all managers restart: a write is accepted after ${took}, at ${rssMiB} MiB`);
+  cluster.turn.print(`all managers restart: a write is accepted after ${took}, at ${rssMiB} MiB`);
   return { name: "the first write after a restart of all, s", value: tookMs / 1_000 };
 }

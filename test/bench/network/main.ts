@@ -13,7 +13,7 @@ import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../../lib/http-image/im
 import { readOptions, wholeNumber, wholeNumbers } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type WrkResult, type WrkRun, wrk } from "../../lib/wrk.ts";
-import { BESIDE_OPTIONS, type Build, type Figure, runBeside } from "../beside.ts";
+import { BESIDE_OPTIONS, type Figure, runBeside, type Turn } from "../beside.ts";
 import { median, quantile } from "../raft/quantile.ts";
 import { publishMany } from "./many-ports.ts";
 
@@ -33,12 +33,18 @@ const PORT = 8000;
 const STARTED_PORT = 8001;
 const BODY_BYTES = 65_536;
 const BOUND_MS = 120_000;
-const FIRST_PACKETS = 300;
+/** In each round. */
+const FIRST_PACKETS = 100;
 const THROUGHPUT: WrkRun = { connections: 8, seconds };
 /** More connections would measure a queue's latency. */
 const LATENCY: WrkRun = { connections: 1, seconds };
 const CREATE = ["service", "create", "--quiet", "--detach", "--no-resolve-image"];
 const ON_SECOND = ["--constraint", "node.hostname==host-2"];
+
+/** One build's hosts. Those of the other build rest until this one gives way. */
+interface Side extends Turn {
+  readonly hosts: Hosts;
+}
 
 type Load = (url: string, run: WrkRun) => Promise<WrkResult>;
 
@@ -58,6 +64,7 @@ async function measure(load: Load, base: string): Promise<Round> {
 
 /** Takes the median of the rounds' ratios, since other load changes more slowly than rounds. */
 async function compare(
+  { giveWay, print }: Side,
   name: string,
   load: Load,
   direct: string,
@@ -65,6 +72,7 @@ async function compare(
 ): Promise<readonly Figure[]> {
   const pairs: { direct: Round; through: Round }[] = [];
   for (let round = 0; round < rounds; round++) {
+    await giveWay();
     const ways = round % 2 === 0 ? [direct, through] : [through, direct];
     const measured = new Map<string, Round>();
     for (const base of ways) measured.set(base, await measure(load, base));
@@ -81,9 +89,9 @@ async function compare(
       shareOf(what).toFixed(2)
     );
   };
-  console.log(row("throughput", "MiB/s", 2 ** 20));
-  console.log(row("p50", "ms", 1));
-  console.log(row("p99", "ms", 1));
+  print(row("throughput", "MiB/s", 2 ** 20));
+  print(row("p50", "ms", 1));
+  print(row("p99", "ms", 1));
   return [
     { name: `${name}, time for a byte / direct`, value: 1 / shareOf("throughput") },
     { name: `${name}, p50 / direct`, value: shareOf("p50") },
@@ -107,12 +115,13 @@ async function virtualAddress(hosts: Hosts, network: string): Promise<string> {
   return (line.split(" ")[1] ?? "").split("/")[0] ?? "";
 }
 
-async function throughputAndLatency(hosts: Hosts): Promise<readonly Figure[]> {
-  console.log(
+async function throughputAndLatency(side: Side): Promise<readonly Figure[]> {
+  const { hosts, print } = side;
+  print(
     `medians of ${rounds} rounds, both ways in each; ${BODY_BYTES} B bodies over 8 connections for`,
   );
-  console.log("throughput, small ones over 1 for latency; client and server on different hosts");
-  console.log(`${" ".repeat(36)}|      direct |     through | share`);
+  print("throughput, small ones over 1 for latency; client and server on different hosts");
+  print(`${" ".repeat(36)}|      direct |     through | share`);
   const { first } = hosts;
   const [clientId = ""] = (await first.engine("ps", "-q", "--filter", "name=client")).split("\n");
   const pid = await first.engine("inspect", "-f", "{{.State.Pid}}", clientId);
@@ -123,35 +132,42 @@ async function throughputAndLatency(hosts: Hosts): Promise<readonly Figure[]> {
   const at = (host: string, port: number): string => `http://${host}:${port}`;
   const direct = at(await addressIn(hosts, "bench"), 8080);
   const virtual = await compare(
+    side,
     "virtual address",
     inContainer,
     direct,
     at(await virtualAddress(hosts, "bench"), 8080),
   );
   const ingress = at(await addressIn(hosts, "ingress"), 8080);
-  const mesh = await compare("mesh, of another node", onHost, ingress, at(first.address, PORT));
+  const published = at(first.address, PORT);
+  const mesh = await compare(side, "mesh, of another node", onHost, ingress, published);
   return [...virtual, ...mesh];
 }
 
-/** Milliseconds to connect, sorted. */
+/** Milliseconds to connect. */
 async function firstPackets(hosts: Hosts): Promise<readonly number[]> {
   const url = `http://${hosts.first.address}:${PORT}/`;
   const flags = ["-s", "--noproxy", "*", "-H", "Connection: close", "-w", "%{time_connect}\\n"];
   const urls = Array.from({ length: FIRST_PACKETS }, () => ["-o", "/dev/null", url]).flat();
   const text = await hosts.client.runOk("curl", ...flags, ...urls);
-  const ms = text.split("\n").map((line) => Number(line) * 1000);
-  return ms.sort((a, b) => a - b);
+  return text.split("\n").map((line) => Number(line) * 1000);
 }
 
-async function byPorts(hosts: Hosts): Promise<readonly Figure[]> {
-  console.log("\nconnecting through a node of the mesh, by the number of published ports");
+async function byPorts({ hosts, giveWay, print }: Side): Promise<readonly Figure[]> {
+  print("\nconnecting through a node of the mesh, by the number of published ports");
   const figures: Figure[] = [];
   let there = 0;
   for (const count of counts) {
+    await giveWay();
     const tookMs = await publishMany(hosts, { from: there, to: count });
     there = Math.max(there, count);
-    const ms = await firstPackets(hosts);
-    console.log(
+    const ms: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      await giveWay();
+      ms.push(...(await firstPackets(hosts)));
+    }
+    ms.sort((a, b) => a - b);
+    print(
       `${String(count).padStart(6)} ports | p50 ${quantile(ms, 0.5).toFixed(3)} ms | ` +
         `p99 ${quantile(ms, 0.99).toFixed(3)} ms | published and answering after ${(tookMs / 1000).toFixed(1)} s`,
     );
@@ -188,7 +204,7 @@ const ASK = `
 `;
 
 async function healthToRequest(
-  hosts: Hosts,
+  { hosts, giveWay, print }: Side,
   port: number,
   among: string,
 ): Promise<readonly Figure[]> {
@@ -204,6 +220,7 @@ async function healthToRequest(
   const url = `http://${first.address}:${port}/`;
   const took: number[] = [];
   for (let start = 0; start < starts; start++) {
+    await giveWay();
     healthyMs = 0;
     const answered = client.runOk(process.execPath, "-e", ASK, url);
     await first.dockerOk("service", "scale", "-d", `${name}=1`);
@@ -218,15 +235,16 @@ async function healthToRequest(
   end();
   took.sort((a, b) => a - b);
   const figure = (share: number): string => `${quantile(took, share).toFixed(0)} ms`;
-  console.log(
+  print(
     `\nfrom healthy to the first answer through another node, ${starts} times: ` +
       `p50 ${figure(0.5)} | p99 ${figure(0.99)}`,
   );
   return [{ name: `healthy to the first answer, ${among}, p50, ms`, value: quantile(took, 0.5) }];
 }
 
-async function run({ folder }: Build): Promise<readonly Figure[]> {
-  const hosts = await startHosts({ count: 2, program: join(folder, "dist/agent/main.js") });
+async function run(turn: Turn): Promise<readonly Figure[]> {
+  const program = join(turn.build.folder, "dist/agent/main.js");
+  const hosts = await startHosts({ count: 2, program });
   try {
     buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
     await hosts.init();
@@ -246,11 +264,12 @@ async function run({ folder }: Build): Promise<readonly Figure[]> {
       await hosts.client.curl(`http://${hosts.first.address}:${PORT}/`);
       return (await hosts.first.engine("ps", "-q", "--filter", "name=client")) !== "";
     });
+    const side: Side = { ...turn, hosts };
     return [
-      ...(await throughputAndLatency(hosts)),
-      ...(await healthToRequest(hosts, STARTED_PORT, "few ports")),
-      ...(await byPorts(hosts)),
-      ...(await healthToRequest(hosts, STARTED_PORT + 1, "many ports")),
+      ...(await throughputAndLatency(side)),
+      ...(await healthToRequest(side, STARTED_PORT, "few ports")),
+      ...(await byPorts(side)),
+      ...(await healthToRequest(side, STARTED_PORT + 1, "many ports")),
     ];
   } finally {
     hosts.stop();
