@@ -100,7 +100,7 @@ async function measureNewCluster(size: Size, turn: Turn): Promise<Run> {
     const { pid } = cluster.leader;
     const run = await measure(cluster, size);
     await cluster.stop();
-    if (values.profile !== undefined) printProfile(values.profile, pid, cluster.phases);
+    if (values.profile !== undefined) printProfile(values.profile, pid, cluster);
     return run;
   } finally {
     await cluster?.stop();
