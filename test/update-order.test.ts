@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { networkFor } from "../manager/allocator/testing.ts";
 import { removeFile } from "../manager/control/file-writes.ts";
-import { comingTasks, withHoldReason } from "../manager/start-order/shown-tasks.ts";
+import { comingTasks, holdExplainer } from "../manager/start-order/shown-tasks.ts";
 import type { Task } from "../shared/domain/objects.ts";
 import type { ServiceSpec } from "../shared/domain/spec.ts";
 import { NOT_RUN_AGAIN } from "../shared/domain/start-condition.ts";
@@ -111,7 +111,7 @@ describe.each(KINDS)("the migration is %s", (_, kind) => {
     expect(cluster.service("app").updateStatus).toMatchObject({ state: "paused", message: reason });
     const [first, second] = cluster.running("app") as [Task, Task];
     cluster.store.view((tx) => {
-      expect(withHoldReason(tx, first).status.err).toBe(`update ${reason}`);
+      expect(holdExplainer(tx)(first).status.err).toBe(`update ${reason}`);
       const coming = comingTasks(tx, cluster.service("app"));
       expect(coming.map(({ status }) => status.err)).toEqual([reason, reason]);
     });

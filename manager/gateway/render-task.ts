@@ -5,8 +5,8 @@ import type { GenericResource, Network, Task, TaskStatus } from "../../shared/do
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
-import { withAbsence } from "../orchestrator/failover.ts";
-import { withHoldReason } from "../start-order/shown-tasks.ts";
+import { absenceExplainer } from "../orchestrator/failover.ts";
+import { holdExplainer } from "../start-order/shown-tasks.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { vniOptions } from "./render-network.ts";
 import { renderPort, renderTaskSpec } from "./render-service.ts";
@@ -34,8 +34,10 @@ export function taskRenderer(tx: FrozenTx): (task: Task) => string {
   const specText = (task: Task): string => text(renderTaskSpec(specOf(tx, task)));
   const networkText = (id: NetworkId): string =>
     cached(networks, id, () => text(renderNetworkOf(tx, id)));
+  const withAbsence = absenceExplainer(tx);
+  const withHold = holdExplainer(tx);
   return (stored) => {
-    const task = withHoldReason(tx, withAbsence(tx, stored));
+    const task = withHold(withAbsence(stored));
     if (task.ownSpec !== undefined) return taskText(task, specText(task), networkText);
     const versions = cached(specs, task.serviceId, () => new Map<number, string>());
     const spec = cached(versions, task.specVersion, () => specText(task));

@@ -10,12 +10,14 @@
  */
 
 import { rangeOf } from "../../shared/autoscale/range.ts";
+import { cached } from "../../shared/cached.ts";
 import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import { isScheduled } from "../cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { clusterWaits, homedVolumesOf, waitsFor } from "../volumes/policy.ts";
@@ -96,14 +98,20 @@ function afterDown(node: Node | undefined, ms: number, context: FailoverContext)
 }
 
 /**
- * The task as users see it. If it may still run on a node that is down, its error says what happens
- * next, because `docker service ps` shows no other text.
+ * Shows tasks as users see them. If one may still run on a node that is down, its error says what
+ * happens next, because `docker service ps` shows no other text. Each node is looked up once.
  */
-export function withAbsence(tx: FrozenTx, task: Task): Task {
-  const node = isOnNode(task) ? tx.get("node", task.nodeId) : undefined;
-  const service = node?.status.state === "down" ? tx.get("service", task.serviceId) : undefined;
-  const err = node && service && describeAbsence(tx, service, task, node);
-  return err === undefined ? task : { ...task, status: { ...task.status, err } };
+export function absenceExplainer(tx: FrozenTx): (task: Task) => Task {
+  const downNodes = new Map<NodeId, Node | null>();
+  const ifDown = (node: Node | undefined): Node | null =>
+    node?.status.state === "down" ? node : null;
+  return (task) => {
+    const node = cached(downNodes, task.nodeId, () => ifDown(tx.get("node", task.nodeId)));
+    if (node === null || !isOnNode(task)) return task;
+    const service = tx.get("service", task.serviceId);
+    const err = service && describeAbsence(tx, service, task, node);
+    return err === undefined ? task : { ...task, status: { ...task.status, err } };
+  };
 }
 
 function describeAbsence(

@@ -6,7 +6,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { orphanTasks } from "../dispatcher/node-writes.ts";
-import { withAbsence } from "./failover.ts";
+import { absenceExplainer } from "./failover.ts";
 
 const SECOND = 1e9;
 /** A node is down after so much silence. */
@@ -396,5 +396,5 @@ test.each<[ServiceSpec, string]>([
   const { model, silence } = await running(spec);
   await silence(4);
   const task = model.tasks("s").find(({ nodeId }) => nodeId === "n1") as Task;
-  expect(model.store.view((tx) => withAbsence(tx, task)).status.err).toBe(err);
+  expect(model.store.view((tx) => absenceExplainer(tx)(task)).status.err).toBe(err);
 });

@@ -8,7 +8,7 @@ import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId, TaskId } from "../../shared/ids.ts";
 import { timestamp } from "../api/json.ts";
 import { lookUp } from "../api/lookup.ts";
-import { isOutOfTouch, withAbsence } from "../orchestrator/failover.ts";
+import { absenceExplainer, isOutOfTouch } from "../orchestrator/failover.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
@@ -38,7 +38,7 @@ export function explainName(
   const present = new Set(all.filter((task) => !isAway(task)).map(slotName));
   const wanted = all
     .filter((task) => !isAway(task) || !present.has(slotName(task)))
-    .map((task) => withAbsence(tx, task));
+    .map(absenceExplainer(tx));
   const goal = (task: Task): boolean =>
     !isAway(task) &&
     task.status.state === (task.desiredState === "complete" ? "complete" : "running");

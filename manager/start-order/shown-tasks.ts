@@ -1,18 +1,24 @@
 /** Shows a held update where Docker's clients look for a reason: in the errors of tasks. */
+import { cached } from "../../shared/cached.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import type { FrozenTx, ReadTx } from "../store/types.ts";
 import { placeOf } from "./start-order.ts";
 
 /** For `docker service ps`: a task that serves during a hold says what its successor waits for. */
-export function withHoldReason(tx: FrozenTx, task: Task): Task {
-  if (!isWanted(task) || task.status.state !== "running" || task.status.err) return task;
-  const service = tx.get("service", task.serviceId);
-  if (service === undefined || !isHeld(service)) return task;
-  return { ...task, status: { ...task.status, err: `update ${service.hold?.reason}` } };
+export function holdExplainer(tx: FrozenTx): (task: Task) => Task {
+  const reasons = new Map<ServiceId, string>();
+  const reasonOf = (service: Service | undefined): string =>
+    service !== undefined && isHeld(service) ? `update ${service.hold?.reason}` : "";
+  return (task) => {
+    const { serviceId, status } = task;
+    const err = cached(reasons, serviceId, () => reasonOf(tx.get("service", serviceId)));
+    if (err === "" || !isWanted(task) || status.state !== "running" || status.err) return task;
+    return { ...task, status: { ...status, err } };
+  };
 }
 
 /**
