@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 /** Caches the last date: formatting is slow, and most times in a long list fall on few days. */
 let lastDay = { day: Number.NaN, text: "" };
 const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
-const FRACTIONS = Array.from({ length: 1_000 }, (_, ms) => fractionOf(ms * 1e6));
+const ENDINGS = Array.from({ length: 1_000 }, (_, ms) => `${fractionOf(ms * 1e6)}Z`);
 
 /** Formats a time like Go's RFC3339Nano. A missing time becomes Go's zero time. */
 export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
@@ -17,11 +17,13 @@ export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
   if (day !== lastDay.day) lastDay = { day, text: new Date(ms).toISOString().split("T")[0] ?? "" };
   const ofDay = Math.floor(ms - day * DAY_MS);
   const two = (unitMs: number): string | undefined => TWO_DIGITS[Math.floor(ofDay / unitMs) % 60];
-  const fraction =
+  const ending =
     nanosBelowMs === 0
-      ? FRACTIONS[ofDay % 1_000]
-      : fractionOf((ofDay % 1_000) * 1e6 + nanosBelowMs);
-  return `${lastDay.text}T${two(3_600_000)}:${two(60_000)}:${two(1_000)}${fraction}Z`;
+      ? ENDINGS[ofDay % 1_000]
+      : `${fractionOf((ofDay % 1_000) * 1e6 + nanosBelowMs)}Z`;
+  // V8 copies a short text at once. Each piece added to a longer one is a node of a tree.
+  const time = `T${two(3_600_000)}:${two(60_000)}:${two(1_000)}`;
+  return lastDay.text + time + ending;
 }
 
 /** Formats a fraction of a second without trailing zeros, such as ".25". Returns "" for 0. */
