@@ -120,12 +120,18 @@ export class TaskTally {
     if (tasks.backlog !== undefined) return tasks.backlog;
     const stranded: Task[] = [];
     const oldest = new Map<string, Task>();
+    let previous: Task | undefined;
+    let reason = "";
     for (const task of tasks.absent.values()) {
       if (this.down.has(task.nodeId)) {
         stranded.push(task);
         continue;
       }
-      const reason = `${task.desiredState} ${task.status.state} ${task.status.err ?? ""}`;
+      // Most tasks of a large backlog are like the one before, and making the text is the main cost.
+      if (previous === undefined || !waitsAlike(previous, task)) {
+        reason = `${task.desiredState} ${task.status.state} ${task.status.err ?? ""}`;
+      }
+      previous = task;
       const known = oldest.get(reason);
       if (known === undefined || byAge(task, known) < 0) oldest.set(reason, task);
     }
@@ -253,6 +259,11 @@ function slotsIn(tx: ReadTx, id: ServiceId): ReadonlyMap<string, readonly Task[]
 
 function servicesOf(tasks: readonly Task[]): ReadonlySet<ServiceId> {
   return new Set(tasks.filter(isOnNode).map(({ serviceId }) => serviceId));
+}
+
+function waitsAlike({ desiredState, status }: Task, other: Task): boolean {
+  const { state, err } = other.status;
+  return desiredState === other.desiredState && status.state === state && status.err === err;
 }
 
 function byAge(a: Task, b: Task): number {
