@@ -233,7 +233,8 @@ describe("renewal", () => {
     const world = await shop();
     world.ca.suggest = () => ({ startMs: 0, endMs: 1_000 });
     world.elect();
-    await world.pass(15 * DAY_MS, HOUR_MS);
+    // Well into the third week: signatures take real time, so an order may span many steps.
+    await world.pass(20 * DAY_MS, HOUR_MS);
     expect(world.ca.issuedMs.length).toBeGreaterThan(10);
     expect(mostWithin(world.ca.issuedMs, WEEK_MS)).toBe(5);
   });
