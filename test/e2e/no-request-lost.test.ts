@@ -11,10 +11,16 @@ const REPLICAS = 10;
 const BOUND_MS = 120_000;
 const STEP_S = 2;
 const AFTER_MS = 3_000;
+/**
+ * The load moves on with each step, so that it uses no source port twice for one published port.
+ * Docker may delete such a connection's conntrack entry (docs/network-design.md).
+ */
+const PORTS = Array.from({ length: 16 }, (_, at) => 8000 + at);
 
 describe.skipIf(unavailable(...HOSTS_NEED, "wrk"))("no request fails while", () => {
   let hosts: Hosts;
   let swarm: (...args: string[]) => Promise<string>;
+  let steps = 0;
 
   beforeAll(async () => {
     hosts = await startHosts({ count: 3 });
@@ -23,24 +29,28 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wrk"))("no request fails while", () 
     swarm = (...args) => hosts.first.dockerOk(...args);
     const create = ["service", "create", "--quiet", "--no-resolve-image", "--name", "web"];
     const update = ["--update-order", "start-first", "--update-parallelism", "2"];
-    const rest = ["--replicas", String(REPLICAS), "-p", "8000:8080", "--update-monitor", "500ms"];
-    await swarm(...create, ...update, ...rest, ...HTTP_HEALTH, HTTP_IMAGE);
+    const rest = ["--replicas", String(REPLICAS), "--update-monitor", "500ms"];
+    const ports = PORTS.flatMap((port) => ["-p", `${port}:8080`]);
+    await swarm(...create, ...update, ...rest, ...ports, ...HTTP_HEALTH, HTTP_IMAGE);
   }, 600_000);
   afterAll(() => hosts?.stop());
 
   /** Continues the load for a while after `change`. */
   async function under(change: () => Promise<unknown>): Promise<void> {
     const loads = hosts.nodes.flatMap(({ address }) => [
-      { url: `http://${address}:8000/`, close: false },
-      { url: `http://${address}:8000/`, close: true },
+      { address, close: false },
+      { address, close: true },
     ]);
+    const first = steps;
     let over = false;
-    const results = loads.map(async ({ url, close }) => {
-      const seen: WrkResult[] = [];
-      while (!over) {
-        seen.push(await wrk(hosts.client, url, { connections: 4, seconds: STEP_S, close }));
+    const results = loads.map(async ({ address, close }) => {
+      const runs: WrkResult[] = [];
+      for (let step = first; !over; step++) {
+        steps = Math.max(steps, step + 1);
+        const url = `http://${address}:${PORTS[step % PORTS.length]}/`;
+        runs.push(await wrk(hosts.client, url, { connections: 4, seconds: STEP_S, close }));
       }
-      return seen;
+      return { load: `${address}, ${close ? "new" : "kept"} connections`, runs };
     });
     const changed = change()
       // Old tasks stop after the update is reported complete.
@@ -49,8 +59,8 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wrk"))("no request fails while", () 
         over = true;
       });
     const [, ...seen] = await Promise.all([changed, ...results]);
-    for (const runs of seen) {
-      expect(runs.map(({ failures }) => failures).filter(Boolean)).toEqual([]);
+    for (const { load, runs } of seen) {
+      expect(runs.map(({ failures }) => failures).filter(Boolean), load).toEqual([]);
       expect(runs.reduce((sum, { requests }) => sum + requests, 0)).toBeGreaterThan(0);
     }
   }
