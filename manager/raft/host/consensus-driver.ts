@@ -25,7 +25,8 @@ export async function startConsensusThread(
 ): Promise<RunningConsensus> {
   options.signal?.throwIfAborted();
   worker.postMessage(threadOptions(options));
-  const post = (message: ToLoop): void => worker.postMessage(message, ownBuffers(message));
+  const post = (messages: readonly ToLoop[]): void =>
+    worker.postMessage(messages, messages.flatMap(ownBuffers));
   const { machine, logger } = options;
   const host = new HostConsensus({ machine, logger, post: lazyApplied(post) });
   const refused = new Promise<never>((_, reject) => {
@@ -68,20 +69,21 @@ export async function startConsensusThread(
 }
 
 /** Delays `applied` until the next message: waking the other thread costs more. */
-function lazyApplied(post: (message: ToLoop) => void): (message: ToLoop) => void {
-  let held: ToLoop | undefined;
+function lazyApplied(post: (messages: readonly ToLoop[]) => void): (message: ToLoop) => void {
+  let held: readonly ToLoop[] = [];
   let armed = false;
   const flush = (): void => {
-    if (held !== undefined) post(held);
-    held = undefined;
+    const messages = held;
+    held = [];
+    if (messages.length > 0) post(messages);
   };
   return (message) => {
     if (message.kind !== "applied") {
+      held = [...held, message];
       flush();
-      post(message);
       return;
     }
-    held = message;
+    held = [message];
     if (armed) return;
     armed = true;
     setTimeout(() => {

@@ -15,9 +15,12 @@ test("the event loop gets a turn after each chunk of a snapshot, however fast th
   const say = (message: FromLoop): void => thread.postMessage(message);
   const worker = {
     on: main.on.bind(main),
-    postMessage: (message: ToLoop) => {
-      const goesOn = message.kind === "image" || (message.kind === "image-chunk" && message.chunk);
-      if (goesOn) say({ kind: "image-pull" });
+    postMessage: (posted: ToLoop[] | ConsensusOptions) => {
+      for (const message of Array.isArray(posted) ? posted : []) {
+        const goesOn =
+          message.kind === "image" || (message.kind === "image-chunk" && message.chunk);
+        if (goesOn) say({ kind: "image-pull" });
+      }
     },
   };
   const order: string[] = [];

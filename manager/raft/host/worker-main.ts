@@ -4,6 +4,7 @@ import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/logger.ts";
 import { raiseThreadPriority } from "../../../shared/node/thread-priority.ts";
 import { StateLockedError } from "../log/keyring.ts";
+import type { ToLoop } from "../loop-protocol.ts";
 import { joinThrough } from "./join-relay-driver.ts";
 import { type RaftThreadOptions, startRaft } from "./raft-thread.ts";
 import { type FromThread, type LogLevel, ownBuffers } from "./thread-protocol.ts";
@@ -46,7 +47,9 @@ raiseThreadPriority("high");
 
 port.once("message", (options: RaftThreadOptions) => {
   const raft = startRaft(options, post, threadLogger({}), joinThrough(port));
-  port.on("message", raft.handle);
+  port.on("message", (messages: readonly ToLoop[]) => {
+    for (const message of messages) raft.handle(message);
+  });
   raft.started.catch((error: unknown) => {
     const code = error instanceof ClusterError ? error.code : "UNAVAILABLE";
     const locked = error instanceof StateLockedError;
