@@ -24,9 +24,10 @@ const ALPHABET = "0123456789abcdefghijklmnopqrstuvwxyz";
 
 /** Swarm's form: 25 characters of base 36 (129 bits). */
 export function newId<Id extends string>(rng: Rng): Id {
-  let id = "";
-  for (let i = 0; i < ID_LENGTH; i++) id += ALPHABET[rng.below(ALPHABET.length)];
-  return id as Id;
+  // `+=` would make a string for each character.
+  const codes = new Array<number>(ID_LENGTH);
+  for (let i = 0; i < ID_LENGTH; i++) codes[i] = ALPHABET.charCodeAt(rng.below(ALPHABET.length));
+  return String.fromCharCode.apply(null, codes) as Id;
 }
 
 export function specRevisionId(serviceId: ServiceId, specVersion: number): SpecRevisionId {

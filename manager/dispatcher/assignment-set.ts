@@ -34,11 +34,14 @@ export interface SourceSpec {
   readonly wire: skep.v1.AssignedSpec.$Properties;
 }
 
-interface SentTask {
-  readonly task: Task;
-  readonly revision: SpecRevisionId | undefined;
+interface Files {
   readonly secrets: readonly SecretId[];
   readonly configs: readonly ConfigId[];
+}
+
+interface SentTask extends Files {
+  readonly task: Task;
+  readonly revision: SpecRevisionId | undefined;
 }
 
 interface ChangedTasks {
@@ -50,6 +53,7 @@ interface ChangedTasks {
 const MAX_TASKS = 1_000;
 /** A secret may be 1 MB, a message 16 MB. */
 const MAX_PAYLOAD_BYTES = 4 << 20;
+const NO_FILES: Files = { secrets: [], configs: [] };
 
 export class AssignmentSet {
   readonly #sent = new Map<TaskId, SentTask>();
@@ -109,10 +113,14 @@ export class AssignmentSet {
       this.#configs.take(source),
     ];
     const lists = {
-      ...changed,
-      ...{ specs: specs.added, removedSpecs: specs.removed },
-      ...{ secrets: secrets.added, removedSecrets: secrets.removed },
-      ...{ configs: configs.added, removedConfigs: configs.removed },
+      tasks: changed.tasks,
+      removedTasks: changed.removedTasks,
+      specs: specs.added,
+      removedSpecs: specs.removed,
+      secrets: secrets.added,
+      removedSecrets: secrets.removed,
+      configs: configs.added,
+      removedConfigs: configs.removed,
     };
     if (!complete && Object.values(lists).every(({ length }) => length === 0)) return undefined;
     this.#complete = false;
@@ -138,15 +146,17 @@ export class AssignmentSet {
       removedTasks.push(id);
     } else if (before !== undefined && same(before.task, task)) {
       // It has ended, and needs its secrets no longer.
-      this.#sent.set(id, { ...before, secrets: [], configs: [] });
+      this.#sent.set(id, { ...before, ...NO_FILES });
       this.#releaseFiles(before);
       return;
     } else {
-      const after = this.#acquire(task, source);
+      const named =
+        task.ownSpec === undefined ? specRevisionId(task.serviceId, task.specVersion) : undefined;
+      const spec = named && source.spec(named)?.spec;
+      const after = this.#acquire(task, spec && named, spec, source);
       this.#sent.set(id, after);
-      const spec = (after.revision && source.spec(after.revision)?.spec) ?? {};
       // The agent takes bound ports from the spec. One that was downgraded meanwhile opens none.
-      const endpointPorts = withoutBoundHostPorts(spec, task.endpointPorts);
+      const endpointPorts = withoutBoundHostPorts(spec ?? {}, task.endpointPorts);
       const sent = endpointPorts === task.endpointPorts ? task : { ...task, endpointPorts };
       tasks.push({ task: encodeTask(sent), specRevision: after.revision ?? "" });
     }
@@ -155,18 +165,18 @@ export class AssignmentSet {
     if (before.revision !== undefined) this.#specs.release(before.revision);
   }
 
-  #acquire(task: Task, source: AssignmentSource): SentTask {
-    const named =
-      task.ownSpec === undefined ? specRevisionId(task.serviceId, task.specVersion) : undefined;
-    const spec = named && source.spec(named)?.spec;
-    const revision = spec && named;
+  #acquire(
+    task: Task,
+    revision: SpecRevisionId | undefined,
+    spec: ServiceSpec | undefined,
+    source: AssignmentSource,
+  ): SentTask {
     if (revision !== undefined) this.#specs.acquire(revision, source);
-    const files = needsFiles(task)
-      ? filesOf(task.ownSpec ?? spec?.TaskTemplate)
-      : { secrets: [], configs: [] };
-    for (const id of files.secrets) this.#secrets.acquire(id, source);
-    for (const id of files.configs) this.#configs.acquire(id, source);
-    return { task, revision, ...files };
+    const template = task.ownSpec ?? spec?.TaskTemplate;
+    const { secrets, configs } = needsFiles(task) ? filesOf(template) : NO_FILES;
+    for (const id of secrets) this.#secrets.acquire(id, source);
+    for (const id of configs) this.#configs.acquire(id, source);
+    return { task, revision, secrets, configs };
   }
 
   #releaseFiles({ secrets, configs }: SentTask): void {
@@ -223,6 +233,9 @@ class SharedObjects<Id extends string, Wire> {
 
   /** Returns what the next message adds and removes. */
   take(source: AssignmentSource): { readonly added: Wire[]; readonly removed: Id[] } {
+    if (this.#added.length + this.#stale.size + this.#released.size === 0) {
+      return { added: [], removed: [] };
+    }
     for (const id of this.#stale) if (this.#uses.has(id)) this.#add(id, source);
     const removed = [...this.#released].filter(
       (id) => !this.#uses.has(id) && this.#sent.delete(id),
@@ -277,15 +290,13 @@ function needsFiles(task: Task): boolean {
   return compareTaskStates(task.status.state, "running") <= 0;
 }
 
-function filesOf(spec: TaskSpec | undefined): {
-  readonly secrets: readonly SecretId[];
-  readonly configs: readonly ConfigId[];
-} {
+function filesOf(spec: TaskSpec | undefined): Files {
   const container = spec?.ContainerSpec;
+  if (!container?.Secrets?.length && !container?.Configs?.length) return NO_FILES;
   const unique = <Id>(ids: readonly (string | undefined)[]): readonly Id[] =>
     [...new Set(ids.filter((id) => id !== undefined && id !== ""))].sort() as Id[];
   return {
-    secrets: unique<SecretId>((container?.Secrets ?? []).map((ref) => ref.SecretID)),
-    configs: unique<ConfigId>((container?.Configs ?? []).map((ref) => ref.ConfigID)),
+    secrets: unique<SecretId>((container.Secrets ?? []).map((ref) => ref.SecretID)),
+    configs: unique<ConfigId>((container.Configs ?? []).map((ref) => ref.ConfigID)),
   };
 }

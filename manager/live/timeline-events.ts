@@ -53,7 +53,8 @@ export function happeningsOf(
   }
   for (const patch of set.tasks ?? []) {
     // Most changes say nothing.
-    if (patch.state === undefined && patch.unhealthy === undefined) continue;
+    const mayHaveFailed = patch.state === "failed" || patch.state === "rejected";
+    if (!mayHaveFailed && patch.unhealthy !== true) continue;
     const old = before.tasks.get(patch.id);
     found.push(...ofTask(before, old, patched(old, patch)));
   }

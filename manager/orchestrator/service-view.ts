@@ -136,10 +136,12 @@ export class ServiceView {
   /** The slot's wanted tasks, or else its last one. */
   updatable(slot: Slot): readonly Task[] {
     const service = this.service;
-    const tasks = slot.tasks.filter((task) => task.jobIteration === service?.jobIteration);
-    const wanted = tasks.filter(isWanted);
+    const isOfRun = (task: Task): boolean => task.jobIteration === service?.jobIteration;
+    const isLive = (task: Task): boolean => isOfRun(task) && isWanted(task);
+    // Most slots have one task, and `filter` makes room for 17.
+    const wanted = slot.tasks.every(isLive) ? slot.tasks : slot.tasks.filter(isLive);
     if (wanted.length > 0 || service === undefined) return wanted;
-    const ended = tasks.filter((task) => task.desiredState !== "remove");
+    const ended = slot.tasks.filter((task) => isOfRun(task) && task.desiredState !== "remove");
     const newest = ended.at(-1);
     if (newest === undefined) return [];
     // A rollback must also replace ended tasks, but for one that has completed the very same work.

@@ -147,9 +147,9 @@ function startOf(plan: Plan, task: Task, slot: Slot): Instant {
 export function planReaping(plan: Plan, slot: Slot): void {
   const { service, mode } = plan.view;
   const remove = (task: Task): void => plan.act({ table: "task", kind: "remove", before: task });
-  const unwanted = slot.tasks.filter((task) => isReapable(task, service));
-  for (const task of unwanted) remove(task);
-  if (service === undefined || (isJob(mode) && service.schedule === undefined)) return;
+  for (const task of slot.tasks) if (isReapable(task, service)) remove(task);
+  if (service === undefined || slot.tasks.length < 2) return;
+  if (isJob(mode) && service.schedule === undefined) return;
   const kept = slot.tasks.filter((task) => task.desiredState !== "remove");
   const isPast = (task: Task): boolean =>
     task.desiredState === "shutdown" || task.jobIteration !== service.jobIteration;

@@ -4,10 +4,16 @@
  */
 import type { Instant } from "../clock.ts";
 import type { Task, TaskStatus } from "./objects.ts";
-import { compareTaskStates, isTerminal } from "./task-state.ts";
+import type { TaskState } from "./task-state.ts";
 
 /** INVARIANT: `Task.milestonesMs` is stored in this order, and ends with the write of RUNNING. */
 const MILESTONES = ["pending", "assigned", "preparing", "ready", "starting", "running"] as const;
+
+/** How many milestones a task has passed in each state. An ended task may have skipped some. */
+const MILESTONES_REACHED: ReadonlyMap<TaskState, number> = new Map<TaskState, number>([
+  ...MILESTONES.map((state, at) => [state, at + 1] as const),
+  ["accepted", MILESTONES.indexOf("assigned") + 1],
+]);
 
 export type StateTime = Pick<TaskStatus, "state" | "timestampMs">;
 
@@ -46,17 +52,16 @@ export function milestonesAfter(
   const fits = first.timestampMs >= createdMs + previousMs && last.timestampMs <= now;
   const skewMs = fits ? 0 : now - last.timestampMs;
   const added: number[] = [];
-  const add = (at: Instant): void => {
-    previousMs = Math.max(previousMs, Math.round(Math.min(at, now) - createdMs));
-    added.push(previousMs);
-  };
-  for (const milestone of MILESTONES.slice(known.length)) {
-    const reached = reported.find(
-      ({ state }) => !isTerminal(state) && compareTaskStates(state, milestone) >= 0,
-    );
-    if (reached === undefined) break;
-    add(reached.timestampMs + skewMs);
-    if (milestone === "running") add(now);
+  for (const { state, timestampMs } of reported) {
+    const reached = MILESTONES_REACHED.get(state) ?? 0;
+    while (known.length + added.length < reached) {
+      const at = Math.min(timestampMs + skewMs, now);
+      previousMs = Math.max(previousMs, Math.round(at - createdMs));
+      added.push(previousMs);
+    }
   }
-  return added.length === 0 ? known : known.concat(added);
+  if (added.length === 0) return known;
+  const runs = known.length + added.length === MILESTONES.length;
+  if (runs) added.push(Math.max(previousMs, Math.round(now - createdMs)));
+  return known.concat(added);
 }

@@ -65,10 +65,12 @@ export class ManagerMetrics {
       ({ changes, reset }) => {
         if (reset) return store.view((tx) => this.#cluster.load(tx));
         const at = now();
+        const leads = this.#leads();
+        const recorders = leads ? this.#features.filter(({ record }) => record !== undefined) : [];
         for (const change of changes) {
-          if (this.#leads()) for (const one of this.#features) one.record?.(change);
+          for (const one of recorders) one.record?.(change);
           const delayMs = this.#cluster.apply(change, at);
-          if (delayMs === undefined || !this.#leads()) continue;
+          if (delayMs === undefined || !leads) continue;
           this.#schedulingDelay.recordMs(delayMs);
           if (change.table !== "task" || change.after === undefined) continue;
           this.#cluster.recordSchedulingDelay(change.after.serviceId, delayMs);
