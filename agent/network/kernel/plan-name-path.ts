@@ -65,7 +65,8 @@ function queryRules(overlay: NamedOverlay, device: CommandText): readonly Comman
 
 /**
  * Chains for the host's table that keep everything else on the host from answering a query: a
- * published port 53, a program that listens on it, or a firewall that rejects it.
+ * published port 53, a program that listens on it, or a firewall that rejects it. The table's own
+ * hooks lead to them, with `UNTRACK_QUERIES` and `DROP_QUERIES`.
  */
 export function unansweredChains(
   overlays: readonly NamedOverlay[],
@@ -79,10 +80,10 @@ export function unansweredChains(
   return named<NftChain>({
     untrack_query: { rules: queries.map((query) => cmd`${query} notrack`) },
     drop_query: { rules: queries.map((query) => cmd`${query} drop`) },
-    // With br_netfilter, this hook comes before the bridge's own. NAT skips untracked packets.
-    queries_early: baseChain(cmd`filter hook prerouting priority -310`, [
-      cmd`${DNS} goto untrack_query`,
-    ]),
-    queries_here: baseChain(cmd`filter hook input priority -310`, [cmd`${DNS} goto drop_query`]),
   });
 }
+
+/** For prerouting, which br_netfilter runs before the bridge's own hook. NAT skips untracked packets. */
+export const UNTRACK_QUERIES: CommandText = cmd`th dport 53 jump untrack_query`;
+/** For input, before any firewall. */
+export const DROP_QUERIES: CommandText = cmd`th dport 53 jump drop_query`;

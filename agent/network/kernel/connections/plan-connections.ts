@@ -40,20 +40,22 @@ const MARK_STALE = 0x5d000000;
 const SECOND_ZONE = 65_535;
 
 /**
- * Returns the rules that set MARK_STALE, for a table with the sets `ready_v4` and `ready_v6`. They
- * must run after conntrack and before NAT, where only an old entry has a rewritten destination.
+ * Returns the chain `mark_stale`, for a table with the sets `ready_v4` and `ready_v6`.
  * @param ours matches the connections that the table balances
  */
-export function markStale(ours: (family: Family) => CommandText): readonly CommandText[] {
-  return FAMILIES.map((family) => {
+export function markStale(ours: (family: Family) => CommandText): NftChain {
+  const rules = FAMILIES.map((family) => {
     const { nft, protocol, suffix } = WORDS[family];
-    const known = cmd`tcp flags & (syn | ack) == syn ct status dnat meta nfproto ${protocol}`;
     const gone = cmd`ct reply ${nft} saddr != @ready_${suffix}`;
-    return cmd`${known} ${ours(family)} ${gone} meta mark set ${MARK_STALE}`;
+    return cmd`meta nfproto ${protocol} ${ours(family)} ${gone} meta mark set ${MARK_STALE}`;
   });
+  return { rules };
 }
 
-/** The chain with the rules of `markStale` has this priority. */
+/** It must run after conntrack and before NAT, where only an old entry has a rewritten destination. */
+export const CHECK_STALE: CommandText = cmd`tcp flags & (syn | ack) == syn ct status dnat jump mark_stale`;
+
+/** The chain with `CHECK_STALE` has this priority. */
 export const STALE_PRIORITY: CommandText = cmd`-150`;
 
 function forFlows(
@@ -136,7 +138,6 @@ export const CONTAINER_CONNECTIONS: CommandText = scriptOf(
  */
 export const BE_LIBERAL = "/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal";
 
-const INVALID = cmd`ct state invalid meta l4proto tcp`;
 const FORWARDED = cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`;
 const PUBLISHED = cmd`meta l4proto tcp ct status dnat add @published { ct original proto-dst }`;
 
@@ -163,10 +164,10 @@ export const HOST_CONNECTIONS: CommandText = scriptOf(
       cmd`iifname "skb*" ${LAST}`,
       cmd`tcp dport @published ${LAST}`,
     ]),
+    invalid_tcp: { rules: [cmd`iifname "skb*" drop`, cmd`tcp dport @published drop`] },
     // This chain runs before a firewall, which may answer with a reset too.
     invalid_here: baseChain(cmd`filter hook input priority -10`, [
-      cmd`${INVALID} iifname "skb*" drop`,
-      cmd`${INVALID} tcp dport @published drop`,
+      cmd`meta l4proto tcp ct state invalid goto invalid_tcp`,
     ]),
   }),
 );

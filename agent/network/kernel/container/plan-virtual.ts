@@ -7,7 +7,7 @@ import { groupBy } from "../../../../shared/group-by.ts";
 import type { IpAddress } from "../../../../shared/ip.ts";
 import { STICKY_LABEL } from "../../../../shared/network/labels.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
-import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
+import { CHECK_STALE, markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
 import { TABLE } from "../names.ts";
 import { Balancer, type BalancerSlots, zoneOf } from "../nft/balancer.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
@@ -170,10 +170,8 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
         cmd`meta l4proto tcp ${nft} daddr @all_${suffix} ct original zone set ${TCP_ZONE}`,
     ),
   ]),
-  stale: baseChain(
-    cmd`filter hook output priority ${STALE_PRIORITY}`,
-    markStale((family) => cmd`${WORDS[family].nft} daddr @all_${WORDS[family].suffix}`),
-  ),
+  mark_stale: markStale((family) => cmd`${WORDS[family].nft} daddr @all_${WORDS[family].suffix}`),
+  stale: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE]),
   // This chain runs before the engine's, which is at -100.
   balance: baseChain(
     cmd`nat hook output priority -110`,

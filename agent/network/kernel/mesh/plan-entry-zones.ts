@@ -70,7 +70,7 @@ function forOlderFlows(
 function chainsOf({ bridge }: OverlayPlan): ReadonlyMap<CommandText, NftChain> {
   const onlyIngress = cmd`iifname != "${bridge}" accept`;
   return named<NftChain>({
-    // This chain runs after the zones of published UDP ports, which are set at -300.
+    // This chain runs after the zones of published UDP ports, which are set at -305.
     entering: baseChain(cmd`filter hook prerouting priority -290`, [
       onlyIngress,
       ...forOlderFlows((flow, set) => cmd`${flow} ${set} jump older`),

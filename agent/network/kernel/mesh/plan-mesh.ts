@@ -8,7 +8,7 @@ import { groupBy } from "../../../../shared/group-by.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
 import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/network/labels.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
-import { markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
+import { CHECK_STALE, markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
 import { isSticky, readySets } from "../container/plan-virtual.ts";
 import { MARK_FORWARDED, MARK_MASK, MARK_MASQUERADED, MARK_RETURN, TABLE } from "../names.ts";
 import { Balancer, type BalancerSlots, slotMap, zoneOf } from "../nft/balancer.ts";
@@ -24,7 +24,7 @@ import {
   nftSet,
 } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
-import { unansweredChains } from "../plan-name-path.ts";
+import { DROP_QUERIES, UNTRACK_QUERIES, unansweredChains } from "../plan-name-path.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
 import {
   asGroups,
@@ -87,7 +87,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
       chains: new Map([
         ...chains,
         ...rangeChains(open),
-        ...hostChains(overlays, ingress),
+        ...hostChains(overlays, ingress, open),
         ...neighbours.chains,
         ...unansweredChains(overlays),
       ]),
@@ -263,9 +263,11 @@ function hostSets(
   });
 }
 
+/** Every packet passes each filter hook, a VXLAN packet too. So these have few rules. */
 function hostChains(
   overlays: readonly OverlayPlan[],
   ingress: OverlayPlan | undefined,
+  groups: readonly OpenPorts[],
 ): ReadonlyMap<CommandText, NftChain> {
   const lookups = [
     cmd`ip daddr . meta l4proto . th dport vmap @ports_v4`,
@@ -277,30 +279,35 @@ function hostChains(
   ];
   // Only a forged packet arrives with a loopback address. NAT would hide that from the kernel.
   const forged = cmd`ip daddr 127.0.0.0/8 return`;
-  const stale = markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`);
-  // All packets pass here, so the cheapest match comes first.
-  const zone = cmd`meta l4proto udp ct state != untracked fib daddr type local udp dport vmap @zones`;
-  const inRanges = cmd`meta l4proto udp ct state != untracked goto zones_of_ranges`;
+  const hasZones = groups.some(({ zones }) => zones.length > 0);
+  const zoning = hasZones ? [cmd`meta l4proto udp ct state != untracked goto zoning`] : [];
   // Containers must not reach the host's loopback addresses.
   const lockOut = ingress ? [cmd`iifname "${ingress.bridge}" ip daddr 127.0.0.0/8 drop`] : [];
   // Only our networks may reach the bridges' addresses.
   const strangers = eachFamily(
-    ({ nft, suffix }) => cmd`iifname != "skb*" iifname != "lo" ${nft} daddr @own_${suffix} drop`,
+    ({ nft, suffix }) => cmd`${nft} daddr @own_${suffix} iifname != "skb*" iifname != "lo" drop`,
   );
   const sources = [...(ingress ? leaving(ingress) : []), ...overlays.flatMap(egress)];
   return named({
     // This chain runs before the engine's, which is at -100.
     asked: baseChain(cmd`nat hook prerouting priority -110`, [forged, ...lookups]),
     asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
-    early: baseChain(cmd`filter hook prerouting priority -300`, [zone, ...lockOut, inRanges]),
-    early_here: baseChain(cmd`filter hook output priority -300`, [zone, inRanges]),
+    zoning: { rules: [cmd`fib daddr type local udp dport vmap @zones`, cmd`goto zones_of_ranges`] },
+    // This chain runs before the raw tables of others, which are at -300.
+    early: baseChain(cmd`filter hook prerouting priority -305`, [
+      UNTRACK_QUERIES,
+      ...lockOut,
+      ...zoning,
+    ]),
+    ...(hasZones && { early_here: baseChain(cmd`filter hook output priority -300`, zoning) }),
+    mark_stale: markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`),
     returning: baseChain(
       cmd`filter hook prerouting priority ${STALE_PRIORITY}`,
-      ingress ? [...stale, ...returning(ingress)] : [],
+      ingress ? [CHECK_STALE, ...returning(ingress)] : [],
     ),
-    stale_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, stale),
+    stale_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE]),
     outsiders: { rules: [cmd`ct status dnat accept`, cmd`drop`] },
-    here: baseChain(cmd`filter hook input priority 0`, strangers),
+    here: baseChain(cmd`filter hook input priority -310`, [DROP_QUERIES, ...strangers]),
     forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
     // This chain runs before the engine's masquerading, which is at 100.
     leaving: baseChain(cmd`nat hook postrouting priority 90`, sources),
@@ -309,7 +316,17 @@ function hostChains(
 
 function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
   const forwarded = cmd`ct mark and ${MARK_MASK} != ${MARK_FORWARDED}`;
+  const ownOf = ({ bridge, ways }: OverlayPlan): CommandText =>
+    bridgesOf([bridge, ...ways.map((way) => way.bridge)]);
   return [
+    ...overlays
+      .filter(({ internal }) => internal)
+      .flatMap((overlay) => [
+        cmd`iifname "${overlay.bridge}" oifname != ${ownOf(overlay)} drop`,
+        cmd`oifname "${overlay.bridge}" iifname != ${ownOf(overlay)} drop`,
+      ]),
+    // The other rules, one for each network, concern only new and invalid packets.
+    cmd`ct state established accept`,
     // Engines before Docker 28 lead forged packets to a host-mode port on a loopback address.
     cmd`ct state new ct original ip daddr 127.0.0.0/8 drop`,
     // This rule keeps out machines on the LAN that route to containers through this host.
@@ -318,17 +335,13 @@ function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
     ...overlays
       .filter(({ ingress }) => ingress)
       .map(({ bridge }) => cmd`ct state invalid iifname "${bridge}" oifname != "${bridge}" drop`),
-    ...overlays.flatMap(({ bridge, internal, ways }) => {
-      const own = bridgesOf([bridge, ...ways.map((way) => way.bridge)]);
-      if (internal) {
-        return [
-          cmd`iifname "${bridge}" oifname != ${own} drop`,
-          cmd`oifname "${bridge}" iifname != ${own} drop`,
-        ];
-      }
-      // This rule isolates overlays, whatever the engine does for IPv6.
-      return cmd`iifname "${bridge}" oifname "skb*" oifname != ${own} ${forwarded} ct state new drop`;
-    }),
+    // These rules isolate overlays, whatever the engine does for IPv6.
+    ...overlays
+      .filter(({ internal }) => !internal)
+      .map((overlay) => {
+        const toOthers = cmd`oifname "skb*" oifname != ${ownOf(overlay)}`;
+        return cmd`iifname "${overlay.bridge}" ${toOthers} ${forwarded} ct state new drop`;
+      }),
   ];
 }
 

@@ -100,17 +100,16 @@ function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, Nf
     },
     in: baseChain(cmd`filter hook input priority -5`, [cmd`${vxlan} goto frames`]),
     // A container's packets would leave with this host's address, which peers trust.
-    through: baseChain(
-      cmd`filter hook forward priority -5`,
-      eachFamily(({ nft, suffix }) => cmd`${vxlan} ${nft} daddr @nodes_${suffix} goto passing`),
-    ),
-    out: baseChain(
-      cmd`filter hook output priority -5`,
-      eachFamily(
-        ({ nft, suffix }) =>
-          cmd`${vxlan} ${unprivileged} ${ours} ${nft} daddr @nodes_${suffix} drop`,
-      ),
-    ),
+    to_nodes: {
+      rules: eachFamily(({ nft, suffix }) => cmd`${nft} daddr @nodes_${suffix} goto passing`),
+    },
+    through: baseChain(cmd`filter hook forward priority -5`, [cmd`${vxlan} goto to_nodes`]),
+    posing: {
+      rules: eachFamily(({ nft, suffix }) => cmd`${ours} ${nft} daddr @nodes_${suffix} drop`),
+    },
+    out: baseChain(cmd`filter hook output priority -5`, [
+      cmd`${unprivileged} ${vxlan} goto posing`,
+    ]),
   });
 }
 
