@@ -13,7 +13,7 @@ import { LiveNftTables, wholeScript } from "../nft/live-tables.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { Topology, TopologyService } from "../topology.ts";
 import { findRefused } from "./find-refused.ts";
-import { type MeshPort, meshPorts } from "./mesh-ports.ts";
+import { listPorts, type MeshPort, meshPorts } from "./mesh-ports.ts";
 import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
 
 /** Matches listening sockets in /proc/net, and skips connections, of which a busy host has many. */
@@ -46,7 +46,8 @@ export class Mesh {
   ): Promise<readonly LeftOut[]> {
     if (overlays.length > 0) await this.connections.apply(signal);
     const known = this.#plan.ports;
-    if ([...meshPorts(topology).keys()].some((port) => !known.has(port)))
+    const { ports } = listPorts(topology, this.#plan);
+    if (ports !== known && [...ports.keys()].some((port) => !known.has(port)))
       await this.lookForPorts(topology, signal);
     const planFor = (services: readonly TopologyService[]): MeshPlan => {
       const taken = new Set(this.#taken.keys());

@@ -30,6 +30,21 @@ export function meshPorts({ services }: Topology): ReadonlyMap<string, MeshPort>
   return ports;
 }
 
+/** The ports of these services, by their names. */
+export interface ListedPorts {
+  readonly services: readonly TopologyService[];
+  readonly ports: ReadonlyMap<string, MeshPort>;
+}
+
+/** Keeps the list while only tasks change, because making it takes long with thousands of ports. */
+export function listPorts(topology: Topology, before: ListedPorts): ListedPorts {
+  const { services } = topology;
+  const isSame =
+    services.length === before.services.length &&
+    services.every((service, at) => service === before.services[at]);
+  return { services, ports: isSame ? before.ports : meshPorts(topology) };
+}
+
 /**
  * Groups a service's ingress ports by address and protocol. The result is cached, because each
  * start of a task plans the mesh again, and most services are then the same objects as before.

@@ -28,20 +28,20 @@ import { DROP_QUERIES, UNTRACK_QUERIES, unansweredChains } from "../plan-name-pa
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
 import {
   asGroups,
+  type ListedPorts,
   layoutOf,
+  listPorts,
   type MeshPort,
-  meshPorts,
   type PortGroup,
   publishedBy,
 } from "./mesh-ports.ts";
 import { planNeighbours, sentTo, suffixOf } from "./plan-bound.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 
-export interface MeshPlan {
+/** Lists all published ports, also those that other programs listen on. */
+export interface MeshPlan extends ListedPorts {
   readonly table: NftTable;
   readonly returns: NftTable;
-  /** Holds all published ports, also those that other programs listen on. */
-  readonly ports: ReadonlyMap<string, MeshPort>;
   readonly slots: BalancerSlots;
 }
 
@@ -57,14 +57,15 @@ export interface DesiredMesh {
 export const NO_MESH: MeshPlan = {
   table: emptyTable(TABLE),
   returns: NO_RETURNS.table,
+  services: [],
   ports: new Map(),
   slots: new Map(),
 };
 
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const { topology, overlays, networkHost } = desired;
-  const ports = meshPorts(topology);
-  if (overlays.length === 0) return { ...NO_MESH, ports };
+  const listed = listPorts(topology, before);
+  if (overlays.length === 0) return { ...NO_MESH, ...listed };
   const ingress = overlays.find((overlay) => overlay.ingress);
   const balancer = new Balancer(before.slots, desired.salt);
   const ready = topology.members.filter((one) => one.ready && one.networkId === ingress?.id);
@@ -93,7 +94,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
       ]),
     },
     returns: returns.table,
-    ports,
+    ...listed,
     slots: balancer.slots,
   };
 }
@@ -121,7 +122,7 @@ function openPorts(
     const members = backends.get(service.id) ?? [];
     const isFree = ({ name }: MeshPort): boolean => !taken.has(name);
     const free = publishedBy(service).flatMap((group) =>
-      group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
+      taken.size === 0 || group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
     );
     return groupsOf(free, members).flatMap((ports) => {
       // A label that is no address publishes nowhere rather than everywhere.
