@@ -25,8 +25,8 @@ export interface ClusterActionContext extends ActionContext, MemoryOption {
   /** The name in the route's path, such as a stack's. Empty if the path has none. */
   readonly subject: string;
   readonly newId: () => string;
-  /** This machine's networks (CIDR), which new networks avoid. */
-  readonly hostNetworks: readonly string[];
+  /** Reads this machine's networks (CIDR), which new networks avoid. It asks the kernel each time. */
+  readonly hostNetworks: () => readonly string[];
 }
 
 /**

@@ -238,7 +238,7 @@ export class LeaderWrites {
       subject: request.subject ?? "",
       client: request.client ?? "",
       newId: () => newId<string>(rng),
-      hostNetworks: hostNetworks(),
+      hostNetworks,
       memory,
     };
     const result = await store.update((tx) => act(tx, context.now, context), signal);

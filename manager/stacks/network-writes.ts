@@ -15,7 +15,7 @@ export function ensureNetwork(write: StackWrite, spec: NetworkSpec): void {
   if (stored === undefined) {
     const fresh = write.newId();
     const id = (isNodeLocalSpec(spec) ? nodeLocalId(fresh) : fresh) as NetworkId;
-    outcome.warn("network", name, createNetwork(tx, id, spec, hostNetworks));
+    outcome.warn("network", name, createNetwork(tx, id, spec, hostNetworks()));
     outcome.note("create", "network", name, id);
     return;
   }
