@@ -70,20 +70,19 @@ export async function startConsensusThread(
 
 /** Delays `applied` until the next message: waking the other thread costs more. */
 function lazyApplied(post: (messages: readonly ToLoop[]) => void): (message: ToLoop) => void {
-  let held: readonly ToLoop[] = [];
+  let held: ToLoop | undefined;
   let armed = false;
-  const flush = (): void => {
-    const messages = held;
-    held = [];
+  const flush = (...next: readonly ToLoop[]): void => {
+    const messages = held === undefined ? next : [held, ...next];
+    held = undefined;
     if (messages.length > 0) post(messages);
   };
   return (message) => {
     if (message.kind !== "applied") {
-      held = [...held, message];
-      flush();
+      flush(message);
       return;
     }
-    held = [message];
+    held = message;
     if (armed) return;
     armed = true;
     setTimeout(() => {
