@@ -53,8 +53,7 @@ export function happeningsOf(
   }
   for (const patch of set.tasks ?? []) {
     // Most changes say nothing.
-    const mayHaveFailed = patch.state === "failed" || patch.state === "rejected";
-    if (!mayHaveFailed && patch.unhealthy !== true) continue;
+    if (!isFailure(patch.state) && patch.unhealthy !== true) continue;
     const old = before.tasks.get(patch.id);
     found.push(...ofTask(before, old, patched(old, patch)));
   }
@@ -165,6 +164,10 @@ const AVAILABILITY: Readonly<Record<LiveNode["availability"], string>> = {
   drain: "is drained",
 };
 
+function isFailure(state: LiveTask["state"] | null | undefined): boolean {
+  return state === "failed" || state === "rejected";
+}
+
 function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask): readonly What[] {
   const service = state.services.get(after.service);
   // It failed because somebody removed its service.
@@ -173,8 +176,7 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   const where = state.nodes.get(after.node)?.name;
   const ids = { service: service.id, task: after.id, ...(after.node && { node: after.node }) };
   const place = where === undefined ? "" : ` on ${where}`;
-  const hasFailed =
-    before?.state !== after.state && (after.state === "failed" || after.state === "rejected");
+  const hasFailed = before?.state !== after.state && isFailure(after.state);
   // Such a task is stopped, which counts as a failure.
   const isUnhealthy =
     after.unhealthy === true || (hasFailed && UNHEALTHY.test(after.message ?? ""));

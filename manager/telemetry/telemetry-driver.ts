@@ -55,7 +55,6 @@ export async function openTelemetry(options: TelemetryOptions): Promise<Telemetr
   const { subscription } = store.watch(
     () => undefined,
     ({ index, changes }) => {
-      if (changes.every(({ table }) => table === "task")) return;
       const at = now();
       const events = changes.flatMap((change, order) =>
         eventsOf(change, { index, order }, at, features),

@@ -66,9 +66,8 @@ export class ManagerMetrics {
         if (reset) return store.view((tx) => this.#cluster.load(tx));
         const at = now();
         const leads = this.#leads();
-        const recorders = leads ? this.#features.filter(({ record }) => record !== undefined) : [];
         for (const change of changes) {
-          for (const one of recorders) one.record?.(change);
+          if (leads) for (const one of this.#features) one.record?.(change);
           const delayMs = this.#cluster.apply(change, at);
           if (delayMs === undefined || !leads) continue;
           this.#schedulingDelay.recordMs(delayMs);
