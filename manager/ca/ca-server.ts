@@ -26,6 +26,7 @@ import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
+import { WritePace } from "../store/write-pace.ts";
 import { settleAddresses } from "./address-claim.ts";
 import type { AuthorizationFacts } from "./authorization.ts";
 import {
@@ -51,6 +52,7 @@ export interface NodeCaOptions {
 
 interface Issuer extends NodeCaOptions {
   readonly renewals: Allowances<NodeId>;
+  readonly pace: WritePace;
 }
 
 /** The node's first session names its network host, and settles its address again. */
@@ -72,8 +74,9 @@ export function registerNodeCa(server: GrpcServer, options: NodeCaOptions): void
   });
   server.unary(nodeCaService.getDataPath, ({ token }) => dataPathOf(options.store, token ?? ""));
   const renewals = new Allowances<NodeId>(RENEWALS_AT_ONCE, RENEWALS_PER_SECOND);
+  const pace = new WritePace(options.clock);
   server.unary(nodeCaService.issueNodeCertificate, (request, context) =>
-    issue({ ...options, renewals }, request, context),
+    issue({ ...options, renewals, pace }, request, context),
   );
 }
 
@@ -146,12 +149,13 @@ interface Signing extends Omit<IssueRequest, "root" | "now"> {
  * a certificate of the previous root.
  */
 async function signAndWrite(
-  { store, clock }: NodeCaOptions,
+  { store, clock, pace }: Issuer,
   { signal, write: writeIt, ...who }: Signing,
 ): Promise<{ readonly certPem: string; readonly rootPem: string }> {
   for (;;) {
     const ca = knownCluster(store).rootCa;
     const certPem = await issueCertificate({ ...who, root: signingRoot(ca), now: clock.now() });
+    await pace.turn();
     let current = false;
     await store.update((tx) => {
       const { rootCa } = theCluster(tx) ?? { rootCa: ca };
