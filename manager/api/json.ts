@@ -5,8 +5,8 @@ import type { Meta } from "../../shared/domain/objects.ts";
 const NEVER = "0001-01-01T00:00:00Z";
 const DAY_MS = 86_400_000;
 
-/** Caches the last date: formatting is slow, and most times in a long list fall on few days. */
-let lastDay = { day: Number.NaN, text: "" };
+/** Formatting a date is slow, and most times in a long list fall on few days. */
+const DATES = Array.from({ length: 128 }, () => ({ day: -1, text: "" }));
 const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
 const ENDINGS = Array.from({ length: 1_000 }, (_, ms) => `${fractionOf(ms * 1e6)}Z`);
 
@@ -14,7 +14,6 @@ const ENDINGS = Array.from({ length: 1_000 }, (_, ms) => `${fractionOf(ms * 1e6)
 export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
   if (ms === undefined || ms <= 0) return NEVER;
   const day = Math.floor(ms / DAY_MS);
-  if (day !== lastDay.day) lastDay = { day, text: new Date(ms).toISOString().split("T")[0] ?? "" };
   const ofDay = Math.floor(ms - day * DAY_MS);
   const two = (unitMs: number): string | undefined => TWO_DIGITS[Math.floor(ofDay / unitMs) % 60];
   const ending =
@@ -23,7 +22,16 @@ export function timestamp(ms: Instant | undefined, nanosBelowMs = 0): string {
       : `${fractionOf((ofDay % 1_000) * 1e6 + nanosBelowMs)}Z`;
   // V8 copies a short text at once. Each piece added to a longer one is a node of a tree.
   const time = `T${two(3_600_000)}:${two(60_000)}:${two(1_000)}`;
-  return lastDay.text + time + ending;
+  return dateOf(day) + time + ending;
+}
+
+function dateOf(day: number): string {
+  const at = day % DATES.length;
+  const known = DATES[at];
+  if (known?.day === day) return known.text;
+  const [text = ""] = new Date(day * DAY_MS).toISOString().split("T");
+  DATES[at] = { day, text };
+  return text;
 }
 
 /** Formats a fraction of a second without trailing zeros, such as ".25". Returns "" for 0. */
