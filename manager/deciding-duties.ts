@@ -16,11 +16,11 @@ export interface DecidingOptions extends DutyPorts, MemoryOption {
 
 /** Returns the scheduler, for its metrics. */
 export function startDeciding(options: DecidingOptions, signal: AbortSignal): SchedulerLoop {
-  const orchestrator = new OrchestratorLoop(options);
+  const scheduler = new SchedulerLoop(options);
+  const orchestrator = new OrchestratorLoop({ ...options, scheduler });
   startTaskLimit(options, (shares) => orchestrator.hold(shares), signal);
   orchestrator.start(signal);
   new AllocatorLoop(options).start(signal);
-  const scheduler = new SchedulerLoop(options);
   scheduler.start(signal);
   for (const { duty } of options.features) duty?.(options, signal);
   startOrphaning(options, signal);

@@ -6,11 +6,12 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
+import type { NewTaskPlacer, WithNode } from "../scheduler/new-tasks.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
-import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
+import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
 import { Wakeups } from "./wakeups.ts";
@@ -23,6 +24,8 @@ const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
+  /** Without it, every task is created without a node. */
+  readonly scheduler?: NewTaskPlacer;
 }
 
 interface Round {
@@ -162,8 +165,16 @@ export class OrchestratorLoop {
   }
 
   async #write(groups: readonly ActionGroup[], signal: AbortSignal): Promise<void> {
-    const { store } = this.#options;
-    const written = await updateInParts(store, groups, signal, executeGroup, GROUPS_A_WRITE);
+    const { store, scheduler } = this.#options;
+    const write = (withNode?: WithNode): Promise<readonly boolean[]> =>
+      updateInParts(
+        store,
+        groups,
+        signal,
+        (tx, group) => executeGroup(tx, group, withNode),
+        GROUPS_A_WRITE,
+      );
+    const written = await (scheduler?.placeNew(onlyNewTasks(groups), write) ?? write());
     for (const [at, group] of groups.entries()) if (!written[at]) this.#touchAgain(group);
   }
 
