@@ -105,3 +105,13 @@ test("a task of an earlier version has no trace", async () => {
   const { json } = await client.ask("GET", "/skep/v1/trace/t");
   expect(json.message).toContain("task web.1.t has no trace");
 });
+
+test.each(["started", 'no "db" at C:\\data', "two\nlines\n", "Größe \u{1F41D} \ud800"])(
+  "a list keeps the message %j",
+  (message) => {
+    const one = task("t", "web");
+    const render = taskRenderer(gateway.store.freeze());
+    const text = Buffer.from(render({ ...one, status: { ...one.status, message } })).toString();
+    expect(JSON.parse(text).Status.Message).toBe(message);
+  },
+);
