@@ -31,8 +31,12 @@ const NO_LABELS: Labels = {};
 export function liveNode({ id, spec, role, status, description }: Node): LiveNode {
   const name = spec.Name || description?.hostname || id;
   const { nanoCpus = 0, memoryBytes = 0 } = description?.resources ?? {};
+  // No spread first: V8 would give each object a hidden class of its own.
   return {
-    ...{ id, name, role, memoryBytes },
+    id,
+    name,
+    role,
+    memoryBytes,
     state: status.state,
     availability: spec.Availability ?? "active",
     addr: bareAddress(status.addr),
@@ -58,7 +62,8 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
   const update = liveUpdate(service);
   const invalidLabels = [...labelProblems(spec, known).keys()];
   return {
-    ...{ id, labels },
+    id,
+    labels,
     name: spec.Name ?? id,
     ...(labels[STACK_LABEL] !== undefined && { stack: labels[STACK_LABEL] }),
     ...modeOf(service),
