@@ -297,15 +297,13 @@ export class ContainerPlane {
     // A container on no cluster network may be in the host's namespace.
     if (networkIds.size === 0) return;
     container.address = places.flatMap(({ addresses }) => addresses).find((one) => !isIpv6(one));
-    const routes = planRoutes(overlays, overlayIds);
-    const key = JSON.stringify([routes, places.map(({ id, addresses }) => [id, addresses])]);
-    if (container.interfaces?.key !== key) {
-      container.interfaces = undefined;
-      const links = await commands.list<LinkView>("ip", ["addr", "show"], signal);
-      const addresses = await this.#address(commands, places, links, signal);
-      const words = [...addresses, ...(await this.#route(commands, routes, links, signal))];
-      container.interfaces = { key, words };
-    }
+    const before = container.table;
+    // The timeouts must be set before the first connection, and so before the table.
+    const steps = await Promise.allSettled([
+      this.#setInterfaces(container, places, planRoutes(overlays, overlayIds), signal),
+      before === null && this.#keepConnections(commands, signal),
+    ]);
+    for (const step of steps) if (step.status === "rejected") throw step.reason;
     const [salt = ""] = tasks;
     const members = withOwnTask(topology.members, places, this.#selfChecking.has(salt));
     const plan = planVirtual(
@@ -315,11 +313,6 @@ export class ContainerPlane {
     const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
     const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
-    const before = container.table;
-    // The timeouts must be set before the first connection. A refusal is only logged, because nft
-    // refuses the host's table too, and the doctor reports that.
-    const refusal = before === null ? await keepConnections(commands, signal) : undefined;
-    if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
     const script = before === null ? renderTable(table) : diffTable(before, table);
     container.table = null;
     const asks = asking.size > 0 && before?.chains.has(ASK) !== true;
@@ -328,6 +321,28 @@ export class ContainerPlane {
     container.table = table;
     container.plan = plan;
     this.#logger.debug({ tasks: [...tasks], bytes: script.length }, "set virtual addresses");
+  }
+
+  /** A refusal is only logged: nft refuses the host's table too, and the doctor reports that. */
+  async #keepConnections(commands: NetCommands, signal: AbortSignal): Promise<void> {
+    const refusal = await keepConnections(commands, signal);
+    if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
+  }
+
+  async #setInterfaces(
+    container: Container,
+    places: readonly TopologyMember[],
+    routes: readonly ContainerRoute[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { commands } = container;
+    const key = JSON.stringify([routes, places.map(({ id, addresses }) => [id, addresses])]);
+    if (container.interfaces?.key === key) return;
+    container.interfaces = undefined;
+    const links = await commands.list<LinkView>("ip", ["addr", "show"], signal);
+    const addresses = await this.#address(commands, places, links, signal);
+    const words = [...addresses, ...(await this.#route(commands, routes, links, signal))];
+    container.interfaces = { key, words };
   }
 
   /** Sets the hardware addresses that other nodes send to. */
