@@ -1,11 +1,9 @@
 // Configures protobufjs, before the generated code runs.
 import protobuf from "protobufjs/minimal.js";
-import { spareGarbage } from "./small-values.ts";
 
 // Decodes 64-bit integers to numbers, exact to 2^53-1.
 (protobuf.util as { Long: unknown }).Long = null;
 protobuf.configure();
-spareGarbage();
 // Keeps fields of later versions.
 protobuf.Reader.discardUnknown = false;
 
