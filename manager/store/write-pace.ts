@@ -1,6 +1,6 @@
 /**
- * Gathers a flood of small writes, as when many nodes join. Each comes alone, after a handshake, and
- * an entry of its own would cost every manager messages and a sync of the disk.
+ * Gathers a flood of small writes, as when many nodes join. Each comes alone, after a handshake,
+ * and an entry of its own would cost every manager messages and a sync of the disk.
  */
 import { Allowance } from "../../shared/allowance.ts";
 import type { Clock } from "../../shared/clock.ts";
