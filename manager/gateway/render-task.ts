@@ -25,12 +25,12 @@ export function renderTask(tx: FrozenTx, task: Task): object {
   return JSON.parse(taskRenderer(tx)(task));
 }
 
-const text = JSON.stringify;
 const PLAIN = /^[\w .-]*$/;
 
-/** JSON.stringify takes several times as long for a short text. */
-function quoted(value: string): string {
-  return PLAIN.test(value) ? `"${value}"` : text(value);
+/** As JSON.stringify, which is slower for the short texts and numbers that most values are. */
+function text(value: unknown): string {
+  if (typeof value === "string" && PLAIN.test(value)) return `"${value}"`;
+  return Number.isInteger(value) ? `${value}` : JSON.stringify(value);
 }
 
 /** Returns a function that writes a task as JSON. It renders each spec and network once. */
@@ -59,12 +59,12 @@ function taskText(task: Task, spec: string, networkText: (id: NetworkId) => stri
       `{"Network":${networkText(networkId)},"Addresses":${text(addresses)}}`,
   );
   return (
-    `{"ID":${quoted(task.id)},"Version":{"Index":${meta.versionIndex}}` +
+    `{"ID":${text(task.id)},"Version":{"Index":${meta.versionIndex}}` +
     `,"CreatedAt":"${timestamp(meta.createdMs)}","UpdatedAt":"${timestamp(meta.updatedMs)}"` +
     `,"Labels":{},"Spec":${spec}` +
-    (task.serviceId === "" ? "" : `,"ServiceID":${quoted(task.serviceId)}`) +
-    (task.slot === 0 ? "" : `,"Slot":${task.slot}`) +
-    (task.nodeId === "" ? "" : `,"NodeID":${quoted(task.nodeId)}`) +
+    field("ServiceID", task.serviceId) +
+    field("Slot", task.slot) +
+    field("NodeID", task.nodeId) +
     `,"Status":${statusText(task.status)},"DesiredState":"${task.desiredState}"` +
     (attachments.length > 0 ? `,"NetworksAttachments":[${attachments.join(",")}]` : "") +
     field("GenericResources", assignedGeneric.length > 0 && renderGeneric(assignedGeneric)) +
@@ -76,10 +76,10 @@ function taskText(task: Task, spec: string, networkText: (id: NetworkId) => stri
 function statusText({ timestampMs, state, message, err, container, ports }: TaskStatus): string {
   const containerStatus =
     container &&
-    `{"ContainerID":${quoted(container.containerId)},"PID":${container.pid}` +
+    `{"ContainerID":${text(container.containerId)},"PID":${container.pid}` +
       `,"ExitCode":${container.exitCode}}`;
   return (
-    `{"Timestamp":"${timestamp(timestampMs)}","State":"${state}","Message":${quoted(message)}` +
+    `{"Timestamp":"${timestamp(timestampMs)}","State":"${state}","Message":${text(message)}` +
     field("Err", err) +
     (containerStatus ? `,"ContainerStatus":${containerStatus}` : "") +
     `,"PortStatus":${ports?.length ? text({ Ports: ports.map(renderPort) }) : "{}"}}`
