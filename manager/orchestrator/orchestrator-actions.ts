@@ -34,7 +34,7 @@ export function onlyNewTasks(groups: readonly ActionGroup[]): readonly Task[] {
 export function executeGroup(
   tx: WriteTx,
   { service, changes }: ActionGroup,
-  withNode?: WithNode,
+  withNode: WithNode,
 ): boolean {
   if (service !== undefined && !same(tx.get("service", service.id), service)) return false;
   const isFresh = (change: Change): boolean => {
@@ -46,8 +46,8 @@ export function executeGroup(
   return true;
 }
 
-function execute(tx: WriteTx, change: Change, withNode: WithNode | undefined): void {
-  if (withNode && change.table === "task" && change.kind === "create") {
+function execute(tx: WriteTx, change: Change, withNode: WithNode): void {
+  if (change.table === "task" && change.kind === "create") {
     tx.create("task", withNode(tx, change.after));
   } else if (change.kind === "create") tx.create(change.table, change.after);
   else if (change.kind === "remove") tx.remove(change.table, change.before.id);

@@ -21,6 +21,7 @@ const SERVICES_A_ROUND = 512;
 const TASKS_A_ROUND = 5_000;
 /** The second half is for small services. */
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
+const AS_PLANNED: WithNode = (_tx, task) => task;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
@@ -166,7 +167,7 @@ export class OrchestratorLoop {
 
   async #write(groups: readonly ActionGroup[], signal: AbortSignal): Promise<void> {
     const { store, scheduler } = this.#options;
-    const write = (withNode?: WithNode): Promise<readonly boolean[]> =>
+    const write = (withNode: WithNode): Promise<readonly boolean[]> =>
       updateInParts(
         store,
         groups,
@@ -174,7 +175,7 @@ export class OrchestratorLoop {
         (tx, group) => executeGroup(tx, group, withNode),
         GROUPS_A_WRITE,
       );
-    const written = await (scheduler?.placeNew(onlyNewTasks(groups), write) ?? write());
+    const written = await (scheduler?.placeNew(onlyNewTasks(groups), write) ?? write(AS_PLANNED));
     for (const [at, group] of groups.entries()) if (!written[at]) this.#touchAgain(group);
   }
 
