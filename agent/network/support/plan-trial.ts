@@ -8,7 +8,6 @@ import { type CommandText, cmd, joined } from "../kernel/commands/command-text.t
 import { resolverChains, resolverOf } from "../kernel/container/plan-resolver.ts";
 import { NO_VIRTUAL, planVirtual } from "../kernel/container/plan-virtual.ts";
 import { withIngressIpv6 } from "../kernel/mesh/ingress-ipv6.ts";
-import { planEntryZones } from "../kernel/mesh/plan-entry-zones.ts";
 import { NO_MESH, planMesh } from "../kernel/mesh/plan-mesh.ts";
 import { type NftSet, type NftTable, renderTable } from "../kernel/nft/nft-table.ts";
 import { planGuard } from "../kernel/overlay/plan-guard.ts";
@@ -66,7 +65,6 @@ function trialTables(topology: Topology): readonly NftTable[] {
   return [
     planNamePath(onLoopback, device),
     planGuard(overlays, nodes),
-    planEntryZones(overlays, topology, HERE),
     mesh.table,
     mesh.returns,
     planNamePath(overlays, cmd`names`),

@@ -1,14 +1,14 @@
 /** Runs the product's network drivers with a given nft, and network namespaces as containers. */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { filePath } from "../../../agent/network/kernel/commands/command-text.ts";
+import { cmd, filePath } from "../../../agent/network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../../agent/network/kernel/commands/commands-driver.ts";
 import { keepConnections } from "../../../agent/network/kernel/connections/connections-driver.ts";
 import { NO_VIRTUAL, planVirtual } from "../../../agent/network/kernel/container/plan-virtual.ts";
 import { HostPlane } from "../../../agent/network/kernel/host/host-plane-driver.ts";
 import { withIngressIpv6 } from "../../../agent/network/kernel/mesh/ingress-ipv6.ts";
-import { ZONES_TABLE } from "../../../agent/network/kernel/names.ts";
-import { removeTable, renderTable } from "../../../agent/network/kernel/nft/nft-table.ts";
+import { TABLE } from "../../../agent/network/kernel/names.ts";
+import { renderTable } from "../../../agent/network/kernel/nft/nft-table.ts";
 import {
   macOf,
   type OverlayPlan,
@@ -87,7 +87,10 @@ export class Machine {
   }
 
   async removeZones(): Promise<void> {
-    await this.#commands.nft(removeTable(ZONES_TABLE), AbortSignal.timeout(BOUND_MS));
+    const script = cmd`flush chain ${TABLE} entering
+      flush chain ${TABLE} replying
+      add rule ${TABLE} replying meta mark set ct mark`;
+    await this.#commands.nft(script, AbortSignal.timeout(BOUND_MS));
   }
 
   /** Adds an interface on each network, as an engine does. */
@@ -122,8 +125,9 @@ export class Machine {
     if (topology === undefined) throw new Error("nothing is in force");
     const desired = { topology, networkIds: new Set([networkId]), salt: container.name };
     const signal = AbortSignal.timeout(BOUND_MS);
-    const refusal = await keepConnections(this.#enter(container), signal);
+    const { refusal, restore } = await keepConnections(this.#enter(container), signal);
     if (refusal !== undefined) throw new Error(refusal);
-    await this.#enter(container).nft(renderTable(planVirtual(desired, NO_VIRTUAL).table), signal);
+    const { table } = planVirtual(desired, NO_VIRTUAL);
+    await this.#enter(container).nft(cmd`${renderTable(table)}${restore}`, signal);
   }
 }

@@ -259,6 +259,11 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
         await tellTask(13);
         const works = hold(from(), address(), ECHO_PORT, sourcePort + 2);
         expect([await works(), await works()]).toEqual([true, true]);
+        for (const restart of ["a restart of skepd", "a second one"]) {
+          first.forgetTables();
+          await tellTask(13);
+          expect(await works(), restart).toBe(true);
+        }
       });
     });
   });

@@ -1,21 +1,33 @@
 /**
  * Applies plan-connections.ts. Its table has a transaction of its own, because networks work
- * without it on a kernel that lacks CONFIG_NF_CONNTRACK_TIMEOUT.
+ * without it on a kernel that lacks CONFIG_NF_CONNTRACK_TIMEOUT. Also reads what must outlast the
+ * replacement of the main table (plan-renewal.ts).
  */
 
 import type { LeftOut } from "../../parse-rows.ts";
+import type { CommandText } from "../commands/command-text.ts";
 import type { CommandOutcome, NetCommands } from "../commands/commands-driver.ts";
 import { CONNECTIONS_TABLE } from "../names.ts";
 import { removeTable } from "../nft/nft-table.ts";
 import { BE_LIBERAL, CONTAINER_CONNECTIONS, HOST_CONNECTIONS } from "./plan-connections.ts";
+import { LIST_RENEWED, restoreRenewed } from "./plan-renewal.ts";
 
-/** Returns why the container's connections keep the kernel's timeouts, if they do. */
+export interface KeptConnections {
+  /** Says why the connections keep the kernel's timeouts, if they do. */
+  readonly refusal: string | undefined;
+  /** These commands belong after those that replace the main table. */
+  readonly restore: CommandText;
+}
+
 export async function keepConnections(
   container: NetCommands,
   signal: AbortSignal,
-): Promise<string | undefined> {
-  const script = `echo 1 > ${BE_LIBERAL}; nft -f -`;
-  return refusalIn(await container.run("sh", ["-c", script], signal, CONTAINER_CONNECTIONS));
+): Promise<KeptConnections> {
+  // A new container lacks the setting and has nothing to list, so its start saves a program.
+  const list = `read -r was < ${BE_LIBERAL}; [ "$was" = 0 ] || { ${LIST_RENEWED}; }`;
+  const script = `${list}; echo 1 > ${BE_LIBERAL}; nft -f -`;
+  const outcome = await container.run("sh", ["-c", script], signal, CONTAINER_CONNECTIONS);
+  return { refusal: refusalIn(outcome), restore: restoreRenewed(outcome.stdout) };
 }
 
 function refusalIn({ code, stderr }: CommandOutcome): string | undefined {
@@ -37,6 +49,11 @@ export class HostConnections {
     const outcome = await this.#commands.run("nft", ["-f", "-"], signal, HOST_CONNECTIONS);
     this.#refusal = refusalIn(outcome);
     this.#isTried = true;
+  }
+
+  /** Returns commands that belong after those that replace the main table. */
+  async restore(signal: AbortSignal): Promise<CommandText> {
+    return restoreRenewed((await this.#commands.run("sh", ["-c", LIST_RENEWED], signal)).stdout);
   }
 
   get leftOut(): readonly LeftOut[] {

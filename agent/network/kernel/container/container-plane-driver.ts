@@ -10,12 +10,12 @@ import type { TaskProcess } from "../../network.ts";
 import { namespaceInode } from "../../network-namespace-driver.ts";
 import { withOwnTask } from "../../own-service.ts";
 import type { LeftOut } from "../../parse-rows.ts";
-import { cmd } from "../commands/command-text.ts";
+import { type CommandText, cmd } from "../commands/command-text.ts";
 import { enterProcess, NetCommands } from "../commands/commands-driver.ts";
 import type { LinkView, RouteView } from "../commands/links.ts";
 import { keepConnections } from "../connections/connections-driver.ts";
 import { CONNECTIONS_TABLE, TABLE } from "../names.ts";
-import { diffTable, type NftTable, removeTable, renderTable } from "../nft/nft-table.ts";
+import { diffTable, type NftTable, NOTHING, removeTable, renderTable } from "../nft/nft-table.ts";
 import type { EngineNetworks } from "../overlay/engine-networks-driver.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { isIpv6, type Topology, type TopologyMember } from "../topology.ts";
@@ -299,9 +299,10 @@ export class ContainerPlane {
     container.address = places.flatMap(({ addresses }) => addresses).find((one) => !isIpv6(one));
     const before = container.table;
     // The timeouts must be set before the first connection, and so before the table.
+    const restore = before === null ? this.#keepConnections(commands, signal) : NOTHING;
     const steps = await Promise.allSettled([
       this.#setInterfaces(container, places, planRoutes(overlays, overlayIds), signal),
-      before === null && this.#keepConnections(commands, signal),
+      restore,
     ]);
     for (const step of steps) if (step.status === "rejected") throw step.reason;
     const [salt = ""] = tasks;
@@ -313,7 +314,8 @@ export class ContainerPlane {
     const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
     const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
-    const script = before === null ? renderTable(table) : diffTable(before, table);
+    const script =
+      before === null ? cmd`${renderTable(table)}${await restore}` : diffTable(before, table);
     container.table = null;
     const asks = asking.size > 0 && before?.chains.has(ASK) !== true;
     if (asks) await commands.must("sh", ["-c", ASKING], signal, script);
@@ -324,9 +326,10 @@ export class ContainerPlane {
   }
 
   /** A refusal is only logged: nft refuses the host's table too, and the doctor reports that. */
-  async #keepConnections(commands: NetCommands, signal: AbortSignal): Promise<void> {
-    const refusal = await keepConnections(commands, signal);
+  async #keepConnections(commands: NetCommands, signal: AbortSignal): Promise<CommandText> {
+    const { refusal, restore } = await keepConnections(commands, signal);
     if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
+    return restore;
   }
 
   async #setInterfaces(

@@ -7,7 +7,13 @@ import { groupBy } from "../../../../shared/group-by.ts";
 import type { IpAddress } from "../../../../shared/ip.ts";
 import { STICKY_LABEL } from "../../../../shared/network/labels.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
-import { CHECK_STALE, markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
+import {
+  CHECK_STALE,
+  renewalChains,
+  renewalSets,
+  STALE_PRIORITY,
+  ZONE_RENEWED,
+} from "../connections/plan-renewal.ts";
 import { TABLE } from "../names.ts";
 import { Balancer, type BalancerSlots, zoneOf } from "../nft/balancer.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
@@ -59,22 +65,11 @@ export function planVirtual(
   return {
     table: {
       name: TABLE,
-      sets: new Map([...balancer.sets, ...sets, ...readySets(ready)]),
-      chains: new Map([...chains, ...CHAINS]),
+      sets: new Map([...balancer.sets, ...sets, ...renewalSets(ready)]),
+      chains: new Map([...chains, ...RENEWAL, ...CHAINS]),
     },
     slots: balancer.slots,
   };
-}
-
-/** Returns the sets of ready tasks' addresses, which the rules of `markStale` need. */
-export function readySets(ready: readonly TopologyMember[]): ReadonlyMap<CommandText, NftSet> {
-  const all = ready.flatMap(({ hostAddr, addresses }) => (hostAddr === "" ? addresses : hostAddr));
-  const of = (family: Family): NftSet =>
-    nftSet(
-      cmd`type ${WORDS[family].type}`,
-      all.filter((address) => familyOf(address) === family),
-    );
-  return named({ ready_v4: of("v4"), ready_v6: of("v6") });
 }
 
 interface VirtualIp {
@@ -157,20 +152,28 @@ const TCP_ZONE = cmd`1`;
 /** The port of the discard protocol. See probe-driver.ts. */
 export const PROBE_PORT = 9;
 
+const RENEWAL = renewalChains((family) => {
+  const { nft, suffix } = WORDS[family];
+  return cmd`${nft} daddr @all_${suffix}`;
+});
+
 const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
-  zones: baseChain(cmd`filter hook output priority -300`, [
-    ...eachFamily(
-      ({ nft, suffix }) =>
-        cmd`meta l4proto udp ct original zone set ${nft} daddr map @zones_${suffix}`,
-    ),
-    // A container may connect before this table exists. Its retry a second later is in another
-    // zone, so it gets a new conntrack entry and reaches a task.
-    ...eachFamily(
-      ({ nft, suffix }) =>
-        cmd`meta l4proto tcp ${nft} daddr @all_${suffix} ct original zone set ${TCP_ZONE}`,
-    ),
-  ]),
-  mark_stale: markStale((family) => cmd`${WORDS[family].nft} daddr @all_${WORDS[family].suffix}`),
+  zones: baseChain(
+    cmd`filter hook output priority -300`,
+    eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto zoning`),
+  ),
+  zoning: {
+    rules: [
+      ...ZONE_RENEWED,
+      // A container may connect before this table exists. Its retry a second later is in another
+      // zone, so it gets a new conntrack entry and reaches a task.
+      cmd`meta l4proto tcp ct original zone set ${TCP_ZONE}`,
+      ...eachFamily(
+        ({ nft, suffix }) =>
+          cmd`meta l4proto udp ct original zone set ${nft} daddr map @zones_${suffix}`,
+      ),
+    ],
+  },
   stale: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE]),
   // This chain runs before the engine's, which is at -100.
   balance: baseChain(

@@ -79,7 +79,7 @@ export class HostPlane {
     this.names = new NamePath(commands);
     this.#filter = new HostFilter(commands, logger);
     this.#mesh = new Mesh(commands, networkHost, logger);
-    this.#guard = new Guard(commands, tunnels.commands, networkHost);
+    this.#guard = new Guard(commands, tunnels.commands);
   }
 
   async apply(

@@ -9,7 +9,9 @@ import {
 import type { LeftOut } from "../../parse-rows.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { HostConnections } from "../connections/connections-driver.ts";
+import { ZONES_TABLE } from "../names.ts";
 import { LiveNftTables, wholeScript } from "../nft/live-tables.ts";
+import { emptyTable } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { Topology, TopologyService } from "../topology.ts";
 import { findRefused } from "./find-refused.ts";
@@ -70,7 +72,8 @@ export class Mesh {
   }
 
   async #write(plan: MeshPlan, signal: AbortSignal): Promise<void> {
-    await this.#tables.write([plan.table, plan.returns], signal);
+    const restore = plan.table.chains.size > 0 ? () => this.connections.restore(signal) : undefined;
+    await this.#tables.write([plan.table, plan.returns, emptyTable(ZONES_TABLE)], signal, restore);
     this.#plan = plan;
   }
 

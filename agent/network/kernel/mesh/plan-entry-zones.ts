@@ -6,51 +6,38 @@
  * hang. In different zones only their replies clash, which the kernel resolves with another source
  * port.
  *
- * The rules have their own table, which Skep 0.2.0 leaves alone: connections survive a downgrade.
+ * INVARIANT: a node has the same zone as under Skep 0.2.0, so connections survive a change of the
+ * release.
  */
 
 import { type CommandText, cmd } from "../commands/command-text.ts";
-import { MARK_RETURN, ZONES_TABLE } from "../names.ts";
 import { zoneAt } from "../nft/balancer.ts";
 import { eachFamily, type Family, WORDS } from "../nft/families.ts";
-import {
-  baseChain,
-  emptyTable,
-  type NftChain,
-  type NftSet,
-  type NftTable,
-  named,
-  nftMap,
-  nftSet,
-} from "../nft/nft-table.ts";
-import type { OverlayPlan } from "../overlay/plan-overlay.ts";
-import type { Topology } from "../topology.ts";
-import { peerNumbers } from "./plan-return-routes.ts";
+import { type NftChain, type NftSet, named, nftMap, nftSet } from "../nft/nft-table.ts";
 
-export const NO_ZONES: NftTable = emptyTable(ZONES_TABLE);
+/** For packets of the ingress bridge that begin a conntrack entry. */
+export const CHECK_MIDSTREAM: CommandText = cmd`tcp flags & syn == 0 ether saddr @entry_nodes jump midstream`;
+/**
+ * For replies to a peer. It drops the reply of a handshake that began before the zones existed,
+ * because the client's next SYN starts a second one in the peer's zone.
+ */
+export const CHECK_HANDSHAKE: CommandText = cmd`tcp flags & (syn | ack) == syn | ack ct original zone 0 drop`;
 
-export function planEntryZones(
-  overlays: readonly OverlayPlan[],
-  topology: Topology,
-  networkHost: string,
-): NftTable {
-  const ingress = overlays.find((overlay) => overlay.ingress);
-  if (ingress === undefined) return NO_ZONES;
-  const peers = peerNumbers(ingress, topology, networkHost);
+/** @param peers maps each peer's hardware address to its number */
+export function entryZoneSets(
+  peers: ReadonlyMap<CommandText, number>,
+): ReadonlyMap<CommandText, NftSet> {
   const zones = [...peers].map(([mac, number]) => [mac, cmd`${zoneAt(number)}`] as const);
-  const marks = [...peers.values()].map((number) => MARK_RETURN + number);
-  const sets = named({
-    peers: nftSet(cmd`type ether_addr`, [...peers.keys()]),
-    marks: nftSet(cmd`type mark`, marks),
-    zones: nftMap(cmd`typeof ether saddr : ct zone`, zones),
+  return named({
+    entry_nodes: nftSet(cmd`type ether_addr`, [...peers.keys()]),
+    entry_zones: nftMap(cmd`typeof ether saddr : ct zone`, zones),
     older_v4: olderFlows("v4"),
     older_v6: olderFlows("v6"),
   });
-  return { name: ZONES_TABLE, sets, chains: chainsOf(ingress) };
 }
 
 /**
- * Declares the set of connections that began before this table existed, and so are in the default
+ * Declares the set of connections that began before the zones existed, and so are in the default
  * zone. The rules fill the set.
  */
 function olderFlows(family: Family): NftSet {
@@ -67,38 +54,25 @@ function forOlderFlows(
   );
 }
 
-function chainsOf({ bridge }: OverlayPlan): ReadonlyMap<CommandText, NftChain> {
-  const onlyIngress = cmd`iifname != "${bridge}" accept`;
-  return named<NftChain>({
-    // This chain runs after the zones of published UDP ports, which are set at -305.
-    entering: baseChain(cmd`filter hook prerouting priority -290`, [
-      onlyIngress,
-      ...forOlderFlows((flow, set) => cmd`${flow} ${set} jump older`),
-      cmd`ct original zone set ether saddr map @zones`,
-    ]),
-    older: {
-      rules: [
-        cmd`tcp flags & syn == 0 accept`,
-        ...forOlderFlows((flow, set) => cmd`delete ${set} { ${flow} }`),
-      ],
-    },
-    tracked: baseChain(cmd`filter hook prerouting priority -160`, [
-      onlyIngress,
-      cmd`ct state new tcp flags & syn == 0 ether saddr @peers goto midstream`,
-      cmd`tcp flags & (syn | ack) == syn | ack ct original zone 0 goto handshake`,
-    ]),
-    // The zone does not know this connection. The client's retransmission gets the default zone.
-    midstream: {
-      rules: [
-        ...forOlderFlows((flow, set) => cmd`${flow} ${set} accept`),
-        ...forOlderFlows((flow, set) => cmd`ct original zone != 0 add ${set} { ${flow} }`),
-        cmd`drop`,
-      ],
-    },
-    // This chain drops the reply of a handshake that began before this table, because the client's
-    // next SYN starts a second one in the peer's zone. The default zone alone does not identify
-    // such a handshake, so the rule checks the mark: a task that connects to a port of its own node
-    // keeps its hardware address, so it also has the default zone, and its replies go to a peer.
-    handshake: { rules: [cmd`ct mark @marks drop`] },
-  });
-}
+/** For packets of the ingress bridge, before conntrack. */
+export const ZONE_ENTERING: readonly CommandText[] = [
+  ...forOlderFlows((flow, set) => cmd`${flow} ${set} jump older`),
+  cmd`ct original zone set ether saddr map @entry_zones`,
+];
+
+export const ENTRY_ZONE_CHAINS: ReadonlyMap<CommandText, NftChain> = named({
+  older: {
+    rules: [
+      cmd`tcp flags & syn == 0 accept`,
+      ...forOlderFlows((flow, set) => cmd`delete ${set} { ${flow} }`),
+    ],
+  },
+  // The zone does not know this connection. The client's retransmission gets the default zone.
+  midstream: {
+    rules: [
+      ...forOlderFlows((flow, set) => cmd`${flow} ${set} return`),
+      ...forOlderFlows((flow, set) => cmd`ct original zone != 0 add ${set} { ${flow} }`),
+      cmd`drop`,
+    ],
+  },
+});

@@ -7,14 +7,13 @@
 import { groupBy } from "../../../../shared/group-by.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
 import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/network/labels.ts";
-import { type CommandText, cmd, joined } from "../commands/command-text.ts";
-import { CHECK_STALE, markStale, STALE_PRIORITY } from "../connections/plan-connections.ts";
-import { isSticky, readySets } from "../container/plan-virtual.ts";
-import { MARK_FORWARDED, MARK_MASK, MARK_MASQUERADED, MARK_RETURN, TABLE } from "../names.ts";
+import { type CommandText, cmd } from "../commands/command-text.ts";
+import { renewalSets } from "../connections/plan-renewal.ts";
+import { isSticky } from "../container/plan-virtual.ts";
+import { MARK_FORWARDED, MARK_MASQUERADED, TABLE } from "../names.ts";
 import { Balancer, type BalancerSlots, slotMap, zoneOf } from "../nft/balancer.ts";
-import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
+import { FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
 import {
-  baseChain,
   emptyTable,
   type NftChain,
   type NftSet,
@@ -24,7 +23,6 @@ import {
   nftSet,
 } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
-import { DROP_QUERIES, UNTRACK_QUERIES, unansweredChains } from "../plan-name-path.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
 import {
   asGroups,
@@ -36,6 +34,8 @@ import {
   publishedBy,
 } from "./mesh-ports.ts";
 import { planNeighbours, sentTo, suffixOf } from "./plan-bound.ts";
+import { entryZoneSets } from "./plan-entry-zones.ts";
+import { planHooks } from "./plan-hooks.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 
 /** Lists all published ports, also those that other programs listen on. */
@@ -82,15 +82,18 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
       sets: new Map([
         ...balancer.sets,
         ...hostSets(open, overlays, returns),
-        ...readySets(ready),
+        ...renewalSets(ready),
+        ...entryZoneSets(returns.numbers),
         ...neighbours.sets,
       ]),
       chains: new Map([
         ...chains,
         ...rangeChains(open),
-        ...hostChains(overlays, ingress, open),
+        ...planHooks(overlays, {
+          hasZones: open.some(({ zones }) => zones.length > 0),
+          hasAddresses: open.some(({ at }) => at !== ""),
+        }),
         ...neighbours.chains,
-        ...unansweredChains(overlays),
       ]),
     },
     returns: returns.table,
@@ -264,101 +267,6 @@ function hostSets(
   });
 }
 
-/** Every packet passes each filter hook, a VXLAN packet too. So these have few rules. */
-function hostChains(
-  overlays: readonly OverlayPlan[],
-  ingress: OverlayPlan | undefined,
-  groups: readonly OpenPorts[],
-): ReadonlyMap<CommandText, NftChain> {
-  const lookups = [
-    cmd`ip daddr . meta l4proto . th dport vmap @ports_v4`,
-    cmd`ip6 daddr . meta l4proto . th dport vmap @ports_v6`,
-    // Replies can't return to ::1 from a bridge. Clients then try 127.0.0.1.
-    cmd`ip6 daddr ::1 return`,
-    cmd`fib daddr type local meta l4proto . th dport vmap @ports`,
-    cmd`goto ranges`,
-  ];
-  // Only a forged packet arrives with a loopback address. NAT would hide that from the kernel.
-  const forged = cmd`ip daddr 127.0.0.0/8 return`;
-  const hasZones = groups.some(({ zones }) => zones.length > 0);
-  const zoning = hasZones ? [cmd`meta l4proto udp ct state != untracked goto zoning`] : [];
-  // Containers must not reach the host's loopback addresses.
-  const lockOut = ingress ? [cmd`iifname "${ingress.bridge}" ip daddr 127.0.0.0/8 drop`] : [];
-  // Only our networks may reach the bridges' addresses.
-  const strangers = eachFamily(
-    ({ nft, suffix }) => cmd`${nft} daddr @own_${suffix} iifname != "skb*" iifname != "lo" drop`,
-  );
-  const sources = [...(ingress ? leaving(ingress) : []), ...overlays.flatMap(egress)];
-  return named({
-    // This chain runs before the engine's, which is at -100.
-    asked: baseChain(cmd`nat hook prerouting priority -110`, [forged, ...lookups]),
-    asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
-    zoning: { rules: [cmd`fib daddr type local udp dport vmap @zones`, cmd`goto zones_of_ranges`] },
-    // This chain runs before the raw tables of others, which are at -300.
-    early: baseChain(cmd`filter hook prerouting priority -305`, [
-      UNTRACK_QUERIES,
-      ...lockOut,
-      ...zoning,
-    ]),
-    ...(hasZones && { early_here: baseChain(cmd`filter hook output priority -300`, zoning) }),
-    mark_stale: markStale(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`),
-    returning: baseChain(
-      cmd`filter hook prerouting priority ${STALE_PRIORITY}`,
-      ingress ? [CHECK_STALE, ...returning(ingress)] : [],
-    ),
-    stale_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE]),
-    outsiders: { rules: [cmd`ct status dnat accept`, cmd`drop`] },
-    here: baseChain(cmd`filter hook input priority -310`, [DROP_QUERIES, ...strangers]),
-    forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
-    // This chain runs before the engine's masquerading, which is at 100.
-    leaving: baseChain(cmd`nat hook postrouting priority 90`, sources),
-  });
-}
-
-function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
-  const forwarded = cmd`ct mark and ${MARK_MASK} != ${MARK_FORWARDED}`;
-  const ownOf = ({ bridge, ways }: OverlayPlan): CommandText =>
-    bridgesOf([bridge, ...ways.map((way) => way.bridge)]);
-  return [
-    ...overlays
-      .filter(({ internal }) => internal)
-      .flatMap((overlay) => [
-        cmd`iifname "${overlay.bridge}" oifname != ${ownOf(overlay)} drop`,
-        cmd`oifname "${overlay.bridge}" iifname != ${ownOf(overlay)} drop`,
-      ]),
-    // The other rules, one for each network, concern only new and invalid packets.
-    cmd`ct state established accept`,
-    // Engines before Docker 28 lead forged packets to a host-mode port on a loopback address.
-    cmd`ct state new ct original ip daddr 127.0.0.0/8 drop`,
-    // This rule keeps out machines on the LAN that route to containers through this host.
-    cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
-    // NAT skips an invalid reply, and the client would answer the unchanged packet with a reset.
-    ...overlays
-      .filter(({ ingress }) => ingress)
-      .map(({ bridge }) => cmd`ct state invalid iifname "${bridge}" oifname != "${bridge}" drop`),
-    // These rules isolate overlays, whatever the engine does for IPv6.
-    ...overlays
-      .filter(({ internal }) => !internal)
-      .map((overlay) => {
-        const toOthers = cmd`oifname "skb*" oifname != ${ownOf(overlay)}`;
-        return cmd`iifname "${overlay.bridge}" ${toOthers} ${forwarded} ct state new drop`;
-      }),
-  ];
-}
-
-function egress({ internal, subnets }: OverlayPlan): readonly CommandText[] {
-  if (internal) return [];
-  return subnets.map(({ subnet }) => {
-    const { nft } = WORDS[familyOf(subnet)];
-    return cmd`${nft} saddr ${subnet} oifname != "skb*" fib saddr type != local masquerade`;
-  });
-}
-
-function bridgesOf(bridges: readonly CommandText[]): CommandText {
-  const quoted = bridges.toSorted().map((bridge) => cmd`"${bridge}"`);
-  return quoted.length === 1 ? joined(quoted, ", ") : cmd`{ ${joined(quoted, ", ")} }`;
-}
-
 /**
  * Returns the address at which the service publishes its ports: "" for all addresses of the host,
  * or undefined if the label is no valid address.
@@ -395,51 +303,4 @@ function targetsOf(
       .filter((one) => one.protocol === port.protocol && one.targetPort === port.targetPort)
       .map((one) => cmd`${hostAddr} . ${one.publishedPort}`);
   });
-}
-
-function subnetsOf(ingress: OverlayPlan, family: Family): CommandText | undefined {
-  const subnets = ingress.subnets
-    .map(({ subnet }) => subnet)
-    .filter((subnet) => familyOf(subnet) === family);
-  if (subnets.length === 0) return undefined;
-  // A comparison is faster than a set.
-  const all = joined(subnets, ", ");
-  return subnets.length === 1 ? all : cmd`{ ${all} }`;
-}
-
-/**
- * Returns the rules that mark connections from peers, and the replies to them. All packets pass
- * these rules, so the rare matches come last.
- */
-function returning(ingress: OverlayPlan): readonly CommandText[] {
-  const mine = cmd`ct mark and ${MARK_MASK} == ${MARK_RETURN}`;
-  const marks = FAMILIES.flatMap((family) => {
-    const own = subnetsOf(ingress, family);
-    if (own === undefined) return [];
-    const { nft } = WORDS[family];
-    return cmd`ct state new ${nft} saddr != ${own} ct mark set ether saddr map @peers`;
-  });
-  return [
-    cmd`iifname != "${ingress.bridge}" accept`,
-    cmd`ct direction reply ${mine} meta mark set ct mark accept`,
-    ...marks,
-  ];
-}
-
-function leaving(ingress: OverlayPlan): readonly CommandText[] {
-  const { bridge } = ingress;
-  const forwarded = cmd`ct mark ${MARK_FORWARDED}`;
-  const rules = [
-    cmd`ct mark ${MARK_MASQUERADED} masquerade`,
-    // Processes on other hosts can't reply through this node.
-    cmd`${forwarded} oifname != { "${bridge}", "lo" } masquerade`,
-    cmd`${forwarded} ip saddr 127.0.0.0/8 masquerade`,
-  ];
-  for (const family of FAMILIES) {
-    const own = subnetsOf(ingress, family);
-    if (own === undefined) continue;
-    // Without masquerading, the backend would answer a client on the ingress network directly.
-    rules.push(cmd`${forwarded} ${WORDS[family].nft} saddr ${own} masquerade`);
-  }
-  return rules;
 }

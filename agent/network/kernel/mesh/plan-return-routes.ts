@@ -16,18 +16,24 @@ import { isIpv6, type Topology } from "../topology.ts";
 const NUMBERS = 0x00ffffff;
 
 export interface ReturnRoutes {
+  /** Maps each peer's hardware address to its number. */
+  readonly numbers: ReadonlyMap<CommandText, number>;
   /** Maps each peer's hardware address to its connection mark. */
   readonly marks: ReadonlyMap<CommandText, CommandText>;
   readonly table: NftTable;
 }
 
-export const NO_RETURNS: ReturnRoutes = { marks: new Map(), table: emptyTable(RETURNS_TABLE) };
+export const NO_RETURNS: ReturnRoutes = {
+  numbers: new Map(),
+  marks: new Map(),
+  table: emptyTable(RETURNS_TABLE),
+};
 
 /**
  * Maps each peer's hardware address to a number. The number is the low bits of the peer's ingress
  * address, so it stays the same across restarts.
  */
-export function peerNumbers(
+function peerNumbers(
   ingress: OverlayPlan,
   { peers }: Topology,
   networkHost: string,
@@ -48,10 +54,11 @@ export function planReturnRoutes(
   networkHost: string,
 ): ReturnRoutes {
   if (ingress === undefined) return NO_RETURNS;
-  const numbers = [...peerNumbers(ingress, topology, networkHost)];
-  const marks = new Map(numbers.map(([mac, number]) => [mac, cmd`${MARK_RETURN + number}`]));
+  const numbers = peerNumbers(ingress, topology, networkHost);
+  const marks = new Map([...numbers].map(([mac, number]) => [mac, cmd`${MARK_RETURN + number}`]));
   const ways = [...marks].map(([mac, mark]) => [mark, mac] as const);
   return {
+    numbers,
     marks,
     table: {
       name: RETURNS_TABLE,
@@ -67,7 +74,7 @@ export function planReturnRoutes(
         // This chain runs after br_netfilter (priority 0), in which the inet table marks the
         // packet. Only packets of the ingress bridge have such a mark.
         returning: baseChain(cmd`filter hook prerouting priority 10`, [
-          cmd`ether daddr set meta mark map @ways meta mark set 0`,
+          cmd`meta mark != 0 ether daddr set meta mark map @ways meta mark set 0`,
         ]),
       }),
     },

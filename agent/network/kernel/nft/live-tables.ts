@@ -1,7 +1,14 @@
 /** Remembers the nftables tables last written, so that the next script holds only changes. */
-import { type CommandText, joined } from "../commands/command-text.ts";
+import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
-import { diffTable, emptyTable, type NftTable, removeTable, renderTable } from "./nft-table.ts";
+import {
+  diffTable,
+  emptyTable,
+  type NftTable,
+  NOTHING,
+  removeTable,
+  renderTable,
+} from "./nft-table.ts";
 
 export class LiveNftTables {
   readonly commands: Pick<NetCommands, "nft" | "rulesOf">;
@@ -17,10 +24,20 @@ export class LiveNftTables {
     this.#written = undefined;
   }
 
-  /** Runs one script, unless nothing changed. */
-  async write(tables: readonly NftTable[], signal: AbortSignal): Promise<void> {
+  /**
+   * Runs one script, unless nothing changed.
+   * @param restore returns the commands that follow if the tables are replaced
+   */
+  async write(
+    tables: readonly NftTable[],
+    signal: AbortSignal,
+    restore: () => Promise<CommandText> = async () => NOTHING,
+  ): Promise<void> {
     const before = this.#written;
-    const script = before === undefined ? wholeScript(tables) : changes(before, tables);
+    const script =
+      before === undefined
+        ? cmd`${wholeScript(tables)}${await restore()}`
+        : changes(before, tables);
     this.#written = undefined;
     if (script !== "") await this.commands.nft(script, signal);
     this.#written = tables;
