@@ -1,5 +1,7 @@
 /** Starts and stops one manager: Raft drives the store, and the services stand on the store. */
+
 import { setMaxListeners } from "node:events";
+import { setImmediate } from "node:timers/promises";
 import type { Clock } from "../shared/clock.ts";
 import { messageOf } from "../shared/errors.ts";
 import type { ClusterId, NodeId } from "../shared/ids.ts";
@@ -93,6 +95,8 @@ class Manager implements RunningManager {
         const said = { index, term, error: messageOf(error) };
         options.logger.error(said, "an entry of the log can't be read: every manager skips it");
       },
+      // The event loop reads its sockets between two of these.
+      giveWay: () => setImmediate().then(() => setImmediate()),
       onCommit: (elapsedMs) => this.#metrics?.onCommit(elapsedMs),
     });
   }

@@ -14,12 +14,13 @@ import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
 import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
+import { NEW_TASKS_A_WRITE } from "./replicated.ts";
 import { Wakeups } from "./wakeups.ts";
 
 /** A round ends after this many, and other work gets a turn. A new leader checks every task. */
 const SERVICES_A_ROUND = 512;
 const TASKS_A_ROUND = 5_000;
-/** The second half is for small services. */
+/** A round of large services leaves room for small ones. */
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 const AS_PLANNED: WithNode = (_tx, task) => task;
 
@@ -82,7 +83,7 @@ export class OrchestratorLoop {
     for (const id of [...this.#view.dirty].slice(0, SERVICES_A_ROUND)) {
       const backlog = this.#view.services.get(id)?.backlog ?? 0;
       // The other services stay marked. Planning them now would only pause the leader.
-      const hasRoom = groups.length < CHANGES_A_WRITE && slots < TASKS_A_ROUND;
+      const hasRoom = groups.length < NEW_TASKS_A_WRITE && slots < TASKS_A_ROUND;
       const overtakes = backlog <= SMALL_WRITE && groups.length < GROUPS_A_WRITE;
       if (!hasRoom && !overtakes && planned.length > 0) continue;
       planned.push(id);

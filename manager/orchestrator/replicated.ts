@@ -8,13 +8,15 @@ import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
 import type { Slot } from "./service-view.ts";
 
+/** A new task counts as two changes, since the same write places it. */
+export const NEW_TASKS_A_WRITE: number = CHANGES_A_WRITE / 2;
 /** Per plan; the next one does the rest. Many, because each plan sorts all slots. */
 const MAX_REMOVALS = 4_000;
 
 export function planScale(plan: Plan, service: Service): void {
   const replicas = wantedReplicas(service);
   const { occupied } = plan.view;
-  if (occupied < replicas) scaleUp(plan, service, Math.min(replicas - occupied, CHANGES_A_WRITE));
+  if (occupied < replicas) scaleUp(plan, service, Math.min(replicas - occupied, NEW_TASKS_A_WRITE));
   if (occupied > replicas) scaleDown(plan, replicas);
 }
 

@@ -1,8 +1,10 @@
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { LogIndex, NodeId, ServiceId, TaskId, Term } from "../../shared/ids.ts";
 import { SERVICE_LABELS } from "../features.ts";
+import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { RaftStore } from "./store.ts";
 import { storeForTest } from "./testing.ts";
@@ -236,3 +238,28 @@ async function* crumbs(chunks: Iterable<Uint8Array>, size: number): AsyncIterabl
   const all = bytes(chunks);
   for (let at = 0; at < all.length; at += size) yield all.subarray(at, at + size);
 }
+
+test("a small write that arrives during a large entry overtakes the next one", async () => {
+  const order: string[] = [];
+  const store = new RaftStore({
+    labels: SERVICE_LABELS,
+    clock: { now: () => 0, after: () => ({ cancel() {} }) },
+    giveWay: async () => {
+      await setImmediate();
+      if (!order.includes("small")) void create("small", 1, true);
+    },
+  });
+  store.attach(new LoopbackConsensus(store));
+  const create = (name: string, count: number, overtakes = false): Promise<void> =>
+    store.update(
+      (tx) => {
+        order.push(name);
+        for (let at = 0; at < count; at++) tx.create("task", task(`${name}${at}`));
+      },
+      undefined,
+      overtakes,
+    );
+  await create("first", 100);
+  await create("second", 100);
+  expect(order).toEqual(["first", "small", "second"]);
+});

@@ -13,14 +13,15 @@ import { imageChunks, readImage } from "./image.ts";
 import { type FeaturesByTable, featuresByTable } from "./new-feature.ts";
 import { OverlayTx, WriteTooLarge } from "./overlay.ts";
 import { State } from "./state.ts";
-import type {
-  ChangeBatch,
-  FrozenTx,
-  Origin,
-  ReadTx,
-  Store,
-  Subscription,
-  WriteTx,
+import {
+  type ChangeBatch,
+  type FrozenTx,
+  type Origin,
+  type ReadTx,
+  SMALL_WRITE,
+  type Store,
+  type Subscription,
+  type WriteTx,
 } from "./types.ts";
 import { WriteQueue } from "./write-queue.ts";
 
@@ -46,6 +47,11 @@ export interface StoreOptions {
   readonly labels: readonly Label[];
   /** `elapsedMs`: from the proposal until it was applied. */
   readonly onCommit?: (elapsedMs: number) => void;
+  /**
+   * Resolves when the process has read the requests that came during a large entry. Their writes
+   * can then overtake the next one, and the two entries don't make one long pause.
+   */
+  readonly giveWay?: () => Promise<void>;
   /** No manager applies such an entry. */
   readonly onUnreadable?: (entry: CommittedEntry, error: unknown) => void;
 }
@@ -54,6 +60,7 @@ export class RaftStore implements Store, StateMachine {
   readonly #clock: Clock;
   readonly #features: FeaturesByTable;
   readonly #onCommit: StoreOptions["onCommit"];
+  readonly #giveWay: StoreOptions["giveWay"];
   readonly #onUnreadable: StoreOptions["onUnreadable"];
   readonly #listeners: Set<(batch: ChangeBatch) => void> = new Set();
   #state: State = new State();
@@ -68,6 +75,7 @@ export class RaftStore implements Store, StateMachine {
     this.#clock = options.clock;
     this.#features = featuresByTable(options.labels);
     this.#onCommit = options.onCommit;
+    this.#giveWay = options.giveWay;
     this.#onUnreadable = options.onUnreadable;
   }
 
@@ -198,6 +206,7 @@ export class RaftStore implements Store, StateMachine {
     }
     this.#queue.wrote(turn, at, entry.actions);
     await this.#propose(consensus, entry, overlay.level, done);
+    if (entry.actions > SMALL_WRITE && this.#giveWay !== undefined) await this.#giveWay();
   }
 
   async #propose(

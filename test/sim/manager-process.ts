@@ -64,6 +64,7 @@ export class ManagerProcess {
     this.store = new RaftStore({
       labels: SERVICE_LABELS,
       clock: this.life.wallClock(() => machine.clockOffsetMs),
+      giveWay: () => new Promise((resolve) => this.life.after(0, resolve)),
     });
     this.consensus = new HostConsensus({
       machine: this.#watched(),
