@@ -2,14 +2,16 @@
 import { wantedReplicas } from "../../shared/autoscale/range.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { CHANGES_A_WRITE } from "../store/types.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
 import type { Slot } from "./service-view.ts";
 
-/** A new task counts as two changes, since the same write places it. */
-export const NEW_TASKS_A_WRITE: number = CHANGES_A_WRITE / 2;
+/**
+ * Fewer than a write's usual changes, since it also places them. More would lengthen the leader's
+ * pauses, and fewer would slow a large service.
+ */
+export const NEW_TASKS_A_WRITE = 175;
 /** Per plan; the next one does the rest. Many, because each plan sorts all slots. */
 const MAX_REMOVALS = 4_000;
 
