@@ -27,7 +27,7 @@ export const ZONE_RENEWED: readonly CommandText[] = forFlows(
   (flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ct original zone set ${SECOND_ZONE}`,
 );
 
-/** It must run after conntrack and before NAT, where only an old entry has a rewritten destination. */
+/** Belongs between conntrack and NAT, where only an old entry has a rewritten destination. */
 export const CHECK_STALE: CommandText = cmd`tcp flags & (syn | ack) == syn ct status dnat jump reused`;
 
 /** The chain with `CHECK_STALE` has this priority. */
