@@ -148,7 +148,9 @@ export class HostPlane {
     this.#hairpin.clear();
     const asked = await this.#commands.rulesOf(TABLE, "asked", signal);
     const returning = await this.#commands.rulesOf(RETURNS_TABLE, "returning", signal);
-    const isRight = asked.includes("vmap") && (ingress === "" || returning.includes("@ways"));
+    const entering = ingress && (await this.#commands.rulesOf(TABLE, "entering", signal));
+    const servesPeers = returning.includes("@ways") && entering.includes("@entry_zones");
+    const isRight = asked.includes("vmap") && (ingress === "" || servesPeers);
     if (!isRight) this.#mesh.forget();
     if (overlays.length > 0) await this.#mesh.connections.verify(signal);
     await this.#guard.verify(overlays, signal);
