@@ -144,6 +144,15 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     expect(await first.station.runOk(process.execPath, ...node)).toBe("true false");
   });
 
+  test("the sets that rules fill have a limit, although they declare none", async () => {
+    for (const station of [first.station, asker]) {
+      const sets = await station.runOk(nft, "list sets");
+      const learning = sets.split("\tset ").filter((set) => set.includes("flags dynamic"));
+      expect(learning.length).toBeGreaterThan(0);
+      for (const set of learning) expect(set).toContain("size 65535");
+    }
+  });
+
   test("every flow reaches another node, whichever source port its frames get", async () => {
     const answers = await ask(asker, "udp", "10.0.1.12", 80, FLOWS);
     expect(answers.length).toBe(FLOWS);

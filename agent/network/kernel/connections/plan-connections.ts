@@ -80,7 +80,7 @@ const PUBLISHED = cmd`ct status dnat meta l4proto tcp add @published { ct origin
  * up those in host mode.
  */
 export const HOST_CONNECTIONS: CommandText = scriptOf(
-  [cmd`published { type inet_service; flags dynamic; size 65536; }`],
+  [cmd`published { type inet_service; flags dynamic; }`],
   named({
     ours: { rules: [PUBLISHED, LAST] },
     begun: baseChain(NEW_LEAVING, [

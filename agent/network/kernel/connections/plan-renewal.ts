@@ -7,7 +7,7 @@ import { parseIpAddress } from "../../../../shared/ip.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import { TABLE } from "../names.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
-import { type NftChain, type NftSet, named, nftSet } from "../nft/nft-table.ts";
+import { learningSet, type NftChain, type NftSet, named, nftSet } from "../nft/nft-table.ts";
 import type { TopologyMember } from "../topology.ts";
 import { IDLE_SECONDS } from "./plan-connections.ts";
 
@@ -51,7 +51,6 @@ export function renewalChains(
 
 export function renewalSets(ready: readonly TopologyMember[]): ReadonlyMap<CommandText, NftSet> {
   const all = ready.flatMap(({ hostAddr, addresses }) => (hostAddr === "" ? addresses : hostAddr));
-  const limits = cmd`flags dynamic, timeout; timeout ${IDLE_SECONDS}s; size 65535`;
   return new Map(
     FAMILIES.flatMap((family) => {
       const { type, suffix } = WORDS[family];
@@ -59,7 +58,7 @@ export function renewalSets(ready: readonly TopologyMember[]): ReadonlyMap<Comma
       const tasks = all.filter((address) => familyOf(address) === family);
       return [
         [cmd`ready_${suffix}`, nftSet(cmd`type ${type}`, tasks)],
-        [cmd`again_${suffix}`, nftSet(cmd`type ${flow}; ${limits}`, [])],
+        [cmd`again_${suffix}`, learningSet(flow, IDLE_SECONDS)],
       ] as const;
     }),
   );

@@ -124,3 +124,8 @@ test("every plan defines what it references, and replanning changes nothing", ()
     }),
   );
 });
+
+test("no set declares a size, for which the kernel would take memory in each container", () => {
+  const { table } = plan(topology([member(5)]));
+  expect(diffTable(emptyTable(table.name), table)).not.toMatch(/\bsize\b/);
+});

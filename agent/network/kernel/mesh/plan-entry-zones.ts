@@ -13,7 +13,16 @@
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { zoneAt } from "../nft/balancer.ts";
 import { eachFamily, type Family, WORDS } from "../nft/families.ts";
-import { type NftChain, type NftSet, named, nftMap, nftSet } from "../nft/nft-table.ts";
+import {
+  learningSet,
+  type NftChain,
+  type NftSet,
+  named,
+  nftMap,
+  nftSet,
+} from "../nft/nft-table.ts";
+
+const OLDER_SECONDS = 3_600;
 
 /** For packets of the ingress bridge that begin a conntrack entry. */
 export const CHECK_MIDSTREAM: CommandText = cmd`tcp flags & syn == 0 ether saddr @entry_nodes jump midstream`;
@@ -43,7 +52,7 @@ export function entryZoneSets(
 function olderFlows(family: Family): NftSet {
   const { type } = WORDS[family];
   const key = cmd`ether_addr . ${type} . inet_service . ${type}`;
-  return nftSet(cmd`type ${key}; flags dynamic, timeout; timeout 1h; size 65535`, []);
+  return learningSet(key, OLDER_SECONDS);
 }
 
 function forOlderFlows(

@@ -45,6 +45,13 @@ export const nftSet = (type: CommandText, elements: readonly CommandPart[]): Nft
   ...{ kind: "set", type, elements: new Map(elements.map((one) => [cmd`${one}`, NOTHING])) },
 });
 
+/**
+ * Declares a set that rules fill. The kernel limits it to 65,535 elements. With that limit as its
+ * `size`, even an empty set would take 2 MiB, and each lookup would miss the processor's cache.
+ */
+export const learningSet = (type: CommandText, timeoutSeconds: number): NftSet =>
+  nftSet(cmd`type ${type}; flags dynamic, timeout; timeout ${timeoutSeconds}s`, []);
+
 /** Turns an object of sets or chains into a map, and checks their names. */
 export function named<Part>(parts: Readonly<Record<string, Part>>): Map<CommandText, Part> {
   return new Map(Object.entries(parts).map(([name, part]) => [identifier(name), part]));
