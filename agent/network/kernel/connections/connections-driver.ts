@@ -4,13 +4,14 @@
  * replacement of the main table (plan-renewal.ts).
  */
 
+import type { Logger } from "../../../../shared/logger.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import type { CommandText } from "../commands/command-text.ts";
 import type { CommandOutcome, NetCommands } from "../commands/commands-driver.ts";
 import { CONNECTIONS_TABLE } from "../names.ts";
 import { removeTable } from "../nft/nft-table.ts";
 import { BE_LIBERAL, CONTAINER_CONNECTIONS, HOST_CONNECTIONS } from "./plan-connections.ts";
-import { LIST_RENEWED, restoreRenewed } from "./plan-renewal.ts";
+import { LIST_RENEWED, restoreRenewed, whyUnlisted } from "./plan-renewal.ts";
 
 export interface KeptConnections {
   /** Says why the connections keep the kernel's timeouts, if they do. */
@@ -21,13 +22,23 @@ export interface KeptConnections {
 
 export async function keepConnections(
   container: NetCommands,
+  logger: Logger,
   signal: AbortSignal,
 ): Promise<KeptConnections> {
   // A new container lacks the setting and has nothing to list, so its start saves a program.
   const list = `read -r was < ${BE_LIBERAL}; [ "$was" = 0 ] || { ${LIST_RENEWED}; }`;
   const script = `${list}; echo 1 > ${BE_LIBERAL}; nft -f -`;
   const outcome = await container.run("sh", ["-c", script], signal, CONTAINER_CONNECTIONS);
-  return { refusal: refusalIn(outcome), restore: restoreRenewed(outcome.stdout) };
+  return { refusal: refusalIn(outcome), restore: restoreFrom(outcome.stdout, logger) };
+}
+
+/** A failed listing is only logged. All other connections need the new table at once. */
+function restoreFrom(listing: string, logger: Logger): CommandText {
+  const err = whyUnlisted(listing);
+  if (err !== undefined) {
+    logger.warn({ err }, "could not list the connections that reuse a source port; they may end");
+  }
+  return restoreRenewed(listing);
 }
 
 function refusalIn({ code, stderr }: CommandOutcome): string | undefined {
@@ -37,11 +48,13 @@ function refusalIn({ code, stderr }: CommandOutcome): string | undefined {
 
 export class HostConnections {
   readonly #commands: NetCommands;
+  readonly #logger: Logger;
   #isTried = false;
   #refusal: string | undefined;
 
-  constructor(commands: NetCommands) {
+  constructor(commands: NetCommands, logger: Logger) {
     this.#commands = commands;
+    this.#logger = logger;
   }
 
   async apply(signal: AbortSignal): Promise<void> {
@@ -53,7 +66,8 @@ export class HostConnections {
 
   /** Returns commands that belong after those that replace the main table. */
   async restore(signal: AbortSignal): Promise<CommandText> {
-    return restoreRenewed((await this.#commands.run("sh", ["-c", LIST_RENEWED], signal)).stdout);
+    const listing = await this.#commands.must("sh", ["-c", LIST_RENEWED], signal);
+    return restoreFrom(listing, this.#logger);
   }
 
   get leftOut(): readonly LeftOut[] {

@@ -64,10 +64,16 @@ export function renewalSets(ready: readonly TopologyMember[]): ReadonlyMap<Comma
   );
 }
 
-/** A shell's command. It prints nothing if there is no table, or one of release 0.2.0. */
-export const LIST_RENEWED: string = FAMILIES.map(
-  (family) => `nft list set ${TABLE} again_${family} 2>/dev/null`,
-).join(" && ");
+const LISTS = FAMILIES.map((family) => `nft list set ${TABLE} again_${family}`).join(" && ");
+/** A shell's command. It always succeeds, and prints a failure after what it could list. */
+export const LIST_RENEWED: string = `{ ${LISTS}; } 2>&1 || echo "nft ended with status $?"`;
+
+/** Undefined if `LIST_RENEWED` listed both sets, or if there is no table or one of release 0.2.0. */
+export function whyUnlisted(listing: string): string | undefined {
+  const failure = /^nft ended with status \d+$/m.exec(listing)?.[0];
+  if (failure === undefined || listing.includes("Error: No such file")) return undefined;
+  return /^.*Error: .*$/m.exec(listing)?.[0] ?? failure;
+}
 
 const ELEMENT = /(\S+) \. (\d+) \. (\S+) \. (\d+)(?: timeout \w+)? expires (\w+)/g;
 const SECONDS_IN: Readonly<Record<string, number>> = { d: 86_400, h: 3_600, m: 60, s: 1 };

@@ -327,7 +327,7 @@ export class ContainerPlane {
 
   /** A refusal is only logged: nft refuses the host's table too, and the doctor reports that. */
   async #keepConnections(commands: NetCommands, signal: AbortSignal): Promise<CommandText> {
-    const { refusal, restore } = await keepConnections(commands, signal);
+    const { refusal, restore } = await keepConnections(commands, this.#logger, signal);
     if (refusal !== undefined) this.#logger.debug({ refusal }, "a container's TCP connections");
     return restore;
   }

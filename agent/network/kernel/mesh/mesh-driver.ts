@@ -34,7 +34,7 @@ export class Mesh {
 
   constructor(commands: NetCommands, networkHost: string, logger: Logger) {
     this.#commands = commands;
-    this.connections = new HostConnections(commands);
+    this.connections = new HostConnections(commands, logger);
     this.#tables = new LiveNftTables(commands);
     this.#networkHost = networkHost;
     this.#logger = logger;
