@@ -17,12 +17,19 @@ import {
 import { type Topology, topologyOf } from "../../../agent/network/kernel/topology.ts";
 import { NetworkModel } from "../../../agent/network/model.ts";
 import type { skep } from "../../../proto/messages.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import { type Logger, silentLogger } from "../../../shared/logger.ts";
 import { Station } from "../../lib/hosts/lan.ts";
 import type { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { ip, networkUpdate } from "../../lib/network-values.ts";
 
 const BOUND_MS = 60_000;
+/** No version of nft may cause a warning. */
+const STRICT: Logger = {
+  ...silentLogger,
+  warn(fields, message) {
+    throw new Error(`${message}: ${JSON.stringify(fields)}`);
+  },
+};
 
 /** For the PATH, with the given `nft`. */
 export function folderOf(sandbox: Sandbox, nft: string): string {
@@ -60,7 +67,7 @@ export class Machine {
       networkHost: this.networkHost,
       tunnels: { commands: this.#commands, host: filePath(`/run/netns/${station.namespace}`) },
       portsOf: async () => [],
-      logger: silentLogger,
+      logger: STRICT,
     });
   }
 
@@ -84,6 +91,12 @@ export class Machine {
   /** As after a restart of skepd, the next `apply` replaces the tables. */
   forgetTables(): void {
     this.#plane.forgetTables();
+  }
+
+  /** The periodic check for foreign changes. The next `apply` mends what it has found. */
+  async verify(): Promise<void> {
+    if (this.#topology === undefined) throw new Error("nothing is in force");
+    await this.#plane.verify(this.#plans, this.#topology, AbortSignal.timeout(BOUND_MS));
   }
 
   async removeZones(): Promise<void> {
@@ -125,7 +138,7 @@ export class Machine {
     if (topology === undefined) throw new Error("nothing is in force");
     const desired = { topology, networkIds: new Set([networkId]), salt: container.name };
     const signal = AbortSignal.timeout(BOUND_MS);
-    const { refusal, restore } = await keepConnections(this.#enter(container), signal);
+    const { refusal, restore } = await keepConnections(this.#enter(container), STRICT, signal);
     if (refusal !== undefined) throw new Error(refusal);
     const { table } = planVirtual(desired, NO_VIRTUAL);
     await this.#enter(container).nft(cmd`${renderTable(table)}${restore}`, signal);

@@ -290,6 +290,14 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
       for (const works of [...connections, ...connections]) expect(await works()).toBe(true);
     });
 
+    test("get their zones back from the periodic check", async () => {
+      await second.removeZones();
+      await second.verify();
+      await tellOneTask();
+      const connections = [first, third].map((machine) => through(machine, 20_002));
+      for (const works of [...connections, ...connections]) expect(await works()).toBe(true);
+    });
+
     test("survive the upgrade of a node that had no conntrack zones", async () => {
       await second.removeZones();
       const works = through(first, 20_001);
