@@ -1,5 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { HandClock } from "../../../../test/lib/hand-clock.ts";
+import { cmd } from "./command-text.ts";
 import { NetCommands } from "./commands-driver.ts";
+import { SPARE_AFTER_MS } from "./spare-program.ts";
 
 const { signal } = new AbortController();
 
@@ -25,4 +28,21 @@ test.each([
 ])("says that %s has ended a command", async (_what, script, boundMs, message) => {
   const run = new NetCommands([], { boundMs }).must("sh", ["-c", script], signal);
   await expect(run).rejects.toThrow(message);
+});
+
+test("a spare nft gets the next script, and its refusal is that script's", async () => {
+  const [clock, end] = [new HandClock(), new AbortController()];
+  onTestFinished(() => end.abort());
+  const pids: number[] = [];
+  const fake = [
+    "sh",
+    "-c",
+    'read -r line; [ "$line" = good ] || { echo "$$: $line" >&2; exit 1; }',
+  ];
+  const spareNft = { clock, signal: end.signal };
+  const commands = new NetCommands(fake, { spareNft, onStart: (pid) => pids.push(pid) });
+  await commands.nft(cmd`good`, signal);
+  await clock.advance(SPARE_AFTER_MS);
+  const [, spare] = pids;
+  await expect(commands.nft(cmd`bad`, signal)).rejects.toThrow(`nft -f -: ${spare}: bad`);
 });

@@ -4,17 +4,15 @@ import { createInterface } from "node:readline";
 import { ClusterError } from "../../../../shared/errors.ts";
 import type { WireguardKey } from "../../../../shared/network/values.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
+import { type CommandOutcome, ENV, Program } from "./program-driver.ts";
+import { type SpareOptions, SpareProgram } from "./spare-program.ts";
+
+export type { CommandOutcome };
 
 const BOUND_MS = 30_000;
-const MAX_ERROR_BYTES = 4000;
+const FROM_INPUT = ["-f", "-"];
 
 type Input = CommandText | WireguardKey | "";
-
-export interface CommandOutcome {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 export interface NetCommandsOptions {
   /** Gets each command's pid, so that the caller can tell its changes from others'. */
@@ -23,21 +21,30 @@ export interface NetCommandsOptions {
   readonly nft?: string;
   /** A command is ended after this time; 30 s by default. */
   readonly boundMs?: number;
+  /** After a script, an nft waits for the next. `enter` must always lead to the same namespace. */
+  readonly spareNft?: SpareOptions;
 }
 
 export class NetCommands {
   /** These words precede each command to enter the namespace, such as `nsenter --net=…`. */
   readonly enter: readonly string[];
   readonly #options: NetCommandsOptions;
+  readonly #spareNft: SpareProgram<Program> | undefined;
 
   constructor(enter: readonly string[], options: NetCommandsOptions = {}) {
     this.enter = enter;
     this.#options = options;
+    const { spareNft } = options;
+    this.#spareNft = spareNft && new SpareProgram(() => this.#start("nft", FROM_INPUT), spareNft);
   }
 
   async nft(script: CommandText, signal: AbortSignal): Promise<void> {
     if (script === "") return;
-    await this.must("nft", ["-f", "-"], signal, script);
+    signal.throwIfAborted();
+    const write = async (program: Program): Promise<void> => {
+      outputOf(["nft", ...FROM_INPUT], await this.#finish("nft", program, script));
+    };
+    await (this.#spareNft?.use(write) ?? write(this.#start("nft", FROM_INPUT)));
   }
 
   /** Returns nft's listing of the chain, or an empty string if there is no such chain. */
@@ -101,9 +108,7 @@ export class NetCommands {
     signal: AbortSignal,
     input: Input = "",
   ): Promise<string> {
-    const { code, stdout, stderr } = await this.run(command, args, signal, input);
-    if (code === 0) return stdout;
-    throw failed([command, ...args].join(" "), stderr.trim() || `exit status ${code}`);
+    return outputOf([command, ...args], await this.run(command, args, signal, input));
   }
 
   /** Calls `onLine` for each line that a monitor prints, until it ends or `signal` aborts. */
@@ -123,41 +128,27 @@ export class NetCommands {
     await new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
   }
 
-  /**
-   * The exit status is 127 if the program is not installed, as with `nsenter`. It is -1 if a signal
-   * or the time limit has ended the program, and `stderr` then says which.
-   */
-  run(
+  async run(
     command: string,
     args: readonly string[],
     signal: AbortSignal,
     input: Input = "",
   ): Promise<CommandOutcome> {
     signal.throwIfAborted();
-    const { nft = "nft", onStart, boundMs = BOUND_MS } = this.#options;
-    const [first = "", ...rest] = [...this.enter, command === "nft" ? nft : command, ...args];
-    return new Promise((resolve, reject) => {
-      const child = spawn(first, rest, { stdio: "pipe", env: ENV, timeout: boundMs });
-      if (child.pid !== undefined) onStart?.(child.pid);
-      const out: Buffer[] = [];
-      const err: Buffer[] = [];
-      child.stdout.on("data", (part: Buffer) => out.push(part));
-      child.stderr.on("data", (part: Buffer) => err.push(part));
-      child.on("error", (error: NodeJS.ErrnoException) => {
-        if (error.code !== "ENOENT") return reject(failed(command, error.message));
-        resolve({ code: 127, stdout: "", stderr: `${first}: command not found` });
-      });
-      child.on("close", (code, endedBy) => {
-        const text = (parts: Buffer[]): string => Buffer.concat(parts).toString("utf8");
-        const end = child.killed ? `no answer within ${boundMs / 1000} s` : `ended by ${endedBy}`;
-        const printed = text(err).slice(0, MAX_ERROR_BYTES);
-        const stderr = code === null ? `${end}\n${printed}`.trimEnd() : printed;
-        resolve({ code: code ?? -1, stdout: text(out), stderr });
-      });
-      // The command may end early; its exit status says why.
-      child.stdin.on("error", () => {});
-      child.stdin.end(input);
-    });
+    return this.#finish(command, this.#start(command, args), input);
+  }
+
+  #start(command: string, args: readonly string[]): Program {
+    const { nft = "nft", onStart } = this.#options;
+    const program = new Program([...this.enter, command === "nft" ? nft : command, ...args]);
+    if (program.pid !== undefined) onStart?.(program.pid);
+    return program;
+  }
+
+  async #finish(command: string, program: Program, input: Input): Promise<CommandOutcome> {
+    const outcome = await program.finish(input, this.#options.boundMs ?? BOUND_MS);
+    if (outcome instanceof Error) throw failed(command, outcome.message);
+    return outcome;
   }
 }
 
@@ -169,17 +160,16 @@ export function enterProcess(pid: number | string | undefined): readonly string[
   return pid === undefined ? [] : ["nsenter", `--net=/proc/${pid}/ns/net`];
 }
 
+function outputOf(words: readonly string[], { code, stdout, stderr }: CommandOutcome): string {
+  if (code === 0) return stdout;
+  throw failed(words.join(" "), stderr.trim() || `exit status ${code}`);
+}
+
 function rowsIn<Row>(text: string): readonly Row[] {
   return JSON.parse(text.trim() || "[]") as readonly Row[];
 }
 
 const HARMLESS = /File exists|No such file|No such process|Cannot find|ENOENT|does not exist/i;
-
-const ENV: NodeJS.ProcessEnv = {
-  ...process.env,
-  LC_ALL: "C",
-  PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`,
-};
 
 function failed(command: string, why: string): ClusterError {
   return new ClusterError("UNAVAILABLE", `${command}: ${why}`);
