@@ -1,7 +1,7 @@
 /** Starts and stops one manager: Raft drives the store, and the services stand on the store. */
 
 import { setMaxListeners } from "node:events";
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Clock } from "../shared/clock.ts";
 import { messageOf } from "../shared/errors.ts";
 import type { ClusterId, NodeId } from "../shared/ids.ts";
@@ -95,8 +95,8 @@ class Manager implements RunningManager {
         const said = { index, term, error: messageOf(error) };
         options.logger.error(said, "an entry of the log can't be read: every manager skips it");
       },
-      // The event loop reads its sockets between two of these.
-      giveWay: () => setImmediate().then(() => setImmediate()),
+      // The dispatcher sends in a timer, and the event loop serves its sockets after the timers.
+      giveWay: () => setTimeout(0).then(() => setImmediate()),
       onCommit: (elapsedMs) => this.#metrics?.onCommit(elapsedMs),
     });
   }

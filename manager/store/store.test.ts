@@ -263,3 +263,29 @@ test("a small write that arrives during a large entry overtakes the next one", a
   await create("second", 100);
   expect(order).toEqual(["first", "small", "second"]);
 });
+
+test("the answer to a write that has overtaken goes out before the backlog goes on", async () => {
+  const order: string[] = [];
+  const store = new RaftStore({
+    labels: SERVICE_LABELS,
+    clock: { now: () => 0, after: () => ({ cancel() {} }) },
+    giveWay: () => setImmediate().then(() => setImmediate()),
+  });
+  store.attach(new LoopbackConsensus(store));
+  const create = (name: string, count: number): Promise<void> =>
+    store.update(
+      (tx) => {
+        order.push(name);
+        for (let at = 0; at < count; at++) tx.create("task", task(`${name}${at}`));
+      },
+      undefined,
+      count === 1,
+    );
+  await create("first", 100);
+  const second = create("second", 100);
+  await create("small", 1);
+  await setImmediate();
+  order.push("answer");
+  await second;
+  expect(order).toEqual(["first", "small", "answer", "second"]);
+});

@@ -48,8 +48,8 @@ export interface StoreOptions {
   /** `elapsedMs`: from the proposal until it was applied. */
   readonly onCommit?: (elapsedMs: number) => void;
   /**
-   * Resolves when the process has read the requests that came during a large entry. Their writes
-   * can then overtake the next one, and the two entries don't make one long pause.
+   * Resolves when the process has sent what an entry caused, and has read new requests. A backlog
+   * waits for that, so that it holds up neither a small write nor the answer to one.
    */
   readonly giveWay?: () => Promise<void>;
   /** No manager applies such an entry. */
@@ -206,7 +206,8 @@ export class RaftStore implements Store, StateMachine {
     }
     this.#queue.wrote(turn, at, entry.actions);
     await this.#propose(consensus, entry, overlay.level, done);
-    if (entry.actions > SMALL_WRITE && this.#giveWay !== undefined) await this.#giveWay();
+    const shouldGiveWay = entry.actions > SMALL_WRITE || this.#queue.isBacklogNext;
+    if (shouldGiveWay && this.#giveWay !== undefined) await this.#giveWay();
   }
 
   async #propose(

@@ -24,6 +24,11 @@ export class WriteQueue<Job extends { readonly overtakes: boolean }> {
     return this.#jobs.length === 0;
   }
 
+  /** True if jobs have just overtaken a backlog, and no further one does. */
+  get isBacklogNext(): boolean {
+    return this.#overtakes > 0 && !this.#jobs.some((job) => job.overtakes);
+  }
+
   add(job: Job): void {
     this.#jobs.push(job);
   }
