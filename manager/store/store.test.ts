@@ -239,38 +239,11 @@ async function* crumbs(chunks: Iterable<Uint8Array>, size: number): AsyncIterabl
   for (let at = 0; at < all.length; at += size) yield all.subarray(at, at + size);
 }
 
-test("a small write that arrives during a large entry overtakes the next one", async () => {
+/** A write of one task overtakes. `order` names the writes as their closures run. */
+function storeThatGivesWay(giveWay: () => Promise<void>) {
   const order: string[] = [];
-  const store = new RaftStore({
-    labels: SERVICE_LABELS,
-    clock: { now: () => 0, after: () => ({ cancel() {} }) },
-    giveWay: async () => {
-      await setImmediate();
-      if (!order.includes("small")) void create("small", 1, true);
-    },
-  });
-  store.attach(new LoopbackConsensus(store));
-  const create = (name: string, count: number, overtakes = false): Promise<void> =>
-    store.update(
-      (tx) => {
-        order.push(name);
-        for (let at = 0; at < count; at++) tx.create("task", task(`${name}${at}`));
-      },
-      undefined,
-      overtakes,
-    );
-  await create("first", 100);
-  await create("second", 100);
-  expect(order).toEqual(["first", "small", "second"]);
-});
-
-test("the answer to a write that has overtaken goes out before the backlog goes on", async () => {
-  const order: string[] = [];
-  const store = new RaftStore({
-    labels: SERVICE_LABELS,
-    clock: { now: () => 0, after: () => ({ cancel() {} }) },
-    giveWay: () => setImmediate().then(() => setImmediate()),
-  });
+  const clock = { now: () => 0, after: () => ({ cancel() {} }) };
+  const store = new RaftStore({ labels: SERVICE_LABELS, clock, giveWay });
   store.attach(new LoopbackConsensus(store));
   const create = (name: string, count: number): Promise<void> =>
     store.update(
@@ -281,6 +254,21 @@ test("the answer to a write that has overtaken goes out before the backlog goes 
       undefined,
       count === 1,
     );
+  return { order, create };
+}
+
+test("a small write that arrives during a large entry overtakes the next one", async () => {
+  const { order, create } = storeThatGivesWay(async () => {
+    await setImmediate();
+    if (!order.includes("small")) void create("small", 1);
+  });
+  await create("first", 100);
+  await create("second", 100);
+  expect(order).toEqual(["first", "small", "second"]);
+});
+
+test("the answer to a write that has overtaken goes out before the backlog goes on", async () => {
+  const { order, create } = storeThatGivesWay(() => setImmediate().then(() => setImmediate()));
   await create("first", 100);
   const second = create("second", 100);
   await create("small", 1);
@@ -288,4 +276,13 @@ test("the answer to a write that has overtaken goes out before the backlog goes 
   order.push("answer");
   await second;
   expect(order).toEqual(["first", "small", "answer", "second"]);
+});
+
+test("only the backlog waits while the store gives way", async () => {
+  const { order, create } = storeThatGivesWay(() => new Promise(() => {}));
+  await create("first", 100);
+  void create("second", 100);
+  await setImmediate();
+  await create("small", 1);
+  expect(order).toEqual(["first", "small"]);
 });

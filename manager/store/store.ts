@@ -13,15 +13,14 @@ import { imageChunks, readImage } from "./image.ts";
 import { type FeaturesByTable, featuresByTable } from "./new-feature.ts";
 import { OverlayTx, WriteTooLarge } from "./overlay.ts";
 import { State } from "./state.ts";
-import {
-  type ChangeBatch,
-  type FrozenTx,
-  type Origin,
-  type ReadTx,
-  SMALL_WRITE,
-  type Store,
-  type Subscription,
-  type WriteTx,
+import type {
+  ChangeBatch,
+  FrozenTx,
+  Origin,
+  ReadTx,
+  Store,
+  Subscription,
+  WriteTx,
 } from "./types.ts";
 import { WriteQueue } from "./write-queue.ts";
 
@@ -49,7 +48,8 @@ export interface StoreOptions {
   readonly onCommit?: (elapsedMs: number) => void;
   /**
    * Resolves when the process has sent what an entry caused, and has read new requests. A backlog
-   * waits for that, so that it holds up neither a small write nor the answer to one.
+   * waits for that, so that it holds up neither a small write nor the answer to one. A write that
+   * overtakes does not wait.
    */
   readonly giveWay?: () => Promise<void>;
   /** No manager applies such an entry. */
@@ -67,6 +67,7 @@ export class RaftStore implements Store, StateMachine {
   #consensus: Consensus | undefined;
   readonly #queue: WriteQueue<Job> = new WriteQueue();
   #flushing = false;
+  #endPause: () => void = () => {};
   #pendingVersion = 0;
   /** Of this manager; it never changes. */
   #raftId = 0;
@@ -104,6 +105,7 @@ export class RaftStore implements Store, StateMachine {
         resolve: (result) => settle(() => resolve(result as R)),
         reject: (error) => settle(() => reject(error)),
       });
+      if (overtakes) this.#endPause();
       if (!this.#flushing) void this.#flush();
     });
   }
@@ -174,8 +176,19 @@ export class RaftStore implements Store, StateMachine {
     this.#flushing = true;
     // Collects closures of the same turn.
     await Promise.resolve();
-    while (!this.#queue.isEmpty) await this.#commitSome();
+    while (!this.#queue.isEmpty) {
+      await this.#commitSome();
+      if (this.#giveWay !== undefined && this.#queue.isBacklogNext)
+        await this.#pause(this.#giveWay);
+    }
     this.#flushing = false;
+  }
+
+  #pause(giveWay: () => Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      this.#endPause = resolve;
+      void giveWay().then(resolve);
+    });
   }
 
   async #commitSome(): Promise<void> {
@@ -206,8 +219,6 @@ export class RaftStore implements Store, StateMachine {
     }
     this.#queue.wrote(turn, at, entry.actions);
     await this.#propose(consensus, entry, overlay.level, done);
-    const shouldGiveWay = entry.actions > SMALL_WRITE || this.#queue.isBacklogNext;
-    if (shouldGiveWay && this.#giveWay !== undefined) await this.#giveWay();
   }
 
   async #propose(

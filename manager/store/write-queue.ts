@@ -24,9 +24,9 @@ export class WriteQueue<Job extends { readonly overtakes: boolean }> {
     return this.#jobs.length === 0;
   }
 
-  /** True if jobs have just overtaken a backlog, and no further one does. */
+  /** True if large entries are being written, and no job waits to overtake the next. */
   get isBacklogNext(): boolean {
-    return this.#overtakes > 0 && !this.#jobs.some((job) => job.overtakes);
+    return this.#hasBacklog && !this.#jobs.some((job) => job.overtakes);
   }
 
   add(job: Job): void {
