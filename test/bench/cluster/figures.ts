@@ -26,6 +26,10 @@ export function joinFigure(joinCpuMs: number): Figure {
   return { name: "the leader's CPU for all joins, s", value: joinCpuMs / 1_000, aim: 0.5 };
 }
 
+function mean(values: readonly number[]): number {
+  return values.reduce((sum, one) => sum + one, 0) / values.length;
+}
+
 export function burstFigures(figures: Figures): readonly Figure[] {
   const { burstMs, amongMs, quietMs } = figures;
   return [
@@ -33,6 +37,7 @@ export function burstFigures(figures: Figures): readonly Figure[] {
     { name: "the leader's CPU for a task, ms", value: leaderMsPerTask(figures) },
     { name: "the leader's longest pause in the burst, ms", value: figures.burstPauseMs },
     { name: "the leader's memory after the burst, MiB", value: figures.leaderMiB },
+    { name: "a single service in the burst, mean, ms", value: mean(amongMs) },
     { name: "a single service in the burst, p50, ms", value: quantile(amongMs, 0.5) },
     { name: "a single service in the burst, p99, ms", value: quantile(amongMs, 0.99) },
     { name: "a single service on a quiet cluster, p50, ms", value: quantile(quietMs, 0.5) },
