@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readKernelFile } from "./kernel-file-driver.ts";
 
@@ -14,7 +14,12 @@ test("reads a file that takes many reads", async () => {
 
 test("rejects a missing or unreadable file, and leaves no descriptor open", async () => {
   await expect(readKernelFile("/proc/self/missing")).rejects.toThrow("ENOENT");
-  const open = readdirSync("/proc/self/fd").length;
-  await expect(readKernelFile("/proc/self")).rejects.toThrow("EISDIR");
-  expect(readdirSync("/proc/self/fd").length).toBeLessThanOrEqual(open);
+  const folder = "/proc/sys/kernel/random";
+  await expect(readKernelFile(folder)).rejects.toThrow("EISDIR");
+  // The test runner opens other files meanwhile, so counting all would not do.
+  const { dev, ino } = statSync(folder);
+  const open = readdirSync("/proc/self/fd").map((fd) =>
+    statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false }),
+  );
+  expect(open.filter((one) => one?.dev === dev && one.ino === ino)).toEqual([]);
 });
