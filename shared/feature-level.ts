@@ -6,12 +6,15 @@ import type { Shape } from "./document.ts";
 import type { Node } from "./domain/objects.ts";
 
 /** The level of this build. */
-export const FEATURE_LEVEL = 3;
+export const FEATURE_LEVEL = 4;
 /** The level of 0.2.0, and of every node that reports none. */
 export const BASE_LEVEL = 2;
 
 /** The first release of each level above the base, oldest first. */
-const RELEASES = [{ major: 0, minor: 3, level: 3 }] as const;
+const RELEASES = [
+  { major: 0, minor: 3, level: 3 },
+  { major: 0, minor: 4, level: 4 },
+] as const;
 
 /** A kind, a field or a label that came after the base level. */
 export interface Feature {
