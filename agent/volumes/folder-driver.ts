@@ -1,9 +1,46 @@
-/** Looks at a volume's folder as a whole, flushes it and moves it. Nothing here enters it. */
+/** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it. */
 import { execFile } from "node:child_process";
-import { lstat, opendir, rename, rmdir, stat } from "node:fs/promises";
+import { existsSync, readdirSync } from "node:fs";
+import {
+  access,
+  constants,
+  lstat,
+  mkdir,
+  opendir,
+  rename,
+  rm,
+  rmdir,
+  stat,
+  statfs,
+} from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
-import { syncDirectory } from "../../shared/node/atomic-file.ts";
+import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import { followLinks } from "../../shared/node/host-root.ts";
+import type { Disk } from "./disk.ts";
+
+export const HOST_DISK: Disk = {
+  reach: async (root, hostPath) => root + (await followLinks(root, hostPath)),
+  requireAccess: (path) => access(path, constants.R_OK | constants.W_OK),
+  async freeBytes(path) {
+    const { bavail, bsize } = await statfs(path);
+    return bavail * bsize;
+  },
+  folderIdOf,
+  isEmpty,
+  async makeFolder(path) {
+    await mkdir(path, { recursive: true, mode: 0o755 });
+  },
+  moveFolder,
+  flush,
+  readText: readFileIfAny,
+  async writeText(path, text) {
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    await writeFileAtomic(path, text, 0o600);
+  },
+  removeFile: (path) => rm(path, { force: true }),
+  namesIn: (path) => (existsSync(path) ? readdirSync(path) : []),
+};
 
 function unlessMissing(error: unknown): undefined {
   if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
@@ -32,8 +69,7 @@ export async function flush(path: string, signal: AbortSignal): Promise<void> {
   await promisify(execFile)("sync", ["-f", "--", path], { signal });
 }
 
-/** Puts a folder in the place of an empty or missing one, durably. It fails if `to` has content. */
-export async function moveFolder(from: string, to: string): Promise<void> {
+async function moveFolder(from: string, to: string): Promise<void> {
   // The operator may have moved a volume and left a link, which can't replace a folder.
   if ((await lstat(from)).isSymbolicLink()) await rmdir(to).catch(unlessMissing);
   await rename(from, to);

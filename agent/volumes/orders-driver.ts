@@ -9,7 +9,6 @@ import type {
   TransferReport,
 } from "../../shared/volumes/transfer-topic.ts";
 import type { Filler, Progress } from "./filler.ts";
-import { flush } from "./folder-driver.ts";
 import type { Sender } from "./rsync/sender-driver.ts";
 import type { VolumeStore } from "./volume-store-driver.ts";
 
@@ -107,7 +106,7 @@ export class OrderExecutor {
     // A flush after each live pass leaves little for the last one, during which the tasks are down.
     await (order.isLast
       ? store.seal(order, staging, settings, signal)
-      : flush(staging.path, signal));
+      : store.flush(staging.path, signal));
     return result;
   }
 
@@ -118,7 +117,7 @@ export class OrderExecutor {
       for (;;) {
         await sleep(this.#ports.clock, FLUSH_EVERY_MS, over.signal);
         if (over.signal.aborted) return;
-        await flush(path, signal);
+        await this.#ports.store.flush(path, signal);
       }
     };
     // The kernel reports a failed write to one flush only, so no flush's error may be dropped.

@@ -2,11 +2,9 @@
  * Keeps small documents in DATA_ROOT/volume-transfers. The volume store writes one before each step
  * that a crash could leave half done.
  */
-import { existsSync, readdirSync } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import type { VolumeSettings } from "../runtime/runtime-volumes.ts";
+import type { Disk } from "./disk.ts";
 
 interface Kinds {
   /** A staging area, by its transfer's id. */
@@ -25,13 +23,15 @@ interface Kinds {
 
 export class Records {
   readonly #folder: string;
+  readonly #disk: Disk;
 
-  constructor(dataRoot: string) {
+  constructor(dataRoot: string, disk: Disk) {
+    this.#disk = disk;
     this.#folder = join(dataRoot, "volume-transfers");
   }
 
   async read<Kind extends keyof Kinds>(kind: Kind, key: string): Promise<Kinds[Kind] | undefined> {
-    const text = await readFileIfAny(join(this.#folder, kind, key));
+    const text = await this.#disk.readText(join(this.#folder, kind, key));
     return text === undefined ? undefined : (JSON.parse(text) as Kinds[Kind]);
   }
 
@@ -40,16 +40,14 @@ export class Records {
     key: string,
     record: Kinds[Kind],
   ): Promise<void> {
-    await mkdir(join(this.#folder, kind), { recursive: true, mode: 0o700 });
-    await writeFileAtomic(join(this.#folder, kind, key), JSON.stringify(record), 0o600);
+    await this.#disk.writeText(join(this.#folder, kind, key), JSON.stringify(record));
   }
 
   async remove(kind: keyof Kinds, key: string): Promise<void> {
-    await rm(join(this.#folder, kind, key), { force: true });
+    await this.#disk.removeFile(join(this.#folder, kind, key));
   }
 
   keys(kind: keyof Kinds): readonly string[] {
-    const folder = join(this.#folder, kind);
-    return existsSync(folder) ? readdirSync(folder) : [];
+    return this.#disk.namesIn(join(this.#folder, kind));
   }
 }

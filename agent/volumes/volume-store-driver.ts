@@ -6,17 +6,16 @@
  * INVARIANT: a volume's name never leads to a part of the data. Each method may be called again
  * after a crash at any point. The caller runs one method at a time for a volume.
  */
-import { access, constants, mkdir, statfs } from "node:fs/promises";
 import { CREATOR_LABEL, EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import { followLinks } from "../../shared/node/host-root.ts";
 import type {
   RuntimeVolume,
   RuntimeVolumes,
   VolumeSettings,
   VolumeUser,
 } from "../runtime/runtime-volumes.ts";
-import { flush, folderIdOf, isEmpty, moveFolder } from "./folder-driver.ts";
+import type { Disk } from "./disk.ts";
+import { HOST_DISK } from "./folder-driver.ts";
 import { Records } from "./records-driver.ts";
 
 export interface VolumeFolder extends RuntimeVolume {
@@ -50,10 +49,12 @@ export function refusal(message: string): ClusterError {
 export class VolumeStore {
   readonly #volumes: RuntimeVolumes;
   readonly #records: Records;
+  readonly #disk: Disk;
 
-  constructor(volumes: RuntimeVolumes, dataRoot: string) {
+  constructor(volumes: RuntimeVolumes, dataRoot: string, disk: Disk = HOST_DISK) {
+    this.#disk = disk;
     this.#volumes = volumes;
-    this.#records = new Records(dataRoot);
+    this.#records = new Records(dataRoot, disk);
   }
 
   /**
@@ -85,8 +86,11 @@ export class VolumeStore {
   }
 
   async freeBytes(signal: AbortSignal): Promise<number> {
-    const { bavail, bsize } = await statfs(await this.#baseFolder(signal));
-    return bavail * bsize;
+    return this.#disk.freeBytes(await this.#baseFolder(signal));
+  }
+
+  flush(path: string, signal: AbortSignal): Promise<void> {
+    return this.#disk.flush(path, signal);
   }
 
   async requireFreeName(name: string, signal: AbortSignal): Promise<void> {
@@ -114,8 +118,9 @@ export class VolumeStore {
     settings: VolumeSettings,
     signal: AbortSignal,
   ): Promise<void> {
-    if (folderId === undefined || (await folderIdOf(path)) !== folderId) throw lost(transferId);
-    await flush(path, signal);
+    if (folderId === undefined || (await this.#disk.folderIdOf(path)) !== folderId)
+      throw lost(transferId);
+    await this.#disk.flush(path, signal);
     await this.#records.write("staging", transferId, { volume, filled: { folderId, settings } });
   }
 
@@ -144,13 +149,13 @@ export class VolumeStore {
       const labels = { ...adoption.labels, ...settings.labels, [CREATOR_LABEL]: transferId };
       const empty = await this.#ensure(volume, { ...settings, labels }, signal);
       await this.#requireUnused(volume, signal);
-      await moveFolder(staging.path, empty.path);
+      await this.#disk.moveFolder(staging.path, empty.path);
     }
     await this.#records.remove("vacated", volume);
     await this.#volumes.remove(stagingName(transferId), signal);
     const { identity, path } = await this.open(volume, "", signal);
     // An engine does not flush the folders that it makes.
-    await flush(path, signal);
+    await this.#disk.flush(path, signal);
     const old = await this.#records.read("old", transferId);
     return { identity, oldCopy: old && oldCopyName(adoption) };
   }
@@ -176,7 +181,7 @@ export class VolumeStore {
       const labels = { "skep.old-copy-of": volume };
       const old = await this.#ensure(oldCopyName(transfer), { labels, options: {} }, signal);
       await this.#records.write("vacated", volume, { identity: present.identity });
-      await moveFolder(present.path, old.path);
+      await this.#disk.moveFolder(present.path, old.path);
     }
     await this.#removeVacated(volume, signal);
     return oldCopyName(transfer);
@@ -197,8 +202,8 @@ export class VolumeStore {
       await this.#requireUnused(volume, signal);
       const staging = await this.#ensure(stagingName(transferId), present, signal);
       await this.#records.write("vacated", volume, { identity: present.identity });
-      await moveFolder(present.path, staging.path);
-    } else if (present !== undefined && (await isEmpty(present.path))) {
+      await this.#disk.moveFolder(present.path, staging.path);
+    } else if (present !== undefined && (await this.#disk.isEmpty(present.path))) {
       await this.#records.write("vacated", volume, { identity: present.identity });
     }
     await this.#removeVacated(volume, signal);
@@ -220,19 +225,18 @@ export class VolumeStore {
     const volume = await this.#volumes.find(name, signal);
     if (volume === undefined) return undefined;
     const path = await this.#reach(volume.hostPath);
-    const folderId = volume.identity === EXTERNAL ? undefined : await folderIdOf(path);
+    const folderId = volume.identity === EXTERNAL ? undefined : await this.#disk.folderIdOf(path);
     return { ...volume, name, path, folderId };
   }
 
-  async #reach(hostPath: string): Promise<string> {
-    const { root } = this.#volumes;
-    return root + (await followLinks(root, hostPath));
+  #reach(hostPath: string): Promise<string> {
+    return this.#disk.reach(this.#volumes.root, hostPath);
   }
 
   async #baseFolder(signal: AbortSignal): Promise<string> {
     const hostPath = await this.#volumes.basePath(signal);
     const path = await this.#reach(hostPath);
-    await access(path, constants.R_OK | constants.W_OK).catch(({ code }: NodeJS.ErrnoException) => {
+    await this.#disk.requireAccess(path).catch(({ code }: NodeJS.ErrnoException) => {
       throw refusal(
         `skepd can't use the volumes in ${hostPath} (${code}). It must run as root, and in a container with --privileged --pid host`,
       );
@@ -267,7 +271,9 @@ export class VolumeStore {
   async #isVacated({ name, identity, path, folderId }: VolumeFolder): Promise<boolean> {
     const record = await this.#records.read("vacated", name);
     if (record === undefined || identity === EXTERNAL) return false;
-    return folderId === undefined || (record.identity === identity && (await isEmpty(path)));
+    return (
+      folderId === undefined || (record.identity === identity && (await this.#disk.isEmpty(path)))
+    );
   }
 
   /** An engine keeps a volume that a stopped container mounts. That volume stays, empty. */
@@ -275,7 +281,7 @@ export class VolumeStore {
     const found = await this.#find(name, signal);
     if (found !== undefined && (await this.#isVacated(found))) {
       if (!(await this.#volumes.remove(name, signal))) {
-        await mkdir(found.path, { recursive: true, mode: 0o755 });
+        await this.#disk.makeFolder(found.path);
         const { identity } = (await this.#find(name, signal)) ?? found;
         await this.#records.write("vacated", name, { identity });
         return;

@@ -1,0 +1,67 @@
+/** Puts together all that a node does with its volumes for the leader. It reaches only its ports. */
+import { cached } from "../../shared/cached.ts";
+import type { Clock } from "../../shared/clock.ts";
+import type { Logger } from "../../shared/logger.ts";
+import { type FillSource, TRANSFERS } from "../../shared/volumes/transfer-topic.ts";
+import type { RuntimeVolumes } from "../runtime/runtime-volumes.ts";
+import type { NodeTopics } from "../session/node-topic.ts";
+import type { Disk } from "./disk.ts";
+import type { Filler } from "./filler.ts";
+import { OrderExecutor, type OrderPorts } from "./orders-driver.ts";
+import { Transfers, type TransfersOptions } from "./transfers-loop.ts";
+import { refusal, VolumeStore } from "./volume-store-driver.ts";
+
+export interface VolumeSidePorts {
+  readonly topics: NodeTopics;
+  /** Undefined if skepd can't reach its engine's volumes. */
+  readonly volumes: RuntimeVolumes | undefined;
+  readonly disk: Disk;
+  readonly dataRoot: string;
+  /** Called once for each transfer that leaves this node. */
+  readonly newSender: (store: VolumeStore) => ReturnType<OrderPorts["newSender"]>;
+  /** Called when the node gets its first order of that kind. */
+  readonly newFiller: (
+    kind: FillSource["kind"],
+    store: VolumeStore,
+  ) => Promise<Filler<FillSource> | undefined>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface VolumeSide {
+  /** Resolves when all jobs and their processes have ended. */
+  stop(isLeaving: boolean): Promise<void>;
+}
+
+export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
+  const { topics, volumes, disk, dataRoot, clock, logger } = ports;
+  const store = volumes && new VolumeStore(volumes, dataRoot, disk);
+  const executor = store === undefined ? WITHOUT_VOLUMES : executorOf(ports, store);
+  const topic = topics.follow(TRANSFERS, (orders) => transfers.apply(orders));
+  const report: TransfersOptions["report"] = (key, row) => topic.report(key, row);
+  const transfers: Transfers = new Transfers({ executor, store, report, clock, logger });
+  return transfers;
+}
+
+const WITHOUT_VOLUMES: TransfersOptions["executor"] = {
+  async execute({ action }) {
+    if (action === "abandon" || action === "discard") return {};
+    throw refusal("skepd can't reach its engine's volumes. Give --engine a unix socket");
+  },
+  keepOnly() {},
+};
+
+function executorOf(ports: VolumeSidePorts, store: VolumeStore): OrderExecutor {
+  const made = new Map<FillSource["kind"], Promise<Filler<FillSource>>>();
+  const make = async (kind: FillSource["kind"]): Promise<Filler<FillSource>> => {
+    const filler = await ports.newFiller(kind, store);
+    if (filler === undefined) throw refusal(`this node can't fill a volume from a ${kind}`);
+    return filler;
+  };
+  return new OrderExecutor({
+    store,
+    newSender: () => ports.newSender(store),
+    fillerOf: (kind) => cached(made, kind, () => make(kind)),
+    clock: ports.clock,
+  });
+}
