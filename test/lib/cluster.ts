@@ -44,6 +44,8 @@ export class TestNode {
   readonly plan: LocalNode;
   /** The current build or an earlier release. */
   program: string = SKEPD;
+  /** More variables for the next skepd, each as `NAME=value`. */
+  environment: readonly string[] = [];
   #running: RunningNode | undefined;
 
   constructor(plan: LocalNode) {
@@ -74,7 +76,8 @@ export class TestNode {
   }
 
   async start(): Promise<void> {
-    this.#running = startNode(this.plan, this.program, this.enter);
+    const variables = this.environment.length === 0 ? [] : ["env", ...this.environment];
+    this.#running = startNode(this.plan, this.program, [...this.enter, ...variables]);
     await eventually(`${this.name} answers`, START_TIMEOUT_MS, async () => {
       if (this.pid === undefined) throw new Error(`${this.name} has ended:\n${this.log()}`);
       await this.api("/_ping");

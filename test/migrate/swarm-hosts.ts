@@ -1,5 +1,5 @@
 /** A real Docker Swarm on test hosts, and Skep beside it. `host.engine` drives the Swarm. */
-import { SKEP } from "../lib/cluster.ts";
+import { SKEP, SKEPD } from "../lib/cluster.ts";
 import type { EngineName } from "../lib/hosts/engines.ts";
 import { type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { eventually } from "../lib/wait.ts";
@@ -16,13 +16,15 @@ export interface SwarmOptions {
   readonly engines: readonly EngineName[];
   readonly managers?: number;
   readonly autolock?: boolean;
+  /** The current build by default. */
+  readonly program?: string;
 }
 
 /** Each host runs a skepd, which is in no cluster yet. */
 export async function startSwarmHosts(options: SwarmOptions): Promise<Hosts> {
-  const { engines, managers = 1, autolock = false } = options;
+  const { engines, managers = 1, autolock = false, program = SKEPD } = options;
   const count = engines.length;
-  const hosts = await startHosts({ count, managers, engine: engines, flags: SKEPD_FLAGS });
+  const hosts = await startHosts({ count, managers, engine: engines, flags: SKEPD_FLAGS, program });
   try {
     const { first, nodes } = hosts;
     await first.engine(

@@ -67,6 +67,10 @@ export class Host extends TestNode {
     return [...this.#running.enter, "env", "-i", `PATH=${path}`, ...ENVIRONMENT];
   }
 
+  get isOn(): boolean {
+    return this.#system !== undefined;
+  }
+
   get #programs(): readonly string[] {
     const { programs } = ENGINES[this.#engine];
     return programs === undefined ? [] : [join(CACHE, programs)].filter(existsSync);

@@ -1,0 +1,4 @@
+/** No task stops before its successor can start. */
+import type { Sequences } from "./stage.ts";
+
+export const UPDATES: Sequences = {};
