@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { atLevel, list, object, string } from "./document.ts";
-import { featuresOfShape, levelOfVersion, valuesOf } from "./feature-level.ts";
+import { FEATURE_LEVEL, featuresOfShape, levelOfVersion, valuesOf } from "./feature-level.ts";
 
 test.each([
   ["", 2],
@@ -8,8 +8,9 @@ test.each([
   ["0.2.9", 2],
   ["0.3.0", 3],
   ["0.3.0-rc.1", 3],
-  ["0.10.0", 3],
-  ["1.0.0", 3],
+  ["0.4.0", 4],
+  ["0.10.0", FEATURE_LEVEL],
+  ["1.0.0", FEATURE_LEVEL],
   ["next", 2],
   ["1e9.0.0", 2],
   ["0.3", 2],

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Cluster, Node, Secret, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
+import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import type { NodeId, SecretId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { renderFamilies } from "../../shared/metrics.ts";
 import { backupChunks } from "../../shared/node/backup-file.ts";
@@ -237,7 +238,12 @@ describe("a comparison", () => {
     m1.onQuestion = unreachable;
     expect(await check(m2)).toMatchObject({
       compared: ["m2", "m3"],
-      skipped: [{ nodeId: "m1", reason: "it runs Skep 0.2.0, of feature level 2 instead of 3" }],
+      skipped: [
+        {
+          nodeId: "m1",
+          reason: `it runs Skep 0.2.0, of feature level 2 instead of ${FEATURE_LEVEL}`,
+        },
+      ],
       differenceCount: 0,
     });
   });

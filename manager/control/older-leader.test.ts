@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ClusterError } from "../../shared/errors.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
 import { node, service } from "../../test/lib/objects.ts";
 import { SERVICE_LABELS } from "../features.ts";
 import { State } from "../store/state.ts";
@@ -46,7 +47,7 @@ test("an unknown call names the older leader, and other errors stay as they are"
     code: "FAILED_PRECONDITION",
     message: expect.stringContaining("manager host-a runs Skep 0.2.0 (level 2) and does not know"),
   });
-  expect(explainRefusal(ledBy("0.3.0"), LEADER, UNKNOWN_CALL)).toBe(UNKNOWN_CALL);
+  expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, UNKNOWN_CALL)).toBe(UNKNOWN_CALL);
   const other = new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
   expect(explainRefusal(ledBy("0.2.0"), LEADER, other)).toBe(other);
 });

@@ -1,13 +1,20 @@
 import { describe, expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
 import type { Node, NodeRole, NodeState } from "../../shared/domain/objects.ts";
+import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/ids.ts";
+import { SKEP_VERSION } from "../../shared/version.ts";
 import { META, node, service, task } from "../../test/lib/objects.ts";
 import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";
 import { raisedLevel, raisingEntry } from "./entry-level.ts";
 import { imageChunks, readImage } from "./image.ts";
-import { checkMayManage, levelWarnings, managersLevel } from "./managers-level.ts";
+import {
+  checkManagersKnow,
+  checkMayManage,
+  levelWarnings,
+  managersLevel,
+} from "./managers-level.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { State } from "./state.ts";
 import { type StoreForTest, storeForTest } from "./testing.ts";
@@ -62,7 +69,7 @@ const addHome = (tx: WriteTx): void => tx.create("volumeHome", HOME);
 
 describe.each(WRITES)("%s", (name, write) => {
   test("is refused beside an older manager, and the rest of its batch is stored", async () => {
-    const { store, entries } = await clusterOf(running("a", "0.3.0"), running("b", "0.2.0"));
+    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.2.0"));
     const [before, refused, after] = await Promise.allSettled([
       store.update((tx) => tx.create("task", task("t1", "web"))),
       store.update(write),
@@ -82,7 +89,7 @@ describe.each(WRITES)("%s", (name, write) => {
   });
 
   test("raises the level in use, on followers and in snapshots too", async () => {
-    const { store, entries } = await clusterOf(running("a", "0.3.0"));
+    const { store, entries } = await clusterOf(running("a", SKEP_VERSION));
     await store.update(write);
     const follower = storeForTest().store;
     follower.apply(entries);
@@ -102,7 +109,7 @@ test.each([
   ["a promoted worker", running("b", "0.2.0", { role: "worker", wanted: "manager" }), "host-b"],
   ["a demoted manager in Raft", running("b", "0.2.0", { wanted: "worker" }), "host-b"],
 ])("%s holds the level back", async (_what, other, words) => {
-  const { store } = await clusterOf(running("a", "0.3.0"), other);
+  const { store } = await clusterOf(running("a", SKEP_VERSION), other);
   expect(store.view(managersLevel)).toBe(2);
   await expect(store.update(addHome)).rejects.toThrow(words);
 });
@@ -112,9 +119,18 @@ test.each([
   ["a manager of a later release", running("b", "1.0.0")],
   ["a manager of a release candidate", running("b", "0.10.0-rc.1")],
 ])("%s does not hold the level back", async (_what, other) => {
-  const { store } = await clusterOf(running("a", "0.3.0"), other);
-  expect(store.view(managersLevel)).toBe(3);
+  const { store } = await clusterOf(running("a", SKEP_VERSION), other);
+  expect(store.view(managersLevel)).toBe(FEATURE_LEVEL);
   await store.update(addHome);
+});
+
+test("a manager of 0.3.0 allows level 3, and nothing above it", async () => {
+  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.3.0"));
+  await store.update(addHome);
+  expect(store.view(managersLevel)).toBe(3);
+  expect(() => store.view((tx) => checkManagersKnow(tx, { name: "this", level: 4 }))).toThrow(
+    "host-b runs Skep 0.3.0 (level 3): upgrade it to Skep 0.4.0 or later",
+  );
 });
 
 test("the leader's own outdated description refuses nothing", async () => {
@@ -124,7 +140,7 @@ test("the leader's own outdated description refuses nothing", async () => {
 });
 
 test("the level stays in use after the last such object has gone", async () => {
-  const { store, entries } = await clusterOf(running("a", "0.3.0"));
+  const { store, entries } = await clusterOf(running("a", SKEP_VERSION));
   await store.update(addHome);
   await store.update((tx) => tx.remove("volumeHome", HOME.id));
   await store.update((tx) => tx.create("node", running("joining", undefined)));
@@ -134,7 +150,7 @@ test("the level stays in use after the last such object has gone", async () => {
 });
 
 test("only a node of the level in use may manage, and `docker info` names one below it", async () => {
-  const { store } = await clusterOf(running("a", "0.3.0"));
+  const { store } = await clusterOf(running("a", SKEP_VERSION));
   const admit = (version: string) => () =>
     store.view((tx) => checkMayManage(tx, "node b", version));
   expect(admit("0.2.0")).not.toThrow();
@@ -148,7 +164,7 @@ test("only a node of the level in use may manage, and `docker info` names one be
 });
 
 test("a closure that throws raises no level", async () => {
-  const { store } = await clusterOf(running("a", "0.3.0"));
+  const { store } = await clusterOf(running("a", SKEP_VERSION));
   const failing = store.update((tx) => {
     addHome(tx);
     throw new Error("changed its mind");
@@ -182,12 +198,13 @@ test("a label that 0.1.0 stored keeps its service changeable, but gets no new va
 });
 
 describe("what a later release wrote", () => {
+  const later = FEATURE_LEVEL + 1;
   const known = skep.v1.StoreBatch.encode({
     actions: [{ create: encodeStoreObject("task", task("t", "web")) }],
   }).finish();
 
   test.each([
-    ["a level", raisingEntry(4, known), "needs feature level 4, and this is Skep"],
+    ["a level", raisingEntry(later, known), `needs feature level ${later}, and this is Skep`],
     // StoreBatch.actions { create { 99: "" } }
     ["a kind", Uint8Array.of(...known, 0x0a, 5, 0x0a, 3, 0x9a, 6, 0), "has an object of kind 99"],
     // StoreBatch.actions { 5: "" }
@@ -203,9 +220,9 @@ describe("what a later release wrote", () => {
 
   test("an image of such a level is refused", async () => {
     const state = new State();
-    state.level = 4;
+    state.level = later;
     await expect(readImage(streamOf(imageChunks(state.freeze())))).rejects.toThrow(
-      "this state needs feature level 4",
+      `this state needs feature level ${later}`,
     );
   });
 });

@@ -7,6 +7,7 @@ import { KeyRing } from "../../manager/raft/log/keyring.ts";
 import { RAFT_DIR, SNAPSHOT_DIR } from "../../manager/raft/log/raft-folders.ts";
 import { SnapshotStore } from "../../manager/raft/log/snapshot-store.ts";
 import { imageChunks, readImage } from "../../manager/store/image.ts";
+import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import { seededRng } from "../../shared/rng.ts";
 import type { ApiComparison } from "../../shared/state-comparison.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
@@ -122,7 +123,7 @@ describe.skipIf(unavailable("docker"))("managers whose states differ", () => {
     expect(shown).toMatch(
       /States: +equal on 3 managers at index \d+ \(compared \d+ seconds? ago\)/,
     );
-    expect(shown).toMatch(new RegExp(`manager-1 .* ${SKEP_VERSION} +3$`, "m"));
+    expect(shown).toMatch(new RegExp(`manager-1 .* ${SKEP_VERSION} +${FEATURE_LEVEL}$`, "m"));
   });
 
   test("a restarted manager finds the difference by itself, and all report it", async () => {

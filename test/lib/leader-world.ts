@@ -26,9 +26,7 @@ export const SMALL_HEAP: ManagersMemory = {
 };
 
 export function manager(id: string, memoryBytes: number = 8_192 * MIB): Node {
-  const { description, ...rest } = node(id, { availability: "drain", memoryBytes });
-  const versioned = description && { description: { ...description, skepVersion: "0.3.0" } };
-  return { ...rest, ...versioned, role: "manager" };
+  return { ...node(id, { availability: "drain", memoryBytes }), role: "manager" };
 }
 
 export function replicated(name: string, Replicas: number, spec: ServiceSpec = {}): Service {

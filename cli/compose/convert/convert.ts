@@ -1,7 +1,7 @@
 /** Turns a Compose project into the specs of a stack, and says what it can't carry over. */
 import type { ContainerSpec, Labels, ServiceSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import type { StackSpec } from "../../../shared/domain/stack.ts";
-import { BASE_LEVEL, FEATURE_LEVEL, releasesWith } from "../../../shared/feature-level.ts";
+import { BASE_LEVEL, releasesWith } from "../../../shared/feature-level.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import type { Project, Service } from "../project/model.ts";
 import type { Remark } from "../remark.ts";
@@ -144,7 +144,7 @@ function fieldLabels({ cluster, service, say }: ServiceScope, parts: readonly Pa
     .flatMap((part) => part.engine ?? [])
     .filter(({ value }) => value !== undefined && value !== "");
   if (cluster.level <= BASE_LEVEL) {
-    const message = `this needs ${releasesWith(FEATURE_LEVEL)} on all managers. Upgrade them first`;
+    const message = `this needs ${releasesWith(BASE_LEVEL + 1)} on all managers. Upgrade them first`;
     for (const { field } of labels) if (field) say(field.verdict, field.path, message);
     for (const field of new Set(options.map((option) => option.field)))
       say("lost", [field], message);

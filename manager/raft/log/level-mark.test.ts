@@ -1,5 +1,6 @@
 import { type Entry, MessageType, newMessage } from "raft-ts";
 import { expect, test } from "vitest";
+import { FEATURE_LEVEL } from "../../../shared/feature-level.ts";
 import { silentLogger } from "../../../shared/logger.ts";
 import { raisingEntry } from "../../store/entry-level.ts";
 import { STORE_FORMAT } from "../../store/format.ts";
@@ -12,6 +13,7 @@ import { loadState, readIdentity, writeIdentity } from "./stored-state.ts";
 
 const IDENTITY = { clusterId: "c", nodeId: "m1", raftId: 7, peers: [] };
 const entryOf = (data: Uint8Array): Entry => ({ index: 1, term: 1, type: 0, data });
+const LATER = FEATURE_LEVEL + 1;
 const raising = (level: number): Entry => entryOf(raisingEntry(level, new Uint8Array(0)));
 
 test("only the first entry of a higher level changes the identity file", async () => {
@@ -30,13 +32,15 @@ test("a manager does not start on data of a later level", async () => {
   const manager = await cluster.leader();
   manager.crash();
   const identity = (await readIdentity(manager.disk, "raft")) ?? expect.unreachable();
-  await writeIdentity(manager.disk, "raft", { ...identity, level: 4 });
-  await expect(cluster.restart(manager)).rejects.toThrow("the raft state uses feature level 4");
+  await writeIdentity(manager.disk, "raft", { ...identity, level: LATER });
+  await expect(cluster.restart(manager)).rejects.toThrow(
+    `the raft state uses feature level ${LATER}`,
+  );
 });
 
 test("an entry of a later level is taken neither from a peer nor from the disk", async () => {
-  const [entries, hardState] = [[raising(4)], { term: 1, vote: 0, commit: 0 }];
-  const words = "entry 1 of term 1 needs feature level 4";
+  const [entries, hardState] = [[raising(LATER)], { term: 1, vote: 0, commit: 0 }];
+  const words = `entry 1 of term 1 needs feature level ${LATER}`;
   const append = newMessage({ type: MessageType.App, to: 7, term: 1, entries });
   const status = { id: 7, hardState, role: "follower", lastIndex: 0 } as const;
   expect(peerFault(append, status, STORE_FORMAT)).toContain(words);
