@@ -113,7 +113,7 @@ const updateService: Handler = async (request, ports) => {
         kind: "service",
         id: service.id,
         versionIndex,
-        specJson: adjustServiceDocument(request.body, request.version),
+        specJson: adjustServiceDocument(request.body, request.version, service.spec),
         registryAuth: registryAuthOf(request),
         registryAuthFrom: from === "previous-spec" ? "previous-spec" : "spec",
         rollback: rollback === "previous" ? "previous" : "",

@@ -13,11 +13,16 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/http/labels.ts";
 import { fixedAddressesOf } from "../../shared/network/fixed-addresses.ts";
 import { boundHostPorts } from "../../shared/network/port-bindings.ts";
+import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
 import { publishesIngress } from "../allocator/needs.ts";
+import { restartRulesOf } from "./policy.ts";
 
 export type SpecChange = "none" | "restart" | "placement" | "task";
 
-export function compareSpecs(task: ServiceSpec, current: ServiceSpec): SpecChange {
+export function compareSpecs(task: ServiceSpec, written: ServiceSpec): SpecChange {
+  if (changesFirstPort(task, written)) return "task";
+  // Clients sort lists and fill in defaults, as `docker service update` does with mounts.
+  const current = keepUnchanged(task, written);
   if (!deepEqual(task.EndpointSpec ?? {}, current.EndpointSpec ?? {})) return "task";
   // A container keeps the socket that it was created with.
   if (apiAccessOf(task) !== apiAccessOf(current)) return "task";
@@ -32,10 +37,17 @@ export function compareSpecs(task: ServiceSpec, current: ServiceSpec): SpecChang
   const wantedNetworks = wanted.Networks ?? current.Networks ?? [];
   if (!deepEqual(oldNetworks, wantedNetworks)) return "task";
   if (!deepEqual({ ...old, Networks: [] }, { ...wanted, Networks: [] })) return "task";
-  const isSameRestart = deepEqual(oldRestart, restart);
+  const isSameRestart =
+    deepEqual(oldRestart, restart) || deepEqual(restartRulesOf(task), restartRulesOf(current));
   if (!isSameRestart && !isInStack(current)) return "task";
   if (!deepEqual(was ?? {}, is ?? {})) return "placement";
   return isSameRestart ? "none" : "restart";
+}
+
+/** A process reads the first port from `PORT`. */
+function changesFirstPort(task: ServiceSpec, current: ServiceSpec): boolean {
+  if (!isHostImage(current.TaskTemplate?.ContainerSpec?.Image)) return false;
+  return !deepEqual(task.EndpointSpec?.Ports?.[0], current.EndpointSpec?.Ports?.[0]);
 }
 
 /**

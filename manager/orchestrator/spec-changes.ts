@@ -1,12 +1,13 @@
 /** Names what differs between two specs, in one line for a service's history. */
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
 import { deepEqual } from "./dirty.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Without their values: the environment may have passwords. */
 export function changedFields(before: ServiceSpec, after: ServiceSpec): readonly string[] {
-  const [old, current] = [flat(before), flat(after)];
+  const [old, current] = [flat(before), flat(keepUnchanged(before, after))];
   const names = new Set([...Object.keys(old), ...Object.keys(current)]);
   return [...names].flatMap((name) => {
     const [was, is] = [old[name], current[name]];

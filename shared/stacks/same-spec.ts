@@ -1,12 +1,12 @@
 /**
  * Compares specs by their meaning. Clients write the same thing in different ways: with or without
- * defaults and empty objects, and with lists in any order. The orchestrator's comparison will not
- * do here, because it takes 0 replicas for absent ones, and a label without a value for no label.
+ * defaults and empty objects, and with lists in any order. Deploys and the orchestrator both ask here.
  */
 import type { Shape } from "../document.ts";
 import { taggedImage } from "../domain/image-name.ts";
-import { DEFAULTS, SERVICE_SPEC, type ServiceSpec } from "../domain/spec.ts";
+import { DEFAULTS, SERVICE_SPEC, type ServiceSpec, type Ulimit } from "../domain/spec.ts";
 import { orderOf } from "../domain/update-order.ts";
+import { formatIp, parseIp } from "../ip.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -33,7 +33,23 @@ const SPELLINGS: Readonly<Record<string, (value: never) => unknown>> = {
   // The last value of a variable counts.
   Env: (env: readonly string[]) =>
     [...new Map(env.map((entry) => [entry.split("=", 1)[0], entry])).values()].sort(),
+  Ulimits: (limits: readonly Ulimit[]) => [
+    ...new Map(limits.map((one) => [one.Name, one])).values(),
+  ],
+  CapabilityAdd: capabilities,
+  CapabilityDrop: capabilities,
+  Nameservers: (addresses: readonly string[]) =>
+    addresses.map((text) => {
+      const address = parseIp(text);
+      return address === undefined ? text : formatIp(address);
+    }),
 };
+
+/** Engines take a capability in any case, with or without its prefix. */
+function capabilities(names: readonly string[]): readonly string[] {
+  const plain = names.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+  return plain.includes("ALL") ? ["ALL"] : [...new Set(plain)];
+}
 
 export function isSameSpec(a: ServiceSpec, b: ServiceSpec): boolean {
   return keepUnchanged(a, b) === a;

@@ -25,8 +25,10 @@ export function planMounts(
   // Root sees the host's files: without a tmpfs, mount points would stay there.
   const folder =
     user?.uid === 0 && files.some(({ target }) => target.startsWith(`${SECRETS_FOLDER}/`));
+  const depthOf = ({ target }: LaunchMount): number => target.split("/").filter(Boolean).length;
   return [
-    ...mounts,
+    // As in an engine, an outer mount never hides an inner one, whatever their order in the spec.
+    ...mounts.toSorted((a, b) => depthOf(a) - depthOf(b)),
     ...(folder ? [tmpfs(SECRETS_FOLDER, ["mode=0755", "size=1m"])] : []),
     ...files,
   ];
