@@ -45,12 +45,18 @@ export async function deployProject(
   resolved: ResolvedProject,
   options: DeployOptions,
 ): Promise<StackResult> {
-  const { project, folder } = resolved;
+  const { project, folder, sources } = resolved;
   const { name: stack } = project;
   const { prune: Prune = false, strict = false, isPlan } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running } = cluster;
-  const paths = await placePaths(context, { stack, folder, spec: converted.spec, running });
+  const paths = await placePaths(context, {
+    stack,
+    folder,
+    spec: converted.spec,
+    running,
+    sources,
+  });
   const volumes = await findVolumes(context, project, paths.spec.Services);
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),

@@ -4,6 +4,7 @@ import type { PathReport } from "../../../shared/domain/path-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { StackSpec } from "../../../shared/domain/stack.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import type { Source } from "../project/lines.ts";
 
 export interface Project {
   readonly stack: string;
@@ -12,6 +13,8 @@ export interface Project {
   readonly spec: StackSpec;
   /** The stack's stored specs. */
   readonly running: readonly ServiceSpec[];
+  /** The project's Compose files. */
+  readonly sources?: readonly Source[];
 }
 
 export interface ProjectFile {
@@ -44,6 +47,10 @@ export interface Facts extends Project {
   readonly paths: ReadonlyMap<string, PathReport>;
   /** By source: the project's files that fit into configs. */
   readonly files: ReadonlyMap<string, ProjectFile>;
+  /** The sources that a Compose file writes as absolute paths. No checkout changes them. */
+  readonly absoluteSources?: ReadonlySet<string>;
+  /** The folders inside the project that have a stored source, and a Compose file of their own. */
+  readonly innerCheckouts?: readonly string[];
   readonly homes: readonly VolumeReport[];
   /** Newest first. */
   readonly tasks: readonly PastTask[];

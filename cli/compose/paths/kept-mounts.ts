@@ -1,7 +1,7 @@
 /** Decides which bind mounts stay as the cluster has stored them, so that no service loses its folder. */
 import { relative } from "node:path/posix";
 import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
-import { PATHS_LABEL, type PathNote } from "../../../shared/domain/folders.ts";
+import { isAtOrIn, PATHS_LABEL, type PathNote } from "../../../shared/domain/folders.ts";
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -49,27 +49,43 @@ export function keptMount(
   return { ...kept, note: next, remark: isNews ? remarkOf(facts, bind, source, next) : undefined };
 }
 
-/** Finds the stored mount of the same folder, also if the file has changed its target. */
+/** Finds the stored mount of the same path, or of the same line of the file in another checkout. */
 function storedMount(facts: Facts, bind: Bind, stored: ServiceSpec): Mount | undefined {
-  const targetOf = ({ Target = "" }: Mount): string => plainPath(Target);
-  const targets = mountsOf(bind.service).map(targetOf);
-  const same = mountsOf(stored).filter(
-    (one) => isBind(one) && isSameSource(facts, bind, one.Source ?? ""),
+  const binds = mountsOf(stored).filter(isBind);
+  const atTarget = binds.find(
+    ({ Target = "" }) => plainPath(Target) === plainPath(bind.mount.Target ?? ""),
   );
-  const isWholeProject = relative(facts.folder, bind.source) === "";
-  return (
-    same.find((one) => targetOf(one) === targetOf(bind.mount)) ??
-    same.find(({ Source = "" }) => plainPath(Source) === plainPath(bind.source)) ??
-    same.find((one) => !isWholeProject && !targets.includes(targetOf(one)))
-  );
+  const isSamePath = ({ Source = "" }: Mount): boolean =>
+    plainPath(Source) === plainPath(bind.source);
+  if (atTarget && (isSamePath(atTarget) || isOfOtherCheckout(facts, bind, stored, atTarget))) {
+    return atTarget;
+  }
+  return binds.find(isSamePath);
 }
 
-/** True also for the same relative path in another checkout, such as `./data` or `../data`. */
-function isSameSource({ folder }: Facts, { source, scope }: Bind, stored: string): boolean {
-  if (plainPath(source) === plainPath(stored)) return true;
-  const tail = relative(folder, source).replace(/^(?:\.\.(?:\/|$))+/, "");
-  if (scope === "node" || `/${tail}` === plainPath(source)) return false;
-  return tail === "" || plainPath(stored).endsWith(`/${tail}`);
+/**
+ * True if the mount has the same relative source, such as `./data` or `../data`, in another checkout.
+ * The cluster does not store the project's folder, so this asks for all that such a mount would show.
+ */
+function isOfOtherCheckout(facts: Facts, bind: Bind, stored: ServiceSpec, mount: Mount): boolean {
+  const [source, old] = [plainPath(bind.source), plainPath(mount.Source ?? "")];
+  if (bind.scope === "node") return false;
+  const tail = relative(facts.folder, source).replace(/^(?:\.\.(?:\/|$))+/, "");
+  if (`/${tail}` === source || !(tail === "" || old.endsWith(`/${tail}`))) return false;
+  // The file has changed `./mysql/data` to `./data`, unless `./mysql` is a checkout itself.
+  const isInProject = plainPath(facts.folder) !== "/" && isAtOrIn(old, facts.folder);
+  if (isInProject && !facts.innerCheckouts?.some((inner) => isAtOrIn(old, inner))) return false;
+  // A path is inside the project in all checkouts, or in none.
+  const note = labelOf(stored, PATHS_LABEL)?.[mount.Source ?? ""] ?? noteOfConstraint(bind, stored);
+  if (bind.scope === "outside") {
+    const wasInProject = note?.Node !== undefined && note.Found !== true;
+    return !wasInProject && facts.absoluteSources?.has(source) !== true;
+  }
+  if (note === undefined) return !isMade(mount) || !facts.storesLabels;
+  // Of a project's paths, only files and shared folders may be found on other nodes.
+  return (
+    !note.Found || note.Digest !== undefined || facts.paths.get(bind.source)?.IsShared === true
+  );
 }
 
 function noteOfConstraint({ service, scope }: Bind, stored: ServiceSpec): PathNote | undefined {

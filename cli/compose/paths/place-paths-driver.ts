@@ -1,6 +1,9 @@
 /** Asks the disk and the cluster about a project's bind mounts, and lets plan-paths.ts decide. */
 
+import { existsSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { isBind, isInFolder, plainPath } from "../../../shared/domain/api-access.ts";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
@@ -8,7 +11,7 @@ import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import { lookAtPath } from "../../../shared/node/look-at-path.ts";
 import type { ApiService, ApiTask } from "../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../context.ts";
-import { type Bind, bindsOf } from "./binds.ts";
+import { type Bind, bindsOf, mountsOf } from "./binds.ts";
 import { type DescribedNode, managersKnowLabel, nodeFrom, tasksFrom } from "./cluster-facts.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
@@ -35,7 +38,30 @@ export async function placePaths(context: CliContext, project: Project): Promise
   }
   const seesProject = seen && own.Stamp !== "" && seen.Stamp === own.Stamp;
   const files = await readFiles(binds, paths);
-  return planPaths({ ...project, ...cluster, seesProject, paths, files });
+  const checkouts = {
+    absoluteSources: absoluteSources(project),
+    innerCheckouts: innerCheckouts(project),
+  };
+  return planPaths({ ...project, ...cluster, ...checkouts, seesProject, paths, files });
+}
+
+/** Finds the host's side of `/srv/pg:/data`, and of `source: /srv/pg`. */
+function absoluteSources({ sources = [] }: Project): ReadonlySet<string> {
+  const pattern = /(?:^|[\s"'[,])(\/[^\s"':,]*):\/|\bsource"?:\s*["']?(\/[^\s"',}]*)/g;
+  const matches = sources.flatMap(({ text }) => [
+    ...text.replace(/(?:^|\s)#.*/gm, "").matchAll(pattern),
+  ]);
+  return new Set(matches.map(([, short, long]) => plainPath(short ?? long ?? "")));
+}
+
+function innerCheckouts({ folder, running, sources = [] }: Project): readonly string[] {
+  const above = (path: string): readonly string[] =>
+    isInFolder(path, folder) ? [path, ...above(dirname(path))] : [];
+  return running
+    .flatMap(mountsOf)
+    .filter(isBind)
+    .flatMap(({ Source = "" }) => above(plainPath(Source)))
+    .filter((inner) => sources.some(({ name }) => existsSync(join(inner, basename(name)))));
 }
 
 /** Returns undefined if skepd is of 0.2.0, which lacks the route. */

@@ -194,6 +194,37 @@ describe("a redeploy", () => {
     );
   });
 
+  test.for([
+    ["/app/mysql/data:/var/lib/mysql", "/app/data:/www/uploads", {}],
+    ["/app/mysql/data:/var/lib/mysql", "/ci/7/data:/www/uploads", { folder: "/ci/7" }],
+    ["/app/mysql/data:/data", DATA, {}],
+    ["/app/src:/code", "/app:/code", {}],
+    ["/srv/pg/data:/data", DATA, {}],
+    [DATA, "/ci/data:/data", { folder: "/ci/7" }],
+    [
+      "/srv/old/data:/data",
+      "/srv/data:/data",
+      { folder: "/srv/shop", absoluteSources: new Set(["/srv/data"]) },
+    ],
+  ] as const)("does not take %s for %s", ([before, after, given]) => {
+    const running = plan([service([bind(before)])]).spec.Services;
+    const { container } = plan([service([bind(after)])], { ...given, running });
+    expect(container?.Mounts).toEqual([bind(after)]);
+  });
+
+  test("does not take a folder that it found outside the project for one of the project", () => {
+    const paths = { "/srv/pg/data": FILLED };
+    const running = plan([service([bind("/srv/pg/data:/data")])], { paths }).spec.Services;
+    expect(plan([service([bind(DATA)])], { running }).container?.Mounts).toEqual([bind(DATA)]);
+  });
+
+  test("keeps the folder of a checkout inside the project", () => {
+    const inner = [bind("/app/next/data:/data")];
+    const running = plan([service(inner)], { folder: "/app/next" }).spec.Services;
+    const { container } = plan([service([bind(DATA)])], { running, innerCheckouts: ["/app/next"] });
+    expect(container?.Mounts).toEqual(inner);
+  });
+
   test("applies a path that the file has changed", () => {
     const running = plan([service([bind(DATA), bind("/srv/logs:/logs")])]).spec.Services;
     const mounts = [bind("/app/data2:/data"), bind("/mnt/logs:/logs")];
