@@ -28,10 +28,7 @@ interface ApiVolume {
   readonly Options: object | null;
 }
 
-export async function runningSpecs(
-  context: CliContext,
-  stack: string,
-): Promise<readonly ServiceSpec[]> {
+async function runningSpecs(context: CliContext, stack: string): Promise<readonly ServiceSpec[]> {
   const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
   const services = await context
     .api()

@@ -1,16 +1,22 @@
 /** Finds what a deploy of a Compose file would change. */
 import type { PlanReport } from "../../shared/domain/plan-report.ts";
+import type { StackVersionReport } from "../../shared/domain/stack.ts";
+import { BASE_LEVEL } from "../../shared/feature-level.ts";
 import { LABELS } from "../../shared/gen/labels.ts";
 import { ApiClient, targetFrom } from "../api-client.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { planOf, planOfCommand } from "../plan/plan-driver.ts";
-import { runningSpecs } from "./cluster-driver.ts";
+import { diffText } from "../plan/words.ts";
+import { clusterFacts } from "./cluster-driver.ts";
 import { deployProject } from "./deploy-driver.ts";
 import type { ImageOptions } from "./images/images-driver.ts";
 import { type ProjectOptions, resolveProject } from "./project/project-driver.ts";
 
 export interface DiffOptions extends ProjectOptions, ImageOptions {}
+
+const DOCKERS_WAY =
+  "This compares the file as `docker stack deploy` reads it. `skep stack deploy` would change:";
 
 /** What a way to deploy would change, or why it would fail. */
 type Attempt = { readonly notes: string } & (
@@ -20,7 +26,8 @@ type Attempt = { readonly notes: string } & (
 
 /**
  * `docker stack deploy` reads a file in its own way. A stack that it may have deployed is therefore
- * compared in both ways, and the way that explains more of the running stack counts.
+ * compared in both ways, and the way that explains more of the running stack counts. If that is
+ * Docker's, a note has what Skep's own deploy would change.
  */
 export async function diffOf(
   context: CliContext,
@@ -34,7 +41,10 @@ export async function diffOf(
     (await mayBeDockers(context, stack, options, best))
   ) {
     const dockers = await attempt(context, (quiet) => planOfDocker(quiet, stack, options));
-    if (sizeOf(dockers) < sizeOf(best)) best = dockers;
+    if (sizeOf(dockers) < sizeOf(best)) {
+      if ("report" in best) context.note(`${DOCKERS_WAY}\n${diffText(best.report)}`);
+      best = dockers;
+    }
   }
   if (sizeOf(best) > 0) context.note(best.notes);
   if ("error" in best) throw best.error;
@@ -49,10 +59,14 @@ async function mayBeDockers(
 ): Promise<boolean> {
   const { composeFile = ["-"], envFile, profile } = options;
   if (composeFile.includes("-") || envFile !== undefined || profile !== undefined) return false;
-  const running = await runningSpecs(context, stack);
+  const { running, level } = await clusterFacts(context, stack);
   if (running.length === 0) return "error" in skeps;
-  // The conversion gives every service this label.
-  return running.some(({ Labels }) => Labels?.[LABELS.startTimeout.name] === undefined);
+  // The conversion gives each new service this label.
+  if (running.every(({ Labels }) => Labels?.[LABELS.startTimeout.name] !== undefined)) return false;
+  if (level <= BASE_LEVEL) return true;
+  const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history`;
+  const [newest] = (await context.api().find<readonly StackVersionReport[]>(path)) ?? [];
+  return !/^(?:deploy|rollback)/.test(newest?.Cause ?? "");
 }
 
 async function attempt(

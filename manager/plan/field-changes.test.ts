@@ -20,6 +20,14 @@ test.each<[string, object, object, readonly object[]]>([
       { Field: "Ports.80.PublishedPort", From: 8080, To: 8081 },
     ],
   ],
+  ["a label without a value", {}, { Labels: { a: "" } }, [{ Field: "Labels.a", To: "" }]],
+  ["an init that is refused", { C: {} }, { C: { Init: false } }, [{ Field: "C.Init", To: false }]],
+  [
+    "the same words, split differently",
+    { Args: ["a", "b"] },
+    { Args: ["a b"] },
+    [{ Field: "Args", From: '["a","b"]', To: '["a b"]' }],
+  ],
   ["words", { Args: ["a", "b"] }, { Args: ["a"] }, [{ Field: "Args", From: "a b", To: "a" }]],
 ])("names what changed: %s", (_name, before, after, expected) => {
   expect(fieldChanges(before, after)).toEqual(expected);

@@ -2,30 +2,43 @@
 import type { FieldChange } from "../../shared/domain/plan-report.ts";
 
 type Value = string | number | boolean;
+type Words = readonly string[];
 type Document = Readonly<Record<string, unknown>>;
 
 /** Lists of objects are compared by these, so that a new port is not a change of all ports. */
 const NAMES = ["Target", "SecretName", "ConfigName", "Name", "TargetPort"] as const;
+
+/** For these fields, 0 or false means something else than no value. */
+const ZERO_COUNTS = /\.(?:Init|MemorySwappiness|SwapBytes)$/;
 
 /** As in Go's encoder, a zero, false, and an empty string, list or object are the same as none. */
 export function fieldChanges(before: object, after: object): readonly FieldChange[] {
   const from = flatten(before);
   const to = flatten(after);
   return [...new Set([...from.keys(), ...to.keys()])].sort().flatMap((Field) => {
-    const [From, To] = [from.get(Field), to.get(Field)];
-    if (From === To || (isNone(From) && isNone(To))) return [];
+    const [old, next] = [from.get(Field), to.get(Field)];
+    if (JSON.stringify(old) === JSON.stringify(next)) return [];
+    if (isNone(old) && isNone(next) && !ZERO_COUNTS.test(Field)) return [];
+    // Two lists may have the same words, split differently.
+    const isAmbiguous = shown(old) === shown(next);
+    const [From, To] = [old, next].map((one) => (isAmbiguous ? JSON.stringify(one) : shown(one)));
     return [{ Field, ...(From !== undefined && { From }), ...(To !== undefined && { To }) }];
   });
 }
 
-function isNone(value: Value | undefined): boolean {
+function shown(value: Value | Words | undefined): Value | undefined {
+  return typeof value === "object" ? value.join(" ") : value;
+}
+
+function isNone(value: Value | Words | undefined): boolean {
   return value === undefined || value === 0 || value === false;
 }
 
-function flatten(document: object): ReadonlyMap<string, Value> {
-  const values = new Map<string, Value>();
+function flatten(document: object): ReadonlyMap<string, Value | Words> {
+  const values = new Map<string, Value | Words>();
   const visit = (path: string, value: unknown): void => {
-    if (value === undefined || value === null || value === "") return;
+    if (value === undefined || value === null) return;
+    if (value === "" && !/(?:^|\.)Labels\./.test(path)) return;
     if (Array.isArray(value)) visitList(path, value);
     else if (typeof value === "object") {
       for (const [key, inner] of Object.entries(value)) visit(`${path}${path && "."}${key}`, inner);
@@ -40,7 +53,7 @@ function flatten(document: object): ReadonlyMap<string, Value> {
       return;
     }
     if (!list.every((item) => typeof item === "object" && item !== null)) {
-      if (list.length > 0) values.set(path, list.map(String).join(" "));
+      if (list.length > 0) values.set(path, list.map(String));
       return;
     }
     const names = (list as readonly Document[]).map((item) => nameOf(item));

@@ -31,11 +31,19 @@ export function finishWrite(
   const { tx, stack, outcome, now, client } = write;
   const last = history.versions.at(-1);
   const isChanged = outcome.changes.some(({ Action }) => Action !== "none");
+  const origin = { cause, client: clientName(client), sinceMs: now };
   if (!isChanged || outcome.refusals.length > 0) {
+    // The history shows that Skep has taken the stack over, so `skep diff` reads its file as Skep does.
+    const takesOver =
+      history.stored === 0 && !history.endsUndeployed && outcome.refusals.length === 0;
+    if (takesOver && last !== undefined && storesVersions(tx)) {
+      for (const version of history.versions.with(-1, { ...last, ...origin })) {
+        tx.create("stackVersion", version);
+      }
+    }
     return storesVersions(tx) ? last?.version : undefined;
   }
   const services = membersOf(tx, "service", stack);
-  const origin = { cause, client: clientName(client), sinceMs: now };
   // A rollback from here must skip a deploy that has failed.
   const lastGood = history.endsUnfinished ? versionBefore(history) : undefined;
   const next = {

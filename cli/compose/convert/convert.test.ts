@@ -147,6 +147,22 @@ describe("restarts and order", () => {
     expect(convertWeb(service).task.RestartPolicy).toEqual(policy);
   });
 
+  test.each([undefined, { Condition: "any", Delay: 1e9 }, { Condition: "on-failure" }])(
+    "an existing service keeps the policy %j until its file names one",
+    (RestartPolicy) => {
+      const stored = running({ TaskTemplate: { RestartPolicy } });
+      const { task, labels, said } = convertWeb({}, {}, stored);
+      expect([task.RestartPolicy, said]).toEqual([RestartPolicy, []]);
+      expect(labels).not.toHaveProperty(["skep.start.timeout"]);
+      expect(convertWeb({ restart: "no" }, {}, stored).task.RestartPolicy.Condition).toBe("none");
+    },
+  );
+
+  test("a deploy names a kept policy that gives a task up", () => {
+    const stored = running({ TaskTemplate: { RestartPolicy: { Condition: "none" } } });
+    expect(convertWeb({}, {}, stored).said).toEqual(saying("^notice .*keeps `restart: no`"));
+  });
+
   test("dependencies hold at every deploy, without those that no profile enables", () => {
     const depends_on = {
       migrate: { condition: "service_completed_successfully" },

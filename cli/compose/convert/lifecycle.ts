@@ -1,8 +1,12 @@
 /** Converts how many tasks a service has, where they run, and when they start and restart. */
 
-import type { ServiceSpec, TaskSpec, UpdateConfig } from "../../../shared/domain/spec.ts";
+import {
+  DEFAULTS,
+  type ServiceSpec,
+  type TaskSpec,
+  type UpdateConfig,
+} from "../../../shared/domain/spec.ts";
 import type { StartCondition } from "../../../shared/domain/start-condition.ts";
-import { BASE_LEVEL } from "../../../shared/feature-level.ts";
 import { LABELS } from "../../../shared/gen/labels.ts";
 import type { Changes, Dependency, Project, Service } from "../project/model.ts";
 import {
@@ -56,7 +60,7 @@ export function lifecycleOf(scope: ServiceScope): Part {
   return {
     ...(service && { service }),
     ...(task && { task }),
-    labels: [startTimeoutOf(scope), ...orderOf(scope)],
+    labels: [...startTimeoutOf(scope), ...orderOf(scope)],
   };
 }
 
@@ -120,20 +124,29 @@ function restartOf(scope: ServiceScope): RestartPolicy | undefined {
   return undefined;
 }
 
-/** As under Compose, a command that exits with 0 has ended. A job needs no policy for that. */
+/**
+ * As under Compose, a command that exits with 0 has ended. A job needs no policy for that. An
+ * existing service keeps its policy, because its program may rely on a restart after each exit.
+ */
 function defaultRestartOf({
   project,
   name,
   service,
   stored,
-  cluster,
+  say,
 }: ServiceScope): RestartPolicy | undefined {
-  if (isAwaited(project, name)) return { Condition: "on-failure" };
-  if (service.deploy?.mode?.endsWith("-job") === true) return undefined;
-  // Managers of 0.2.0 replace a service's tasks for another policy.
-  const staysWithout =
-    cluster.level <= BASE_LEVEL && stored !== undefined && !stored.TaskTemplate?.RestartPolicy;
-  return staysWithout ? undefined : { Condition: "on-failure" };
+  const kept = stored?.TaskTemplate?.RestartPolicy;
+  const { Condition = DEFAULTS.restart.Condition, MaxAttempts = 0 } = kept ?? {};
+  // A task that always restarts would never complete.
+  if (isAwaited(project, name) && Condition === "any") return { Condition: "on-failure" };
+  if (stored === undefined) {
+    return service.deploy?.mode?.endsWith("-job") ? undefined : { Condition: "on-failure" };
+  }
+  if (Condition === "none" || MaxAttempts > 0) {
+    const policy = Condition === "none" ? "no" : `${Condition}:${MaxAttempts}`;
+    say("notice", [], `the service keeps \`restart: ${policy}\` until its file names a policy`);
+  }
+  return kept;
 }
 
 function isAwaited({ services = {} }: Project, name: string): boolean {
@@ -166,11 +179,14 @@ function orderOf({ project, service, say }: ServiceScope): readonly FieldLabel[]
   ];
 }
 
-function startTimeoutOf({ startTimeoutMs, stored }: ServiceScope): FieldLabel {
+function startTimeoutOf({ startTimeoutMs, stored }: ServiceScope): readonly FieldLabel[] {
   const { name } = LABELS.startTimeout;
-  const kept = startTimeoutMs === undefined ? stored?.Labels?.[name] : undefined;
+  if (stored !== undefined && startTimeoutMs === undefined) {
+    const value = stored.Labels?.[name];
+    return value === undefined ? [] : [{ name, value }];
+  }
   const seconds = Math.ceil((startTimeoutMs ?? DEFAULT_TIMEOUT_MS) / 1_000);
-  return { name, value: kept ?? (seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`) };
+  return [{ name, value: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` }];
 }
 
 function placementOf(scope: ServiceScope): Placement | undefined {
