@@ -1,6 +1,6 @@
 /**
  * Compares specs by their meaning. Clients write the same thing in different ways: with or without
- * defaults and empty objects, and with lists in any order. Deploys and the orchestrator both ask here.
+ * defaults and empty objects, and with lists in any order. Deploys and the orchestrator use it.
  */
 import type { Shape } from "../document.ts";
 import { taggedImage } from "../domain/image-name.ts";
