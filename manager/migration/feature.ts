@@ -1,5 +1,6 @@
 /** Holds the services that `skep migrate` imports from a Docker Swarm, and releases them. */
 import { MIGRATING_PATH, type MigratingService, STAGES_PATH } from "../../shared/migration/api.ts";
+import { withKeptFolders } from "../../shared/migration/kept-folders.ts";
 import { withKeptMounts } from "../../shared/migration/kept-mounts.ts";
 import { HELD_REASON, isHeldForMigration } from "../../shared/migration/stage.ts";
 import { acting } from "../api/ask-leader.ts";
@@ -29,7 +30,7 @@ const listMigrating: Handler = (request, ports) =>
   );
 
 export const MIGRATION: ManagerFeature = {
-  complete: withKeptMounts,
+  complete: (spec, stored) => withKeptFolders(withKeptMounts(spec, stored), stored),
   check: (_tx, { Name }, stored) =>
     stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [],
   clusterActions: { "hold-service": holdService, "change-stages": changeStages },

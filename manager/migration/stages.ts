@@ -20,8 +20,11 @@ import {
   type Service,
 } from "../../shared/domain/objects.ts";
 import type { NodeId, ServiceId } from "../../shared/ids.ts";
+import type { FoundHome } from "../../shared/migration/api.ts";
 import type { ClusterAct } from "../api/action.ts";
 import { find } from "../control/find.ts";
+import { VolumeView } from "../volumes/volume-view.ts";
+import { adoptVolumes, checkVolumesRest } from "./volumes.ts";
 
 const PLACE = object({
   slot: uint32,
@@ -35,8 +38,16 @@ const MIGRATION = object({
   places: list(PLACE),
   skepDigest: string,
 });
+const HOMES = list(object({ Name: string, NodeID: string }));
 const CHANGES = list(
-  object({ ID: string, Version: uint64, Migration: MIGRATION, HasEnded: boolean }),
+  object({
+    ID: string,
+    Version: uint64,
+    Migration: MIGRATION,
+    HasEnded: boolean,
+    Seen: HOMES,
+    Found: HOMES,
+  }),
 );
 
 /** Each stage may also follow itself. */
@@ -50,16 +61,28 @@ const NEXT_STAGES: Readonly<Record<MigrationStage, readonly MigrationStage[]>> =
 export function changeStages(document: unknown): ClusterAct {
   const changes = conform(document, CHANGES, "");
   return (tx) => {
-    for (const { ID = "", Version, Migration: asked, HasEnded = false } of changes) {
+    let view: VolumeView | undefined;
+    for (const { ID = "", Version, Migration: asked, HasEnded = false, Seen, Found } of changes) {
       const stored = find(tx, "service", ID as ServiceId);
       if (Version !== undefined && Version !== stored.meta.versionIndex) {
         refuse("", "update out of sequence", "FAILED_PRECONDITION");
       }
       const service = changed(stored, asked);
+      // From this entry on, no move of the service's volumes begins.
+      const isOnItsWay = asked?.heading === "skep" || asked?.heading === "swarm";
+      if (isOnItsWay && stored.migration?.heading === undefined) {
+        view ??= VolumeView.of(tx);
+        checkVolumesRest(tx, view, stored, homesOf(Seen));
+        adoptVolumes(tx, view, homesOf(Found));
+      }
       tx.update("service", HasEnded ? { ...service, spentVersion: service.specVersion } : service);
     }
     return [];
   };
+}
+
+function homesOf(given: TypeOf<typeof HOMES> = []): readonly FoundHome[] {
+  return given.map(({ Name = "", NodeID = "" }) => ({ Name, NodeID }));
 }
 
 function changed(service: Service, asked: TypeOf<typeof MIGRATION> | undefined): Service {

@@ -14,6 +14,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { EXTERNAL, faultText } from "../../shared/domain/volume-identity.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { migrationObstacle } from "../migration/volumes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -173,7 +174,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     const home = homes[at];
     const isThere = binds(home) ? isAt(home, move.sourceId, view.nodeOf) : move.sourceId === "";
     if (!isThere) return `the home of ${name} has changed`;
-    const obstacle = sharingObstacle(view, name);
+    const obstacle = migrationObstacle(view, name) ?? sharingObstacle(view, name);
     if (obstacle !== undefined) return obstacle;
     if (home === undefined || snapshot !== undefined) continue;
     if (!home.used) return `no task has run with ${name} yet`;

@@ -43,6 +43,7 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         NodeID: binds(home) ? home.nodeId : "",
         Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
         State: movingStateOf(view, name) ?? stateOf(view, home),
+        ...(binds(home) && home.identity !== "" && { Identity: home.identity }),
         Services: users.sort(compareNames),
         ...(home?.warning !== undefined && { Warning: home.warning }),
         ...(home?.staysBecause !== undefined && { StaysBecause: home.staysBecause }),

@@ -157,6 +157,11 @@ export class VolumeView {
     return this.#services.get(id);
   }
 
+  /** The services that have local volumes. */
+  services(): Iterable<Service> {
+    return this.#services.values();
+  }
+
   names(): ReadonlySet<string> {
     return new Set([
       ...this.homes.keys(),

@@ -11,6 +11,8 @@ export interface VolumeReport {
   readonly Node: string;
   /** Such as `ready`, `node down` or `missing`. */
   readonly State: string;
+  /** Tells the home's volume from a later one of the same name: see volume-identity.ts. */
+  readonly Identity?: string;
   /** The names of the services that the home binds. */
   readonly Services: readonly string[];
   /** About the last start on a new volume. */

@@ -42,4 +42,16 @@ export interface StageChange {
   readonly Migration?: Migration;
   /** The service has run to its end in the Swarm, so its present spec gets no tasks. */
   readonly HasEnded?: boolean;
+  /** The homes that the change was decided on. The leader refuses it if one has changed. */
+  readonly Seen?: readonly SeenHome[];
+  /** The volumes of a service without tasks. Each gets this home unless it has one. */
+  readonly Found?: readonly FoundHome[];
 }
+
+export interface FoundHome {
+  readonly Name: string;
+  readonly NodeID: string;
+}
+
+/** `NodeID` is empty for a volume without a home. */
+export type SeenHome = FoundHome;

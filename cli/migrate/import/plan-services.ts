@@ -1,6 +1,7 @@
 /** Creates the Swarm's services in Skep, where they are held until they move. */
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { type HeldService, MIGRATING_PATH } from "../../../shared/migration/api.ts";
+import { differencesOf } from "../move/differences.ts";
 import { specDigest } from "../move/swarm-spec.ts";
 import { type Remark, serviceObstacle } from "../swarm/obstacles.ts";
 import type { SwarmService } from "../swarm/snapshot.ts";
@@ -46,6 +47,8 @@ function planService(sides: Sides, service: SwarmService, left: readonly Remark[
   if (ours === undefined) return holding(`created${RegistryAuth ? " with its login" : ""}`, spec);
   if (!isCurrent) return holding("updated", spec);
   if (idsIn(ours.Spec) !== idsIn(spec)) return holding("updated for its nodes and ports", spec);
+  const fields = differencesOf(spec, ours.Spec, "skep");
+  if (fields.length > 0) return holding(`has the Swarm's spec again: ${fields.join(", ")}`, spec);
   // No API shows a login, so only the leader can tell whether it is new.
   return RegistryAuth ? holding("has a new login", ours.Spec, `/services/${ours.ID}`) : {};
 }

@@ -1,6 +1,7 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -14,10 +15,12 @@ import { asCliError, CliError, EXIT } from "../../exit.ts";
 import { framesOf } from "../../frames.ts";
 import { type ConnectedNode, engineOfNode } from "../nodes-driver.ts";
 import type { Group } from "../swarm/groups.ts";
-import type { SwarmNode, SwarmService } from "../swarm/snapshot.ts";
+import type { SwarmNetwork, SwarmNode, SwarmService } from "../swarm/snapshot.ts";
 import type { Engine } from "../swarm/swarm-driver.ts";
 import {
+  type ClusterName,
   type Container,
+  type EngineVolume,
   type Facts,
   type Member,
   type NodeFacts,
@@ -44,8 +47,10 @@ const filtered = (filters: object): { query: { filters: string } } => ({
 /**
  * Reads the specs first, then the tasks, then the containers. So a task or a container that is
  * missing has not been missed: what could have started it was stopped before.
+ *
+ * @param to once the whole group is on its way there, this leaves out what only the refusals need
  */
-export async function look(clusters: Clusters, group: Group): Promise<Facts> {
+export async function look(clusters: Clusters, group: Group, to?: ClusterName): Promise<Facts> {
   const { skep, swarm } = clusters;
   const swarmIds = group.members.map(({ service }) => service.ID);
   const [imported, services, swarmNodes, skepNodes] = await Promise.all([
@@ -85,24 +90,57 @@ export async function look(clusters: Clusters, group: Group): Promise<Facts> {
         spec: theirs.Spec,
         updatedAt: theirs.UpdatedAt,
         isUpdating: !(theirs.UpdateStatus?.State ?? "completed").endsWith("completed"),
+        chosenPorts: (theirs.Endpoint?.Ports ?? []).flatMap((port) => port.PublishedPort ?? []),
         tasks: swarmTasks.filter(({ ServiceID }) => ServiceID === theirs.ID),
       },
     }),
   );
+  const mayBegin = !members.every(({ migration }) => to !== undefined && migration.heading === to);
+  const known = mayBegin && {
+    volumes: await skep.call<readonly VolumeReport[]>("/skep/v1/volumes"),
+    networks: {
+      ...(await networksOf(skep, members, "skep")),
+      ...(await networksOf(swarm, members, "swarm")),
+    },
+  };
   const nodes = await Promise.all(
     clusters.nodes.map((node) => {
       const isUp = skepNodes.some(({ ID, Status }) => ID === node.id && Status.State !== "down");
-      return isUp ? lookAtNode(skep, node) : troubled(node, "is down");
+      return isUp
+        ? lookAtNode(skep, node, mayBegin ? members : undefined)
+        : troubled(node, "is down");
     }),
   );
-  return { members, nodes, swarmNodes };
+  return { members, nodes, swarmNodes, ...known };
+}
+
+/** Asks for each network, because no list has `host` and `bridge` with the ids that specs have. */
+async function networksOf(
+  api: Engine,
+  members: readonly Member[],
+  cluster: ClusterName,
+): Promise<Record<string, string>> {
+  const ids = members
+    .map((member) => member[cluster].spec)
+    .flatMap(({ TaskTemplate, Networks = [] }) => [...(TaskTemplate?.Networks ?? []), ...Networks])
+    .flatMap(({ Target }) => Target ?? []);
+  const named = [...new Set(ids)].map(async (id) => {
+    const { Name } = await api.call<SwarmNetwork>(`/networks/${id}`);
+    return [id, Name];
+  });
+  return Object.fromEntries(await Promise.all(named));
 }
 
 function troubled({ id, swarmId, hostname }: ConnectedNode, trouble: string): NodeFacts {
   return { id, swarmId, hostname, trouble, containers: [], takenOver: [] };
 }
 
-async function lookAtNode(skep: ApiClient, node: ConnectedNode): Promise<NodeFacts> {
+/** @param beginning the members of a group that may begin its way */
+async function lookAtNode(
+  skep: ApiClient,
+  node: ConnectedNode,
+  beginning: readonly Member[] | undefined,
+): Promise<NodeFacts> {
   const { id, swarmId, hostname, engine, trouble } = node;
   if (engine === undefined) return troubled(node, trouble ?? "does not answer");
   try {
@@ -114,12 +152,40 @@ async function lookAtNode(skep: ApiClient, node: ConnectedNode): Promise<NodeFac
     const containers = listed
       .map((one) => ({ ...one, Labels: one.Labels ?? {}, Mounts: one.Mounts ?? [] }))
       .filter(({ Labels }) => SERVICE_ID_LABEL in Labels || KEEPER_LABEL in Labels);
-    return { id, swarmId, hostname, containers, takenOver };
+    const stored = beginning && (await lookAtDisk(engine, beginning, containers));
+    return { id, swarmId, hostname, containers, takenOver, ...stored };
   } catch (error) {
     const known = asCliError(error);
     if (known === undefined) throw error;
     return troubled(node, `does not answer (${known.message})`);
   }
+}
+
+async function lookAtDisk(
+  engine: Engine,
+  members: readonly Member[],
+  containers: readonly Container[],
+): Promise<Pick<NodeFacts, "engineVolumes" | "images">> {
+  const options = { timeoutMs: NODE_TIMEOUT_MS };
+  const names = members.flatMap(({ swarm, skep }) =>
+    containers
+      .filter(({ Labels }) => Labels[SERVICE_ID_LABEL] === skep.id)
+      .flatMap(({ ImageID }) => [
+        ImageID,
+        swarm.spec.TaskTemplate?.ContainerSpec?.Image ?? ImageID,
+      ]),
+  );
+  const images: Record<string, string> = {};
+  for (const name of new Set(names)) {
+    try {
+      const image = await engine.call<Record<string, unknown>>(`/images/${name}/json`, options);
+      images[name] = JSON.stringify([image["RootFS"], image["Config"]]);
+    } catch (error) {
+      if (asCliError(error)?.exitCode !== EXIT.notFound) throw error;
+    }
+  }
+  const { Volumes } = await engine.call<{ Volumes: EngineVolume[] | null }>("/volumes", options);
+  return { engineVolumes: Volumes ?? [], images };
 }
 
 export async function logOf({ skep }: Clusters, { node, Id }: PlacedContainer): Promise<string[]> {

@@ -47,10 +47,13 @@ export function registerMoves(migrate: Command, context: CliContext): void {
           }),
         ),
       );
-  journey("move", "Move groups of services from the Swarm to Skep, with their data", "skep");
+  journey("move", "Move groups of services from the Swarm to Skep, with their data", "skep").option(
+    "--force",
+    "Move although Skep has another spec than the Swarm, or several nodes have a volume",
+  );
   journey("back", "Take groups back to the Swarm, with their data", "swarm").option(
     "--force",
-    "Go back although a service has changed in Skep since its move",
+    "Go back although the Swarm has another spec than Skep",
   );
   step("finish", "Save the Swarm's state, and let all engines leave the Swarm")
     .option("-o, --output <file>", "The copy of the Swarm's state (default swarm-TIME.tar.gz)")

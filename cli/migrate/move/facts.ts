@@ -1,6 +1,7 @@
 /** What the two clusters and the engines say about one group. Each step is decided on this alone. */
 import type { Migration } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import type { ApiTask } from "../../commands/api-types.ts";
 import type { Way } from "../swarm/choice.ts";
 import { isLive, type SwarmNode } from "../swarm/snapshot.ts";
@@ -23,7 +24,11 @@ export interface Member {
   readonly name: string;
   /** How the service would move now. Once it is on its way, `migration.way` counts. */
   readonly choice: Way;
-  readonly swarm: Side & { readonly isUpdating: boolean };
+  readonly swarm: Side & {
+    readonly isUpdating: boolean;
+    /** The published ports, with those that the Swarm chose. */
+    readonly chosenPorts?: readonly number[];
+  };
   readonly skep: Side;
   readonly migration: Migration;
 }
@@ -41,6 +46,15 @@ export interface Container {
   }[];
 }
 
+/** As an engine lists it. */
+export interface EngineVolume {
+  readonly Name: string;
+  readonly Driver?: string;
+  readonly Options?: object | null;
+  readonly Labels?: Readonly<Record<string, string>> | null;
+  readonly CreatedAt?: string;
+}
+
 export interface NodeFacts {
   /** The node's id in Skep. */
   readonly id: string;
@@ -51,12 +65,20 @@ export interface NodeFacts {
   readonly containers: readonly Container[];
   /** The ids of Skep's services whose published ports this node leads to Skep. */
   readonly takenOver: readonly string[];
+  /** This and `images` are read only before a group begins its way. */
+  readonly engineVolumes?: readonly EngineVolume[];
+  /** By name or id. Two images with the same layers and settings have the same text. */
+  readonly images?: Readonly<Record<string, string>>;
 }
 
 export interface Facts {
   readonly members: readonly Member[];
   readonly nodes: readonly NodeFacts[];
   readonly swarmNodes: readonly SwarmNode[];
+  /** What `skep volume ls` lists. This and `networks` are read only before a group begins its way. */
+  readonly volumes?: readonly VolumeReport[];
+  /** The names of both clusters' networks, by id. */
+  readonly networks?: Readonly<Record<string, string>>;
 }
 
 export interface PlacedContainer extends Container {

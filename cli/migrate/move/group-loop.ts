@@ -32,8 +32,12 @@ const POLL_MS = 200;
 /** A write that does not show in the facts would otherwise be repeated for ever. */
 const MAX_REPEATS = 50;
 
-export async function moveGroup(ports: GroupPorts, timeoutMs: number): Promise<MoveOutcome> {
-  const reason = await drive(ports, "skep", timeoutMs);
+export async function moveGroup(
+  ports: GroupPorts,
+  timeoutMs: number,
+  isForced = false,
+): Promise<MoveOutcome> {
+  const reason = await drive(ports, "skep", timeoutMs, isForced);
   if (reason === undefined) return { kind: "moved" };
   // A run that has not begun turns nothing round, also not an earlier run's way back.
   const facts = await ports.look().catch(() => undefined);
@@ -45,15 +49,19 @@ export async function moveGroup(ports: GroupPorts, timeoutMs: number): Promise<M
   for (const { name, container } of facts === undefined ? [] : unhealthyOf(facts)) {
     for (const line of await ports.logOf(container)) ports.say(`${name} | ${line}`);
   }
-  const after = await drive(ports, "swarm", timeoutMs);
+  const after = await drive(ports, "swarm", timeoutMs, true);
   return after === undefined ? { kind: "returned", reason } : { kind: "stuck", reason, after };
 }
 
-/** Returns why the group did not get there, or undefined. */
+/**
+ * Returns why the group did not get there, or undefined.
+ * @param isForced as with `--force`
+ */
 export async function drive(
   ports: GroupPorts,
   to: ClusterName,
   timeoutMs: number,
+  isForced = false,
 ): Promise<string | undefined> {
   const waits = new Map<string, number>();
   const repeats = new Map<string, number>();
@@ -62,7 +70,7 @@ export async function drive(
   for (;;) {
     ports.signal.throwIfAborted();
     const began = ports.now();
-    const step = await attempt(ports, (facts) => next(facts, waited));
+    const step = await attempt(ports, (facts) => next(facts, waited, isForced));
     if (step.kind === "done") return undefined;
     if (step.kind === "fail") return step.reason;
     if (step.kind === "write") {

@@ -17,7 +17,7 @@ import {
   type Side,
   wantedTasks,
 } from "./facts.ts";
-import { withKeptVolumes } from "./kept-volumes.ts";
+import { withKeptVolumes, withoutKeptVolumes } from "./kept-volumes.ts";
 import { type Step, type Write, writing } from "./steps.ts";
 
 /** Its value is the service's name. */
@@ -78,15 +78,27 @@ export function onlyNodeOf(places: readonly MigrationPlace[]): NodeId | undefine
 export function withData(given: ServiceSpec, places: readonly MigrationPlace[]): ServiceSpec {
   const spec = withKeptVolumes(given, places, (id) => id);
   const Node = onlyNodeOf(places);
-  const folders = mountsOf(spec)
+  const folders = foldersOf(spec);
+  if (folders.length === 0 || places.length === 0) return spec;
+  // Without the label, the managers would keep the notes of an earlier move.
+  if (Node === undefined && spec.Labels?.[PATHS_LABEL.name] === undefined) return spec;
+  const notes = Node === undefined ? [] : folders.map((path) => [path, { Node }]);
+  const text = JSON.stringify(Object.fromEntries(notes));
+  return { ...spec, Labels: { ...spec.Labels, [PATHS_LABEL.name]: text } };
+}
+
+/** The paths of the bind mounts that may hold the service's data. */
+export function foldersOf(spec: ServiceSpec): readonly string[] {
+  return mountsOf(spec)
     .filter(({ Type = "bind", ReadOnly }) => Type === "bind" && ReadOnly !== true)
     .map(({ Source = "" }) => Source)
     .filter((path) => path.startsWith("/") && !isSystemPath(path) && !path.endsWith(".sock"));
-  if (folders.length === 0 || places.length === 0) return spec;
-  const { [PATHS_LABEL.name]: _earlier, ...Labels } = spec.Labels ?? {};
-  if (Node === undefined) return { ...spec, Labels };
-  const notes = JSON.stringify(Object.fromEntries(folders.map((path) => [path, { Node }])));
-  return { ...spec, Labels: { ...Labels, [PATHS_LABEL.name]: notes } };
+}
+
+/** Returns a mount's source that depends on the slot's number. */
+export function perSlotSourceOf(spec: ServiceSpec): string | undefined {
+  const sources = mountsOf(withoutKeptVolumes(spec)).map(({ Source = "" }) => Source);
+  return sources.find((source) => source.includes(".Task.Slot"));
 }
 
 function mounts({ Mounts }: Container, volume: string): boolean {

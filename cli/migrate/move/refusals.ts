@@ -1,8 +1,8 @@
 /** Says why a group must not begin to move, or to go back. */
 
-import { mountsOf } from "../../../shared/migration/kept-mounts.ts";
 import { isJob as isJobSpec } from "../../stack/waiting/snapshot.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
+import { lossesOfBack, specDifferences } from "./differences.ts";
 import {
   containersWith,
   type Facts,
@@ -14,8 +14,7 @@ import {
   wantedTasks,
   wayOf,
 } from "./facts.ts";
-import { withoutKeptVolumes } from "./kept-volumes.ts";
-import { isSamePlaces, renumbered, survey } from "./places.ts";
+import { isSamePlaces, perSlotSourceOf, renumbered, survey } from "./places.ts";
 import { firstOf } from "./steps.ts";
 import { isNoted, specDigest } from "./swarm-spec.ts";
 import { countUp, neededTasks, stateOf } from "./waits.ts";
@@ -63,8 +62,25 @@ export function changeOfImage(facts: Facts, member: Member): string | undefined 
   return `on ${other.node.hostname}, ${image} is no longer the image that ${name} runs: update the service in the Swarm to the image that you want`;
 }
 
-export function hasChangedInSkep({ skep, migration }: Member): boolean {
-  return migration.stage !== "held" && specDigest(skep.spec) !== migration.skepDigest;
+/** A deploy to the held service, or `back --force`, has left another spec in Skep. */
+export function otherSpecInSkep(facts: Facts, member: Member): string | undefined {
+  const { name, migration } = member;
+  if (migration.stage !== "held" && migration.stage !== "prepared") return undefined;
+  const fields = specDifferences(facts, member, "skep");
+  if (fields.length === 0) return undefined;
+  const first = migration.heading === undefined ? "" : "`skep migrate back` and ";
+  return (
+    `${name} has another spec in Skep than the Swarm runs: ${fields.join(", ")}. ` +
+    `To run the Swarm's spec, run ${first}\`skep migrate import\` first. To run Skep's, add --force`
+  );
+}
+
+export function otherSpecInSwarm(facts: Facts, member: Member): string | undefined {
+  const losses = lossesOfBack(facts, member).join(", ");
+  if (losses === "") return undefined;
+  return changeInSwarm(member) === undefined
+    ? `${member.name} changed in Skep after the move, and the Swarm would run the older spec: ${losses}`
+    : `${member.name} changed in the Swarm after the move, and runs with another spec in Skep: ${losses}`;
 }
 
 /** True if the service has no task to move: it has 0 replicas, fits no node, or has ended. */
@@ -93,8 +109,7 @@ export function whyNotMove(facts: Facts, member: Member): string | undefined {
     const state = stateOf(facts, forgetPlaces(member), "swarm");
     return `in the Swarm, ${state}: mend it, remove it or scale it to 0`;
   }
-  const sources = mountsOf(withoutKeptVolumes(swarm.spec)).map(({ Source = "" }) => Source);
-  const perSlot = sources.find((source) => source.includes(".Task.Slot"));
+  const perSlot = perSlotSourceOf(swarm.spec);
   if (perSlot === undefined || isSamePlaces(places, renumbered(places))) return undefined;
   const slots = places.map(({ slot }) => slot).join(", ");
   return `${name} mounts ${perSlot} in the slots ${slots}, and Skep would number them from 1`;

@@ -49,11 +49,13 @@ export function staged(
   members: readonly Member[],
   change: (member: Member) => Migration,
   text?: string,
+  homes?: (member: Member) => Pick<StageChange, "Seen" | "Found">,
 ): Step | undefined {
   const changes = members.map((member) => ({
     ID: member.skep.id,
     Version: member.skep.version,
     Migration: change(member),
+    ...homes?.(member),
   }));
   return writing(changes.length === 0 ? [] : [{ kind: "stages", changes }], text);
 }

@@ -4,6 +4,7 @@
  * a time, while all nodes but that slot's are paused.
  */
 import type { NodeSpec, ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { SwarmNode } from "../swarm/snapshot.ts";
 import { type Facts, type Member, nodeOf, wantedTasks, wayOf } from "./facts.ts";
 import { withKeptVolumes } from "./kept-volumes.ts";
 import { onlyNodeOf } from "./places.ts";
@@ -28,6 +29,12 @@ export function pauseAllBut(facts: Facts, swarmId: string | undefined): Step | u
     return write({ Labels, ...(Spec.Availability === "pause" && { Availability: "active" }) });
   });
   return writing(writes);
+}
+
+/** True if the node takes new tasks, or will once a run has ended its pause. */
+export function isOpen({ Spec }: SwarmNode): boolean {
+  const isOurs = Spec.Availability === "pause" && Spec.Labels?.[PAUSED_LABEL] !== undefined;
+  return isOurs || Spec.Availability === "active";
 }
 
 function isPinned(member: Member): boolean {
@@ -76,14 +83,18 @@ export function growBySlot(facts: Facts, member: Member): Step | undefined {
   return writing([updated(member, startedSpec(facts, member, slot))], `starting ${text}`);
 }
 
-/** The Swarm replaces a task that fails on any node, where it would start without its data. */
+/** The Swarm replaces a failed task on any node, and so does a deploy or a scale after the move. */
 export function strayOf(facts: Facts, member: Member): string | undefined {
-  if (!isSpread(member) || !isNoted(member.swarm.spec)) return undefined;
-  for (const { Slot, NodeID } of wantedTasks(member.swarm)) {
-    const home = nodeOf(facts, member.migration.places.find(({ slot }) => slot === Slot)?.nodeId);
+  const { name, swarm, migration } = member;
+  if (wayOf(member) === "restart" && migration.stage === "serving") {
+    return isStopped(swarm.spec) ? undefined : `the Swarm has started ${name} again`;
+  }
+  if (!isPinned(member) || !isNoted(swarm.spec)) return undefined;
+  for (const { Slot, NodeID } of wantedTasks(swarm)) {
+    const home = nodeOf(facts, migration.places.find(({ slot }) => slot === Slot)?.nodeId);
     const node = nodeOf(facts, NodeID);
     if (home === undefined || node === undefined || home === node) continue;
-    return `the Swarm has put ${member.name}.${Slot} on ${node.hostname}, but its data are on ${home.hostname}`;
+    return `the Swarm has put ${name}.${Slot} on ${node.hostname}, but its data are on ${home.hostname}`;
   }
   return undefined;
 }

@@ -1,6 +1,10 @@
 /** Decides the next step of a group's move to Skep. README.md lists the steps. */
 import type { Migration } from "../../../shared/domain/objects.ts";
+import type { FoundHome } from "../../../shared/migration/api.ts";
+import { foundHomes, type Mover, whyNotTakeData } from "./data-to-skep.ts";
+import { digestAtMove } from "./differences.ts";
 import { type Facts, type Member, namesOf, wantedTasks, wayOf } from "./facts.ts";
+import { moveUnderWay, seenHomes } from "./homes.ts";
 import {
   isSamePlaces,
   keepVolumes,
@@ -15,6 +19,7 @@ import {
   forgetPlaces,
   isIdle,
   isJob,
+  otherSpecInSkep,
   troubleOfNodes,
   whyNotMove,
   whyOutOfStep,
@@ -32,7 +37,7 @@ import {
   writing,
 } from "./steps.ts";
 import { pauseAllBut } from "./swarm-slots.ts";
-import { isNoted, isSameSpec, isStopped, replicasOf, specDigest, stopped } from "./swarm-spec.ts";
+import { isNoted, isSameSpec, isStopped, replicasOf, stopped } from "./swarm-spec.ts";
 import {
   awaitCalm,
   awaitEnd,
@@ -48,7 +53,7 @@ import {
   withWay,
 } from "./waits.ts";
 
-export function nextToSkep(facts: Facts, waited: Waited): Step {
+export function nextToSkep(facts: Facts, waited: Waited, isForced = false): Step {
   const { members } = facts;
   const hasMoved = ({ migration }: Member): boolean =>
     migration.stage === "serving" && migration.heading === undefined;
@@ -57,7 +62,7 @@ export function nextToSkep(facts: Facts, waited: Waited): Step {
   const overlapping = withWay(members, "overlap");
   const standing = overlapping.filter(({ migration }) => migration.stage === "standby");
   const step =
-    begin(facts) ??
+    begin(facts, isForced) ??
     pauseAllBut(facts, undefined) ??
     failing(firstOf(members, (member) => whyNotGoOn(facts, member))) ??
     keepVolumes(facts, "swarm") ??
@@ -70,7 +75,8 @@ export function nextToSkep(facts: Facts, waited: Waited): Step {
     awaitCalm(busy, "skep", waited, { forMs: WATCH_MS, what: "late failures" }) ??
     // A service with ports may need the others until its last request has ended.
     stop(facts, overlapping.filter(hasMeshPorts)) ??
-    stop(facts, overlapping) ??
+    // Also a service that somebody has started there again.
+    stop(facts, busy) ??
     releaseIdle(facts) ??
     releaseVolumes(facts) ??
     staged(members, atRest);
@@ -78,19 +84,31 @@ export function nextToSkep(facts: Facts, waited: Waited): Step {
 }
 
 /** Says why the move would be refused now. Nothing has been written then. */
-export function refusalOfMove(facts: Facts): string | undefined {
-  const resting = facts.members.filter(
-    ({ migration, swarm }) => migration.stage === "held" && !isNoted(swarm.spec),
-  );
+export function refusalOfMove(facts: Facts, isForced = false): string | undefined {
+  const movers = moversOf(facts);
   return (
     troubleOfNodes(facts) ??
     firstOf(facts.members, changeInSwarm) ??
     firstOf(facts.members, whyOutOfStep) ??
-    firstOf(resting, (member) => whyNotMove(facts, forgetPlaces(member)))
+    firstOf(facts.members, (member) => moveUnderWay(facts, member)) ??
+    firstOf(movers, ({ member }) => whyNotMove(facts, forgetPlaces(member))) ??
+    firstOf(isForced ? [] : facts.members, (member) => otherSpecInSkep(facts, member)) ??
+    whyNotTakeData(facts, movers, isForced)
   );
 }
 
-function begin(facts: Facts): Step | undefined {
+function moversOf(facts: Facts): readonly Mover[] {
+  return facts.members
+    .filter(({ migration, swarm }) => migration.stage === "held" && !isNoted(swarm.spec))
+    .map((member) => ({ member, plan: planOf(facts, member) }));
+}
+
+/** The volumes that the move gives a home, although the member has no task to move. */
+export function homesFor(facts: Facts, member: Member): readonly FoundHome[] {
+  return foundHomes(facts, moversOf(facts), member);
+}
+
+function begin(facts: Facts, isForced: boolean): Step | undefined {
   const { members } = facts;
   if (members.every(({ migration }) => migration.heading === "skep")) return undefined;
   const holds = members.flatMap((member): Write[] => {
@@ -102,21 +120,22 @@ function begin(facts: Facts): Step | undefined {
     return [{ kind: "hold", service }];
   });
   return (
-    failing(refusalOfMove(facts)) ??
+    failing(refusalOfMove(facts, isForced)) ??
     writing(holds) ??
     staged(
       members,
       (member) => planOf(facts, member),
       "pulling the images, and creating the containers",
+      (member) => ({ Seen: seenHomes(facts, member), Found: homesFor(facts, member) }),
     )
   );
 }
 
 /** A member that was on its way back keeps its way, and the places that have its data. */
 export function planOf(facts: Facts, member: Member): Migration {
-  const { migration, swarm, skep } = member;
+  const { migration, swarm } = member;
   if (migration.stage !== "held") return { ...migration, heading: "skep" };
-  const next = { ...migration, heading: "skep", skepDigest: specDigest(skep.spec) } as const;
+  const next = { ...migration, heading: "skep", skepDigest: digestAtMove(facts, member) } as const;
   if (isNoted(swarm.spec) && migration.way !== undefined) return { ...next, stage: "prepared" };
   if (isIdle(forgetPlaces(member))) return { ...next, way: "idle", places: [] };
   const found = renumbered(survey(facts, swarm));

@@ -1,10 +1,15 @@
 /** Decides the next step of a group's way back to the Swarm, from any point of its move. */
 import type { Migration } from "../../../shared/domain/objects.ts";
+import type { Way } from "../swarm/choice.ts";
+import { hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
+import { lossesOfBack } from "./differences.ts";
 import { type Facts, type Member, namesOf, wayOf } from "./facts.ts";
-import { keepVolumes, releaseVolumes, renumbered, sorted, survey } from "./places.ts";
-import { hasChangedInSkep, troubleOfNodes } from "./refusals.ts";
+import { moveUnderWay, seenHomes } from "./homes.ts";
+import { keepVolumes, releaseVolumes } from "./places.ts";
+import { isIdle, isJob, otherSpecInSwarm, troubleOfNodes } from "./refusals.ts";
 import {
   atRest,
+  failing,
   firstOf,
   type Step,
   staged,
@@ -36,7 +41,7 @@ import {
   withWay,
 } from "./waits.ts";
 
-export function nextToSwarm(facts: Facts, waited: Waited): Step {
+export function nextToSwarm(facts: Facts, waited: Waited, isForced = false): Step {
   const { members } = facts;
   if (members.every(isInSwarm)) return { kind: "done" };
   const inStage = (some: readonly Member[], stage: Migration["stage"]): readonly Member[] =>
@@ -49,7 +54,7 @@ export function nextToSwarm(facts: Facts, waited: Waited): Step {
   // A node that does not answer holds up only the services that have data there.
   const free = members.filter((member) => silentNodeOf(facts, member) === undefined);
   const step =
-    begin(facts) ??
+    begin(facts, isForced) ??
     staged(inStage(members, "prepared"), toStage("held")) ??
     keepVolumes(facts, "skep") ??
     firstOf(members, (member) => stopStray(facts, member)) ??
@@ -73,40 +78,49 @@ function isInSwarm({ migration }: Pick<Member, "migration">): boolean {
   return migration.stage === "held" && migration.heading === undefined;
 }
 
-/** For a group at rest in Skep. One that is on its way can always turn round. */
+/** Says why the way back would be refused now. With `isForced`, one that is on its way turns round. */
 export function refusalOfBack(facts: Facts, isForced: boolean): string | undefined {
   const moved = facts.members.filter(
     (member) => member.migration.heading === undefined && !isInSwarm(member),
   );
-  if (moved.length === 0) return undefined;
-  const changed = isForced ? [] : moved.filter(hasChangedInSkep);
-  if (changed.length === 0) return troubleOfNodes(facts);
-  return `${namesOf(changed)} changed in Skep after the move, and the Swarm would run the older spec. To go back anyway, add --force`;
+  const restarting = moved.filter((member) => wayBack(facts, member) === "restart");
+  const obstacle =
+    (moved.length === 0 ? undefined : troubleOfNodes(facts)) ??
+    firstOf(moved, (member) => moveUnderWay(facts, member)) ??
+    firstOf(restarting, (member) => wayBackOf(facts, member).obstacle);
+  if (obstacle !== undefined || isForced) return obstacle;
+  const losses = [
+    ...facts.members.flatMap((member) => otherSpecInSwarm(facts, member) ?? []),
+    ...restarting.flatMap((member) => otherDataOf(facts, member) ?? []),
+  ];
+  return losses.length === 0 ? undefined : `${losses.join("; ")}. To go back anyway, add --force`;
 }
 
-function begin(facts: Facts): Step | undefined {
+function begin(facts: Facts, isForced: boolean): Step | undefined {
   if (facts.members.every(({ migration }) => migration.heading === "swarm")) return undefined;
-  return staged(facts.members, (member) => planBack(facts, member));
+  const homes = (member: Member) => ({ Seen: seenHomes(facts, member) });
+  return (
+    failing(refusalOfBack(facts, isForced)) ??
+    staged(facts.members, (member) => planBack(facts, member), undefined, homes)
+  );
 }
 
-/** Since the move, a volume may have moved on, and a new spec may have brought data. */
+/** While a member is on its way, its tasks keep to its places, and its volumes don't move. */
 export function planBack(facts: Facts, member: Member): Migration {
-  const { migration, skep } = member;
+  const { migration, swarm } = member;
   const next = { ...migration, heading: "swarm" } as const;
-  if (migration.heading !== undefined || wayOf(member) === "idle") return next;
-  const found = survey(facts, skep);
-  // A slot whose task does not run at this moment still has its data where they were.
-  const others = migration.places.filter(
-    (place) => place.slot > 0 && !found.some(({ slot }) => slot === place.slot),
-  );
-  const isGlobal = skep.spec.Mode?.Global !== undefined;
-  const resting = migration.places.filter(
-    (place) =>
-      isGlobal && place.volumes.length > 0 && !found.some((one) => one.nodeId === place.nodeId),
-  );
-  const way = hasChangedInSkep(member) ? "restart" : wayOf(member);
-  if (way === "overlap" && !isGlobal) return next;
-  return { ...next, way, places: renumbered(sorted([...found, ...others, ...resting])) };
+  if (migration.heading !== undefined || isInSwarm(member)) return next;
+  const way = wayBack(facts, member);
+  if (way === "idle" || (way === "overlap" && !swarm.spec.Mode?.Global)) return next;
+  return { ...next, way, places: wayBackOf(facts, member).places };
+}
+
+/** A new spec may have brought data, and the Swarm may have got tasks for an idle service. */
+function wayBack(facts: Facts, member: Member): Way {
+  if (wayOf(member) === "idle") return isJob(member) || isIdle(member) ? "idle" : "restart";
+  return lossesOfBack(facts, member).length > 0 || hasData(facts, member)
+    ? "restart"
+    : wayOf(member);
 }
 
 function start(facts: Facts, wave: readonly Member[]): Step | undefined {
@@ -130,7 +144,7 @@ function stop(facts: Facts, members: readonly Member[]): Step | undefined {
   return staged(running, toStage("held"), text) ?? awaitEnd(facts, members, ["skep"]);
 }
 
-/** The service then starts again, slot by slot. */
+/** The service then starts again at its places. */
 function stopStray(facts: Facts, member: Member): Step | undefined {
   const stray = strayOf(facts, member);
   if (stray === undefined || isStopped(member.swarm.spec)) return undefined;

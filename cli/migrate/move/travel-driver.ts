@@ -55,14 +55,23 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
     const members = group.members.filter(
       ({ service }) => !ARRIVED[to].some((state) => state === rowOf(service.Spec.Name)),
     );
-    if (members.length === 0) context.write(`${group.name} is in ${TITLES[to]} already.\n`);
+    const removed = group.members
+      .map(({ service }) => service.Spec.Name)
+      .filter((name) => to === "swarm" && rowOf(name) === "removed");
+    for (const name of removed) {
+      context.write(
+        `${name} was removed from Skep after its move, and stays stopped in the Swarm.\n`,
+      );
+    }
+    if (members.length + removed.length === 0)
+      context.write(`${group.name} is in ${TITLES[to]} already.\n`);
     return members.length === 0 ? [] : [{ ...group, members }];
   });
   await announce(context, clusters, groups, asked);
   for (const group of groups) {
     const began = performance.now();
     context.note(`${group.name}:\n`);
-    await take(portsFor(context, clusters, group, asked.signal), group, asked);
+    await take(portsFor(context, clusters, group, asked), group, asked);
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     context.write(`${group.name} runs in ${TITLES[to]} (after ${seconds} s).\n`);
   }
@@ -80,7 +89,7 @@ async function announce(
   const lines: string[] = [];
   for (const group of groups) {
     const facts = await look(clusters, group);
-    const refusal = to === "skep" ? refusalOfMove(facts) : refusalOfBack(facts, isForced);
+    const refusal = to === "skep" ? refusalOfMove(facts, isForced) : refusalOfBack(facts, isForced);
     if (refusal !== undefined) throw refused(group, refusal);
     const title = `${group.name} ${to === "skep" ? "moves" : "goes back"} to ${TITLES[to]}:`;
     lines.push(title, ...planLines(facts, to));
@@ -93,7 +102,11 @@ function refused({ name }: Group, reason: string): CliError {
   return new CliError(EXIT.failed, `${name} stays where it is: ${plainLine(reason)}`);
 }
 
-async function take(ports: GroupPorts, group: Group, { to, timeoutMs }: Travel): Promise<void> {
+async function take(
+  ports: GroupPorts,
+  group: Group,
+  { to, timeoutMs, isForced }: Travel,
+): Promise<void> {
   const stuck = (reason: string): CliError =>
     new CliError(
       EXIT.notConverged,
@@ -101,11 +114,13 @@ async function take(ports: GroupPorts, group: Group, { to, timeoutMs }: Travel):
         "Mend that, and go on with `skep migrate back` or `skep migrate move`.",
     );
   if (to === "swarm") {
-    const reason = await drive(ports, to, timeoutMs);
-    if (reason !== undefined) throw stuck(reason);
-    return;
+    const reason = await drive(ports, to, timeoutMs, isForced);
+    if (reason === undefined) return;
+    const facts = await ports.look().catch(() => undefined);
+    const hasNotBegun = facts?.members.every(({ migration }) => migration.heading !== "swarm");
+    throw hasNotBegun ? refused(group, reason) : stuck(reason);
   }
-  const outcome = await moveGroup(ports, timeoutMs);
+  const outcome = await moveGroup(ports, timeoutMs, isForced);
   if (outcome.kind === "refused") throw refused(group, outcome.reason);
   if (outcome.kind === "stuck") throw stuck(outcome.after);
   if (outcome.kind === "moved") return;
@@ -117,7 +132,7 @@ function portsFor(
   context: CliContext,
   clusters: Clusters,
   group: Group,
-  signal: AbortSignal,
+  { to, signal }: Travel,
 ): GroupPorts {
   const rethrow = (error: unknown): never => {
     const known = asCliError(error);
@@ -126,7 +141,7 @@ function portsFor(
   let last = { text: "", phase: "", at: 0 };
   return {
     signal,
-    look: () => look(clusters, group).catch(rethrow),
+    look: () => look(clusters, group, to).catch(rethrow),
     write: async (one) => void (await write(clusters, one).catch(rethrow)),
     logOf: (container) => logOf(clusters, container),
     sleep: (ms) => pause(ms),
