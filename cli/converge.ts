@@ -13,8 +13,10 @@ export interface ConvergeProgress {
   readonly desired: number;
   readonly reason: string;
   readonly done: boolean;
-  /** The update was paused or rolled back. */
+  /** Why the update was paused. */
   readonly failed: string;
+  /** Why the managers are rolling the update back. */
+  readonly rolledBack: string;
   /** Of a scheduled job, which runs later. */
   readonly schedule: string;
 }
@@ -48,15 +50,16 @@ export function progressOf(
   const failure = tasks.find((task) => (task.Status.Err ?? "") !== "");
   const state = update?.State ?? "";
   const underWay = state === "updating" || state === "rollback_started";
-  const failed = ["paused", "rollback_paused"].includes(state)
-    ? `service update paused: ${update?.Message ?? ""}`
-    : "";
+  const isPaused = ["paused", "rollback_paused"].includes(state);
+  const message = update?.Message ?? "";
   return {
     running,
     desired,
     reason: waiting?.Status.Err || waiting?.Status.Message || failure?.Status.Err || "",
     done: (running >= desired && !underWay) || update?.Message === NOT_RUN_AGAIN,
-    failed,
+    failed: isPaused ? `service update paused: ${message}` : "",
+    rolledBack:
+      state === "rollback_started" && message.startsWith("update rolled back") ? message : "",
     schedule: goal === "complete" && state === "completed" ? (update?.Message ?? "") : "",
   };
 }
@@ -69,6 +72,7 @@ export async function waitUntilConverged(
   const api = context.api();
   const deadline = context.now() + timeoutMs;
   let last = "";
+  let rolledBack = "";
   let stableSince: number | undefined;
   const show = (line: string): void => {
     if (quiet || line === last) return;
@@ -88,6 +92,10 @@ export async function waitUntilConverged(
       if (progress.failed !== "") {
         const next = `\`skep why ${Name}\` says why, and \`skep update resume ${Name}\` goes on`;
         throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
+      }
+      rolledBack ||= progress.rolledBack;
+      if (rolledBack !== "" && progress.done) {
+        throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
       }
       if (progress.schedule !== "") {
         show(progress.schedule);

@@ -149,19 +149,18 @@ describe("a deploy of one replica", () => {
     const { cluster, visit, elect, orderOf } = await serving(site(1, undefined, STOP_FIRST));
     expect(orderOf().holds).toBe(false);
     await cluster.send(site(2, undefined, STOP_FIRST));
-    expect(await visit(2)).toEqual(new Set(["wait"]));
+    expect(await visit(2)).toEqual(new Set(["task", "wait"]));
     elect();
     expect(await visit(20)).toEqual(new Set(["wait", "task"]));
     expect(orderOf().holds).toBe(false);
   });
 
   test("that is stuck ends the waiting", async () => {
-    const { cluster, visit } = await serving(site(1, undefined, STOP_FIRST));
-    const TaskTemplate = { Placement: { Constraints: ["node.id==none"] } };
-    await cluster.send(site(2, undefined, { ...STOP_FIRST, TaskTemplate }));
-    expect(await visit(5)).toEqual(new Set(["wait"]));
+    const { cluster, visit, orderOf } = await serving(site(1, undefined, STOP_FIRST));
+    await cluster.send(site(2, undefined, STOP_FIRST, "slow"));
+    expect(await visit(5)).toEqual(new Set(["task", "wait"]));
     await cluster.clock.advance(REPLACEMENT_MS);
-    expect(await visit(1)).toEqual(new Set(["503"]));
+    expect(orderOf().holds).toBe(false);
   });
 
   test("keeps the old task at its own port", async () => {

@@ -96,7 +96,7 @@ describe("a service that writes a folder", () => {
     const { cluster, home } = await withDb();
     const { folders } = cluster.machine(home);
     folders.delete("/srv/pg");
-    await cluster.restart("db");
+    cluster.machine(home).endAll(255);
     await cluster.run();
     expect(cluster.reasonOf("db")).toContain(`folder /srv/pg is gone from host-${home}`);
     expect(nodesWith(cluster, "/srv/pg")).toEqual([]);

@@ -169,9 +169,16 @@ describe("a task waits for its home", () => {
           described({ resources: { nanoCpus: 1e9, memoryBytes: 2 * GIB, generic: [] } }),
         );
         await cluster.update("db", reserving(4));
+        cluster.machine(home).endAll(255);
       },
     ],
-    ["node.id==d is not true of it", (cluster) => cluster.update("db", on("d"))],
+    [
+      "node.id==d is not true of it",
+      async (cluster, home) => {
+        await cluster.update("db", on("d"));
+        cluster.machine(home).endAll(255);
+      },
+    ],
   ])("when %s, until the home is forgotten", async (detail, fault) => {
     const { cluster, home } = await withDb();
     await cluster.addNode("d");
@@ -296,7 +303,7 @@ describe("the agent's check", () => {
     const lose = async (): Promise<void> => {
       if (other === undefined) volumes.delete("data");
       else volumes.set("data", other);
-      await cluster.restart("db");
+      cluster.machine(home).endAll(255);
       await cluster.run(60);
     };
     await lose();

@@ -19,7 +19,6 @@ import { mounting, VolumeCluster } from "./lib/volume-cluster.ts";
 describe("one writer", () => {
   type Change = (cluster: VolumeCluster) => Promise<unknown>;
   test.each<readonly [string, Change]>([
-    ["an update", (cluster) => cluster.restart("db")],
     [
       "a scale to 0 and back",
       (c) =>

@@ -317,16 +317,9 @@ export class TaskLoop {
         if (this.#host.checksOf(this.id).length > 0) await this.#awaitVolumes(signal);
         await this.#attach(signal);
         break;
-      case "start": {
-        const assigned = this.#host.attachable(this.id);
-        const devices = assigned === undefined ? [] : ownDevicesOf(assigned.task);
-        if (devices.length > 0 && !(await this.#awaitDevices(devices, signal)))
-          return this.observed;
-        const ports = assigned === undefined ? [] : hostPortsOfTask(assigned.task, assigned.spec);
-        if (ports.length === 0) break;
-        if (await awaitHostPorts(this.#host, ports, () => !this.#ends, signal)) break;
+      case "start":
+        if (await this.#awaitTurn(signal)) break;
         return this.observed;
-      }
       case "stop":
         if (step.because === "unhealthy") this.#unhealthy = true;
         // Other nodes know only running tasks.
@@ -350,13 +343,24 @@ export class TaskLoop {
     }, signal);
   }
 
-  #awaitDevices(devices: readonly string[], signal: AbortSignal): Promise<boolean> {
+  /** Waits until no other container has what the task needs. False if it is no longer wanted. */
+  async #awaitTurn(signal: AbortSignal): Promise<boolean> {
+    const [host, id] = [this.#host, this.id];
+    const assigned = host.attachable(id);
+    if (assigned === undefined) return true;
+    const isWanted = (): boolean => !this.#ends;
     const onReason = (err: string): void => {
       this.#status = { ...this.#status, err };
-      this.#host.onStatus(this.id, this.#status);
+      host.onStatus(id, this.#status);
     };
-    const wait = { id: this.id, devices, isWanted: () => !this.#ends, onReason };
-    return awaitOwnDevices(this.#host, wait, signal);
+    const devices = ownDevicesOf(assigned.task);
+    const ports = hostPortsOfTask(assigned.task, assigned.spec);
+    return (
+      (await new TaskVolumes(host, id).awaitLastWriter(isWanted, onReason, signal)) &&
+      (devices.length === 0 ||
+        (await awaitOwnDevices(host, { id, devices, isWanted, onReason }, signal))) &&
+      (await awaitHostPorts(host, ports, isWanted, signal))
+    );
   }
 
   async #attach(signal: AbortSignal): Promise<void> {

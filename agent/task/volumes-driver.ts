@@ -33,6 +33,8 @@ export interface VolumeHost {
 }
 
 const LOOK_AGAIN_MS = 1_000;
+/** Shorter, because the service is down meanwhile. */
+const START_AGAIN_MS = 100;
 
 export class TaskVolumes {
   readonly #host: VolumeHost;
@@ -55,6 +57,27 @@ export class TaskVolumes {
       await sleep(this.#host.clock, LOOK_AGAIN_MS, signal);
       signal.throwIfAborted();
     }
+  }
+
+  /**
+   * For the start. An update prepares a task while the last writer runs, and the managers may take
+   * that one for ended before its container is.
+   * @returns false if the task ceased to be wanted while it waited
+   */
+  async awaitLastWriter(
+    isWanted: () => boolean,
+    onReason: (reason: string) => void,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    for (let told: string | undefined; isWanted(); ) {
+      const reason = await this.#writerReason();
+      if (reason === undefined) return true;
+      if (reason !== told) onReason(reason);
+      told = reason;
+      await sleep(this.#host.clock, START_AGAIN_MS, signal);
+      signal.throwIfAborted();
+    }
+    return false;
   }
 
   /** Call `wait` first. Marks the volumes that the runtime makes, and notes what the task got. */

@@ -15,6 +15,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { predecessorIdOf } from "../../shared/domain/successor.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { isEdge } from "../../shared/http/edge-nodes.ts";
@@ -27,7 +28,7 @@ import {
   type TaskId,
 } from "../../shared/ids.ts";
 import type { IpAddress } from "../../shared/ip.ts";
-import { fixedAddressesOf } from "../../shared/network/fixed-addresses.ts";
+import { fixedAddressesOf, hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AddressBook } from "./address-book.ts";
 import { isAmong } from "./address-pool.ts";
@@ -261,6 +262,15 @@ export class AllocatorView {
     return [...this.#held]
       .filter(([, held]) => held.some(({ addresses }) => isAmong(address, addresses)))
       .map(([owner]) => this.#holdingTasks.get(owner) ?? "other");
+  }
+
+  /** The addresses of a successor's predecessor, for a network that has no others left. */
+  inheritable(task: Task, id: NetworkId): readonly string[] | undefined {
+    const oldId = predecessorIdOf(task);
+    const old = oldId === undefined ? undefined : this.#holdingTasks.get(oldId);
+    const isFree = (one: Task): boolean => !hasFixedAddress(this.specOf(one) ?? {});
+    if (old === undefined || ![old, task].every(isFree)) return undefined;
+    return old.networks.find(({ networkId }) => networkId === id)?.addresses;
   }
 
   #holdersChanged(): void {

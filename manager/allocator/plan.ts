@@ -212,11 +212,13 @@ function planTask(
       fixed.length === 0
         ? addressesFor(view, networkId, config?.Addresses ?? [])
         : (view.addresses.completed(networkId, fixed) ?? noAddress(view, networkId));
-    if (typeof found === "string") {
-      tell(found);
+    const addresses =
+      typeof found === "string" ? (view.inheritable(task, networkId) ?? found) : found;
+    if (typeof addresses === "string") {
+      tell(addresses);
       return networkId;
     }
-    networks.push({ networkId, addresses: found, aliases: config?.Aliases ?? [] });
+    networks.push({ networkId, addresses, aliases: config?.Aliases ?? [] });
   }
   const attachment = isNetworkAttachment(task);
   write({

@@ -4,7 +4,7 @@ import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { labelsOf, type ManagerFeature } from "../feature.ts";
-import { inPlaceWarnings } from "../orchestrator/slot-in-place.ts";
+import { inPlaceWarnings } from "../orchestrator/slot-successor.ts";
 import type { ReadTx } from "../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { ignoredOptionWarnings } from "./ignored-options.ts";

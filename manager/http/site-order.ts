@@ -132,14 +132,19 @@ function detoursOf(routes: readonly HttpRoute[], version: Version): readonly Det
 function holdsUntilOf(tasks: readonly Task[], inheritedMs: Instant): Instant {
   let until = Number.NEGATIVE_INFINITY;
   for (const slot of groupBy(tasks, ({ slot, nodeId }) => slot || nodeId).values()) {
-    const [next, before] = slot.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
+    const [next, earlier] = slot.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
+    // An update's rejected task may lie between the two.
+    const before = slot.find(({ id }) => id === next?.replaces) ?? earlier;
     // A drain or a volume's move stops the task in one entry, and the next entry has its successor.
     if (next?.desiredState === "shutdown" && isHandingOver(next)) {
       until = Math.max(until, next.meta.updatedMs + SETTLE_MS);
     }
     if (next === undefined || !isWanted(next) || isTerminal(next.status.state)) continue;
     const relieves = before !== undefined && isHandingOver(before);
-    const sinceMs = relieves ? Math.max(inheritedMs, next.meta.createdMs) : inheritedMs;
+    // A successor may have pulled its image for long before the old task stopped.
+    const stoppedMs =
+      before !== undefined && before.id === next.replaces ? before.meta.updatedMs : 0;
+    const sinceMs = relieves ? Math.max(inheritedMs, next.meta.createdMs, stoppedMs) : inheritedMs;
     const endMs = next.status.state === "running" ? next.meta.updatedMs + SETTLE_MS : Infinity;
     until = Math.max(until, Math.min(sinceMs + REPLACEMENT_MS, endMs));
   }

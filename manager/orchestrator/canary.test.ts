@@ -275,12 +275,12 @@ describe("an update", () => {
       await model.clock.advance(9 * MINUTE_MS);
       await model.failOver();
       expect(stateOf(model)).toBe("updating");
-      expect(images(model)).toEqual({ "web:1": 3 });
+      expect(images(model)).toEqual({ "web:1": 4 });
       await model.clock.advance(MINUTE_MS);
       const because = "because no new task began to run for 10m: pending task scheduling";
       const rolls = FailureAction === "rollback";
       expect(messageOf(model)).toBe(`update ${rolls ? "rolled back" : "paused"} ${because}`);
-      expect(images(model)).toEqual({ "web:1": 3 });
+      expect(images(model)).toEqual({ "web:1": 4 });
     },
   );
 

@@ -9,6 +9,7 @@ import type { NodeId } from "../../shared/ids.ts";
 import { pinnedNodeOf } from "../../shared/migration/stage.ts";
 import type { Rng } from "../../shared/rng.ts";
 import type { Change } from "../store/types.ts";
+import { hasRun } from "../volumes/home.ts";
 import {
   AT_ONCE,
   type FailoverContext,
@@ -36,6 +37,8 @@ export interface PlanContext extends FailoverContext {
   readonly isAwaited?: (service: Service) => boolean;
   /** True if a move of its volumes stops the service's task when that must leave its node. */
   readonly leavesByMove?: (service: Service) => boolean;
+  /** True if some task of the cluster is about to give up what it holds. */
+  readonly isRoomComing?: () => boolean;
 }
 
 /** Checks one slot again, or the whole service without a key. */
@@ -53,6 +56,7 @@ export class Plan {
   /** Slots whose tasks change. The update looks at them again in the next plan. */
   readonly changed: Set<string> = new Set();
   #filled = 0;
+  #isUntried: boolean | undefined;
 
   constructor(view: ServiceView, context: PlanContext) {
     this.view = view;
@@ -73,6 +77,15 @@ export class Plan {
 
   isOutOfTouch(task: Task): boolean {
     return isOutOfTouch(task, this.context.nodes.get(task.nodeId));
+  }
+
+  /** True if no task of the service's present spec has ever started. */
+  get isUntried(): boolean {
+    const { view, context } = this;
+    this.#isUntried ??= ![...view.slots.values()].some(({ tasks }) =>
+      tasks.some((task) => hasRun(task) && !view.isDirty(task, context.nodes)),
+    );
+    return this.#isUntried;
   }
 
   /** Whether the task's node is down, and the service has waited long enough for it. */

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { succeeds } from "../../shared/domain/successor.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId } from "../../shared/ids.ts";
@@ -178,6 +179,8 @@ function watchSafety(model: ModelCluster, checks: Checks): void {
           wasAway.add(task.id);
           continue;
         }
+        // It is only prepared while its predecessor runs.
+        if (model.tasks("s").some((old) => succeeds(task, old))) continue;
         wanted.set(task.slot, (wanted.get(task.slot) ?? 0) + 1);
       }
       checks.most = Math.max(checks.most, ...wanted.values());

@@ -13,7 +13,7 @@ import { isFinished } from "./history.ts";
 import { changeTask } from "./orchestrator-actions.ts";
 import { isJob } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
-import { holderFor } from "./slot-in-place.ts";
+import { holderFor } from "./slot-successor.ts";
 
 /**
  * The spec that the task's node must fit: the service's, because a new placement alone replaces no

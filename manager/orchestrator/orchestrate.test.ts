@@ -320,7 +320,7 @@ describe("a rolling update", () => {
     expect(updateStatus?.message).toMatch(
       /^update paused due to failure or early termination of task \w{25}$/,
     );
-    expect(model.wanted("s").filter((t) => t.endsWith("@1"))).toHaveLength(3);
+    expect(model.wanted("s").filter((t) => t.endsWith("@1"))).toHaveLength(4);
   });
 
   test("rolls back after a failure with FailureAction rollback", async () => {

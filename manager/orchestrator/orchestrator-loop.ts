@@ -150,12 +150,17 @@ export class OrchestratorLoop {
     if (view === undefined) return [];
     const { nodes, historyLimit, waitsForVolumes } = this.#view;
     const { clock, rng } = this.#options;
+    let isRoomComing: boolean | undefined;
     const plan = reconcileService(view, {
       nodes,
       historyLimit,
       waitsForVolumes,
       isAwaited: (service) => this.#view.isAwaited(service),
       leavesByMove: (service) => this.#view.followers.takeAlong(service),
+      isRoomComing: () => {
+        isRoomComing ??= this.#view.isRoomComing();
+        return isRoomComing;
+      },
       maxSlots: this.#shares.get(id),
       now: clock.now(),
       leadingSince: this.#leadingSince,

@@ -6,6 +6,7 @@ import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "../volumes/followers.ts";
 import { deepEqual } from "./dirty.ts";
 import { ServiceView } from "./service-view.ts";
+import { freesRoom } from "./slot-successor.ts";
 
 export class OrchestratorView {
   readonly services: Map<ServiceId, ServiceView> = new Map();
@@ -83,6 +84,16 @@ export class OrchestratorView {
     return [...this.services.values()].some(
       ({ service }) => service && awaitsCompletion(dependenciesOf(service.spec), spec.Name),
     );
+  }
+
+  /** True if some task is about to give up what it holds. It reads all tasks. */
+  isRoomComing(): boolean {
+    for (const { slots } of this.services.values()) {
+      for (const { tasks } of slots.values()) {
+        if (tasks.some((task) => freesRoom(task, this.nodes))) return true;
+      }
+    }
+    return false;
   }
 
   maybeForget(view: ServiceView): void {

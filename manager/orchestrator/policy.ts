@@ -127,6 +127,10 @@ export function updateRulesOf(service: Service, waitsForVolumes = false): Update
   };
 }
 
+export function isPaused({ updateStatus }: Service): boolean {
+  return updateStatus?.state === "paused" || updateStatus?.state === "rollback_paused";
+}
+
 /** How many tasks a slot keeps. */
 export function historyLimitOf(
   spec: ServiceSpec,

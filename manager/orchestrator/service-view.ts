@@ -12,6 +12,7 @@ import type { ServiceId } from "../../shared/ids.ts";
 import { tally } from "../../shared/tally.ts";
 import { changeSince, isDirty } from "./dirty.ts";
 import {
+  isPaused,
   isPerNode,
   type Mode,
   modeOf,
@@ -72,7 +73,15 @@ export class ServiceView {
     const isReleased =
       (before?.hold !== undefined && service?.hold === undefined) ||
       before?.migration?.stage !== service?.migration?.stage;
-    if (before === undefined || isReleased || !isSame("specVersion") || !isSame("jobIteration")) {
+    // A pause ends the wait of the new tasks that can't start.
+    const hasPaused = service !== undefined && isPaused(service) && !(before && isPaused(before));
+    if (
+      before === undefined ||
+      isReleased ||
+      hasPaused ||
+      !isSame("specVersion") ||
+      !isSame("jobIteration")
+    ) {
       this.allTouched = true;
     }
   }

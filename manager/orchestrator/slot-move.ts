@@ -3,6 +3,7 @@
  * stops once the new one runs. `replaces` ties them, so that a new leader goes on.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { succeeds } from "../../shared/domain/successor.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
@@ -10,7 +11,6 @@ import { desire } from "./orchestrator-actions.ts";
 import { isLost, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";
-import { takesPlaceOf } from "./slot-in-place.ts";
 
 /** Time for a large image. */
 const MOVE_TIMEOUT_MS = 600_000;
@@ -24,7 +24,7 @@ export function moveOf(tasks: readonly Task[]): SlotMove | undefined {
   for (const next of tasks) {
     if (next.replaces === undefined || !isWanted(next)) continue;
     const old = tasks.find(({ id }) => id === next.replaces);
-    if (old !== undefined && isWanted(old) && !takesPlaceOf(next, old)) return { old, next };
+    if (old !== undefined && isWanted(old) && !succeeds(next, old)) return { old, next };
   }
   return undefined;
 }

@@ -6,6 +6,7 @@ import type { Instant } from "../../shared/clock.ts";
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { succeeds } from "../../shared/domain/successor.ts";
 import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
 import {
   compareTaskStates,
@@ -13,7 +14,6 @@ import {
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
-import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import { isLostRun } from "../cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
@@ -31,8 +31,8 @@ import type { Slot } from "./service-view.ts";
 import { endStandIns, hasDoneTheWork } from "./slot-done.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";
-import { holderFor, planInPlace, takesPlaceOf } from "./slot-in-place.ts";
 import { planMove } from "./slot-move.ts";
+import { excludesPredecessor, holderFor, maybeRefuse, planTakeover } from "./slot-successor.ts";
 
 const MAX_STOP_WAIT_MS = 60_000;
 
@@ -55,12 +55,13 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
       planHandover(plan, service, slot, task);
     } else if (isTerminal(task.status.state) || isStranded) {
       planRestart(plan, service, slot, task, isStranded, goal);
-    } else if (task.desiredState === "ready") {
+    } else if (!maybeRefuse(plan, service, slot, task) && task.desiredState === "ready") {
       const holder = holderFor(task, slot.tasks);
-      const startsAt = holder === undefined ? startOf(plan, task, slot) : endOfDelay(task, now);
+      const startsAt =
+        holder === undefined ? startOf(plan, service, task, slot) : endOfDelay(task, now);
       if (startsAt > now) plan.wake(startsAt, slot.key);
       else if (holder === undefined) plan.act(desire(task, goal));
-      else planInPlace(plan, task, holder);
+      else planTakeover(plan, task, holder);
     }
   }
 }
@@ -90,7 +91,9 @@ function planRestart(
   }
   // A global job's replacement would have the same node, and so be replaced at once, for ever.
   const mustWaitForNode = isStranded && isPerNode(plan.view.mode);
-  const isReplaced = mustWaitForNode || hasSuccessor(plan, service, slot, task);
+  // The old task still has the slot. If that one is lost too, it gets the replacement.
+  const isSuccessor = slot.tasks.some((old) => succeeds(task, old));
+  const isReplaced = mustWaitForNode || isSuccessor || hasSuccessor(plan, service, slot, task);
   if (isReplaced || isLostRun(plan, service, task) || !shouldRestart(task, slot.tasks, rules)) {
     plan.act(stop);
     return;
@@ -125,7 +128,7 @@ function endOfDelay(task: Task, now: Instant): Instant {
 }
 
 /** When a held task may start: after its delay, and once the slot's other tasks have stopped. */
-function startOf(plan: Plan, task: Task, slot: Slot): Instant {
+function startOf(plan: Plan, service: Service, task: Task, slot: Slot): Instant {
   const { nodes, now } = plan.context;
   const startAfter = endOfDelay(task, now);
   if (now < startAfter) return startAfter;
@@ -136,10 +139,7 @@ function startOf(plan: Plan, task: Task, slot: Slot): Instant {
   // It may yet land beside the earlier task. Its placement leads to another plan.
   if (!isOnNode(task)) return NEVER;
   if (!isStopping) return now;
-  // It can't run beside the task whose place it takes, however long that one needs to stop.
-  if (slot.tasks.some((old) => takesPlaceOf(task, old) && mustStop(old, nodes))) return NEVER;
-  // The stopping task may have the same address.
-  if (hasFixedAddress(plan.view.specOf(task.specVersion) ?? {})) return NEVER;
+  if (excludesPredecessor(plan, service, task, slot)) return NEVER;
   return Math.max(startAfter, Math.min(task.meta.updatedMs, now)) + MAX_STOP_WAIT_MS;
 }
 

@@ -21,6 +21,10 @@ export interface UpdateRun {
   /** The new tasks that replace a running one. */
   readonly relieving: Set<TaskId>;
   readonly failed: Set<TaskId>;
+  /** The slots that get a second try, because a node rejected their new task. */
+  readonly retried: Set<string>;
+  /** The slots that keep their old task, because no new one could be prepared, with the reason. */
+  readonly refused: Map<string, string>;
   idleSince: Instant | null;
   /** When a new task last began to run. */
   progressMs: Instant;
@@ -41,6 +45,8 @@ export function newUpdateRun(
     made: new Map([...starting.values()].map((id) => [id, null])),
     relieving: new Set(),
     failed: new Set(),
+    retried: new Set(),
+    refused: new Map(),
     idleSince: null,
     progressMs: 0,
   };

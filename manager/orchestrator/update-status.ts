@@ -1,11 +1,13 @@
 /** Writes how an update goes on, pauses, goes back or ends. */
 import type { Instant } from "../../shared/clock.ts";
-import type { Service, UpdateState } from "../../shared/domain/objects.ts";
+import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
+import { plainLine } from "../../shared/plain-text.ts";
 import type { Plan } from "./context.ts";
 import { withVersion } from "./history.ts";
 import { automaticallyRolledBack } from "./next-spec.ts";
-import { updateRulesOf } from "./policy.ts";
+import { type UpdateRules, updateRulesOf } from "./policy.ts";
 
+const MAX_REASON_LENGTH = 600;
 const ENDED: ReadonlySet<UpdateState> = new Set(["completed", "rollback_completed"]);
 
 export function withStatus(
@@ -29,10 +31,14 @@ export function putService(plan: Plan, service: Service, after: Service): void {
 }
 
 /** Pauses or rolls back, as the rules for failures say. */
-export function failUpdate(plan: Plan, service: Service, because: string): void {
+export function failUpdate(
+  plan: Plan,
+  service: Service,
+  because: string,
+  failureAction: UpdateRules["failureAction"] = updateRulesOf(service).failureAction,
+): void {
   const { now } = plan.context;
   const isBack = service.updateStatus?.state === "rollback_started";
-  const { failureAction } = updateRulesOf(service);
   if (isBack) {
     putService(
       plan,
@@ -54,6 +60,8 @@ export function failUpdate(plan: Plan, service: Service, because: string): void 
   plan.view.update = undefined;
 }
 
-export function becauseOf(taskId: string): string {
-  return `due to failure or early termination of task ${taskId}`;
+/** Begins with Swarm's words. A rejected task has no log, so its reason follows. */
+export function becauseOf({ id, status: { state, err } }: Task): string {
+  const reason = state === "rejected" && err ? `: ${plainLine(err, MAX_REASON_LENGTH)}` : "";
+  return `due to failure or early termination of task ${id}${reason}`;
 }

@@ -23,11 +23,13 @@ import { desire } from "./orchestrator-actions.ts";
 import {
   endedByItself,
   furthest,
+  isPaused,
   restartRulesOf,
   type UpdateRules,
   updateRulesOf,
 } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { CANNOT_START, isAtWork } from "./slot-successor.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
 
@@ -41,7 +43,6 @@ interface Input {
 /** Per plan; the next one does the rest. */
 const MAX_STARTS = 1_000;
 const ONGOING: ReadonlySet<string> = new Set(["updating", "rollback_started"]);
-const PAUSED: ReadonlySet<string> = new Set(["paused", "rollback_paused"]);
 
 /** @param mayUpdate false for slots to ignore, on paused nodes */
 export function planUpdate(
@@ -57,7 +58,7 @@ export function planUpdate(
   }
   const state = service.updateStatus?.state ?? "";
   const isWaiting = service.canary?.phase === "waiting";
-  if (isWaiting || PAUSED.has(state) || view.update?.specVersion !== service.specVersion) {
+  if (isWaiting || isPaused(service) || view.update?.specVersion !== service.specVersion) {
     view.update = undefined;
   }
   // Only when a run starts or ends, because there may be very many.
@@ -66,7 +67,7 @@ export function planUpdate(
     return isHeldBack(service) ? chooseCanary(plan, service, stale) : stale;
   };
   if (isWaiting) planWaitingCanary(plan, service, touched, staleKeys);
-  if (isWaiting || PAUSED.has(state)) return;
+  if (isWaiting || isPaused(service)) return;
   if (view.update === undefined && view.stale.size === 0 && !ONGOING.has(state)) {
     complete(plan, service);
     return;
@@ -74,7 +75,9 @@ export function planUpdate(
   if (view.update === undefined) {
     const stale = staleKeys();
     const starting = startingTasks(plan);
-    if (stale.length === 0 && starting.size === 0 && !isHeldBack(service)) {
+    // A client that polls must see why its update went back, also if no task has to change.
+    const hasFailed = state === "rollback_started" && service.previousSpec === undefined;
+    if (stale.length === 0 && starting.size === 0 && !isHeldBack(service) && !hasFailed) {
       complete(plan, service);
       return;
     }
@@ -86,6 +89,7 @@ export function planUpdate(
   settleInFlight(input, touched);
   if (maybeTimeOut(input, touched)) return;
   startSlots(input, staleKeys);
+  if (maybeGiveUp(input)) return;
   if (service.updateStatus === undefined) {
     setStatus(plan, service, "updating", "update in progress");
   } else if (isHeldBack(service)) {
@@ -153,12 +157,33 @@ function maybeFail({ plan, service, run, rules }: Input, touched: readonly strin
     }
     if (startedAt !== null && context.now - startedAt > monitorMs(rules)) continue;
     run.failed.add(task.id);
+    noteRejection(plan, run, task);
     const tolerated = isHeldBack(service) ? 0 : rules.maxFailureRatio;
     if (run.failed.size / run.total <= tolerated || rules.failureAction === "continue") continue;
-    failUpdate(plan, service, becauseOf(task.id));
+    failUpdate(plan, service, becauseOf(task));
     return true;
   }
   return false;
+}
+
+/** A registry may be away for a moment. A task that the managers rejected has waited already. */
+function noteRejection({ view }: Plan, run: UpdateRun, task: Task): void {
+  const key = view.slotKey(task);
+  if (task.status.state !== "rejected" || !view.slots.get(key)?.tasks.some(isAtWork)) return;
+  const isFinal = run.retried.has(key) || task.status.message === CANNOT_START;
+  if (isFinal) run.refused.set(key, becauseOf(task));
+  else run.retried.add(key);
+}
+
+/**
+ * Pauses an update that tolerates failures, once only the slots are left whose new tasks could not
+ * be prepared. Their old tasks run on, so the update could never complete.
+ */
+function maybeGiveUp({ plan, service, run }: Input): boolean {
+  if (run.queue.length > 0 || run.inFlight.size > run.resting.size) return false;
+  const [, because] = [...run.refused].find(([key]) => plan.view.stale.has(key)) ?? [];
+  if (because !== undefined) failUpdate(plan, service, because, "pause");
+  return because !== undefined;
 }
 
 /**
@@ -216,8 +241,12 @@ function free(run: UpdateRun, key: string): void {
 
 function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): void {
   // The update began as start-first, and now its task waits for the end of the old one.
-  const waitsForOld = !rules.startFirst && task.status.state === "pending" && isWanted(task);
-  if (waitsForOld) plan.act(...stopOutdated(plan, slot));
+  const isUnheld = task.status.state === "pending" && task.desiredState === "running";
+  if (!rules.startFirst && isUnheld && slot.stale && slot.tasks.some(isAtWork)) {
+    // The slot's next turn makes a successor.
+    plan.act(desire(task, "remove"));
+    return;
+  }
   // The old task runs on meanwhile. Taking the slot up again would only find this task again.
   if (slot.stale && plan.isOutOfTouch(task) && !plan.isGivenUp(service, task)) {
     plan.wake(failsOverAt(service.spec, task, plan.context), slot.key);
@@ -232,9 +261,13 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
 }
 
 /** Other tasks of the new spec stand in for each other after a lost node: see planSurplus. */
-function stopOutdated({ view, context }: Plan, slot: Slot): readonly Change[] {
+function stopOutdated(
+  { view, context }: Plan,
+  slot: Slot,
+  mayStop: (task: Task) => boolean = () => true,
+): readonly Change[] {
   const outdated = slot.tasks.filter((task) => isWanted(task) && view.isDirty(task, context.nodes));
-  return outdated.map((task) => desire(task, "shutdown"));
+  return outdated.filter(mayStop).map((task) => desire(task, "shutdown"));
 }
 
 function stopOthers(slot: Slot, kept: Task | undefined): readonly Change[] {
@@ -247,7 +280,7 @@ function startSlots(input: Input, staleKeys: () => readonly string[]): void {
   const { view } = input.plan;
   const limit = rules.parallelism === 0 ? Number.POSITIVE_INFINITY : rules.parallelism;
   if (run.queue.length === 0 && view.stale.size > 0) {
-    run.queue = staleKeys().filter((key) => !run.inFlight.has(key));
+    run.queue = staleKeys().filter((key) => !run.inFlight.has(key) && !run.refused.has(key));
     run.queue.reverse();
   }
   let started = 0;
@@ -267,12 +300,15 @@ function startSlots(input: Input, staleKeys: () => readonly string[]): void {
   run.queue.unshift(...later);
 }
 
-/** True if the new constraints exclude the slot's node, and its task runs on until its data move. */
+/** True if the slot's task must leave its node, and runs on until its data move. */
 function awaitsMove({ plan: { view, context }, service }: Input, key: string): boolean {
   const constraints = service.spec.TaskTemplate?.Placement?.Constraints;
   const mustLeave = (task: Task): boolean => {
     const node = isWanted(task) && isOnNode(task) ? context.nodes.get(task.nodeId) : undefined;
-    return node !== undefined && !nodeMeets(constraints, node);
+    if (node === undefined) return false;
+    return (
+      (node.spec.Availability === "drain" && !isUnreachable(node)) || !nodeMeets(constraints, node)
+    );
   };
   const slot = view.slots.get(key);
   if (slot?.stale !== true || !slot.tasks.some(mustLeave)) return false;
@@ -290,16 +326,20 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const kept = present(clean) ?? clean[0];
   if (kept !== undefined) {
     const runs = kept.status.state === "running" && !isAway(plan, kept);
-    if (!rules.startFirst || runs) plan.act(...stopOutdated(plan, slot));
+    if (runs) plan.act(...stopOutdated(plan, slot));
+    else if (!rules.startFirst) plan.act(...stopOutdated(plan, slot, (task) => !isAtWork(task)));
     run.inFlight.set(slot.key, kept.id);
     plan.wake(now, slot.key);
     return;
   }
-  // Start-first keeps one old task running.
-  const atWork = rules.startFirst ? (present(live) ?? furthest(live)) : undefined;
-  const waits = !rules.startFirst && live.some((task) => mustStop(task, nodes));
-  const after = plan.newTask(service, slot.key, "running", waits ? now : undefined);
-  plan.act(...stopOthers(slot, atWork), { table: "task", kind: "create", after });
+  // One old task stays: until the new one runs, or with stop-first until that is prepared.
+  const candidates = rules.startFirst ? live : live.filter(isAtWork);
+  const old = present(candidates) ?? furthest(candidates);
+  const isSuccessor = !rules.startFirst && old !== undefined;
+  const waits = isSuccessor || (!rules.startFirst && live.some((task) => mustStop(task, nodes)));
+  const task = plan.newTask(service, slot.key, "running", waits ? now : undefined);
+  const after = isSuccessor ? { ...task, replaces: old.id } : task;
+  plan.act(...stopOthers(slot, old), { table: "task", kind: "create", after });
   run.inFlight.set(slot.key, after.id);
   run.made.set(after.id, null);
   if (live.some((task) => task.status.state === "running")) run.relieving.add(after.id);

@@ -5,15 +5,16 @@ import { compareNames } from "../../shared/compare-names.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer, WaitingTasks } from "../../shared/domain/plan-report.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
-import { compareTaskStates, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { HELD_REASON, isHeldForMigration } from "../../shared/migration/stage.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
-import { takesPlaceOf } from "../orchestrator/slot-in-place.ts";
+import { updateRulesOf } from "../orchestrator/policy.ts";
 import { explainNodes } from "../scheduler/explain-nodes.ts";
 import type { SchedulerView } from "../scheduler/scheduler-view.ts";
 import { awaitedDeploy } from "../secret-rollouts/due.ts";
 import type { ReadTx } from "../store/types.ts";
+import { clusterWaits } from "../volumes/policy.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 
 const MAX_NAMES = 100;
@@ -97,8 +98,12 @@ function reasonOf(tx: ReadTx, task: Task, now: Instant): string {
     return `${at}, starts in ${Math.ceil(startsInMs / 1000)} s, after its restart delay`;
   }
   const old = task.replaces === undefined ? undefined : tx.get("task", task.replaces);
-  if (old !== undefined && takesPlaceOf(task, old) && !isTerminal(old.status.state) && err === "") {
-    return `${at}: start-first runs as stop-first, because it fits only in its old task's place`;
+  if (old !== undefined && task.desiredState === "ready" && isOnNode(old) && err === "") {
+    if (!isWanted(old)) return `${at}: starts when the old task has ended`;
+    const service = tx.get("service", task.serviceId);
+    return service !== undefined && updateRulesOf(service, clusterWaits(tx)).startFirst
+      ? `${at}: start-first runs as stop-first, because it fits only in its old task's place`
+      : `${at}: the old task runs until this one is prepared`;
   }
   return `${at}: ${err === "" ? message : err}`;
 }

@@ -3,6 +3,7 @@ import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { ChosenMove, Node, Rebalance, Service, Task } from "../../shared/domain/objects.ts";
+import { succeeds, takesPlaceOf } from "../../shared/domain/successor.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
 import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
@@ -10,7 +11,6 @@ import type { Rng } from "../../shared/rng.ts";
 import { isOutOfTouch } from "../orchestrator/failover.ts";
 import { newTask } from "../orchestrator/new-task.ts";
 import { modeOf, restartRulesOf } from "../orchestrator/policy.ts";
-import { takesPlaceOf } from "../orchestrator/slot-in-place.ts";
 import type { SlotMove } from "../orchestrator/slot-move.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import { type Movable, type Move, planMoves } from "../scheduler/rebalance.ts";
@@ -67,7 +67,7 @@ export function openMoves(tx: ReadTx): readonly SlotMove[] {
   tx.each("task", (next) => {
     const old = next.replaces === undefined ? undefined : tx.get("task", next.replaces);
     if (old === undefined || !isWanted(next) || isTerminal(old.status.state)) return;
-    if (takesPlaceOf(next, old)) return;
+    if (takesPlaceOf(next, old) || succeeds(next, old)) return;
     if (!isUnreachable(tx.get("node", old.nodeId))) open.push({ old, next });
   });
   return open;

@@ -20,6 +20,10 @@ interface Candidate {
 
 /** @param view without the task */
 export function explainNodes(view: SchedulerView, task: Task, now: Instant): readonly NodeAnswer[] {
+  return view.withoutPredecessor(task, () => answersFor(view, task, now));
+}
+
+function answersFor(view: SchedulerView, task: Task, now: Instant): readonly NodeAnswer[] {
   const requirements = view.requirementsOf(task);
   if (requirements === undefined) return [];
   const nodes = view.rankedNodes;

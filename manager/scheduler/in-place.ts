@@ -3,7 +3,7 @@
  * port, a reservation or the limit of replicas. It would wait for ever otherwise.
  *
  * The task goes to that node and is only prepared there. The orchestrator stops the old task once
- * it is, and then starts it (../orchestrator/slot-in-place.ts).
+ * it is, and then starts it (../orchestrator/slot-successor.ts).
  */
 import { cached } from "../../shared/cached.ts";
 import type { Task } from "../../shared/domain/objects.ts";

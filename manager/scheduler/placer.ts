@@ -2,10 +2,11 @@
  * Places waiting tasks. The view includes each decision at once; the loop commits them.
  *
  * INVARIANT: within the view, no placement exceeds a node's free resources, reuses a host port, or
- * breaks a service's limit per node, but for a held task beside the one whose place it takes
- * (in-place.ts). The commit checks that the view was current.
+ * breaks a service's limit per node, but for a held task beside the one whose place it takes.
+ * The commit checks that the view was current.
  */
 
+import { cached } from "../../shared/cached.ts";
 import type { Instant } from "../../shared/clock.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
@@ -52,6 +53,15 @@ export interface GroupResult {
   readonly exhausted: boolean;
   /** When to try the rest again, although nothing changes. */
   readonly retryAt?: Instant;
+}
+
+/** Some or all of a group's tasks. */
+interface Batch {
+  readonly group: PendingGroup;
+  readonly requirements: Requirements;
+  readonly records: Iterable<TaskRecord>;
+  readonly limit: number;
+  readonly now: Instant;
 }
 
 interface NodeSource {
@@ -123,7 +133,8 @@ export class Placer {
     const view = this.#view;
     const requirements = view.requirementsOf(task);
     if (requirements === undefined || !view.startsFirst(task.serviceId)) return undefined;
-    if (view.waitsFor(task.serviceId) !== undefined) return undefined;
+    if (view.waitsFor(task.serviceId) !== undefined || task.replaces !== undefined)
+      return undefined;
     this.#vacancies ??= new Vacancies(view);
     const vacancy = this.#vacancies.find(task, requirements);
     if (vacancy === undefined) return undefined;
@@ -148,16 +159,48 @@ export class Placer {
   }
 
   placeInFreeRoom(group: PendingGroup, limit: number, now: Instant): GroupResult {
-    const placements: TaskPlacement[] = [];
-    if (group.service.waitsFor !== undefined) return { placements, exhausted: true };
+    if (group.service.waitsFor !== undefined) return { placements: [], exhausted: true };
     const requirements = this.#view.requirementsOfGroup(group);
     // Tried again when the spec arrives.
-    if (requirements === undefined) return { placements, exhausted: false };
-    if (this.#view.volumes.follows(group.service.id)) {
-      return this.#placeWithVolumes(group, requirements, limit, now);
+    if (requirements === undefined) return { placements: [], exhausted: false };
+    const batch = { group, requirements, records: group.tasks.values(), limit, now };
+    return group.hasSuccessors ? this.#placeSuccessors(batch) : this.#placeBatch(batch);
+  }
+
+  /** Decides for each successor as if its predecessor had ended, and then for the other tasks. */
+  #placeSuccessors(batch: Batch): GroupResult {
+    const view = this.#view;
+    const { group, requirements, limit } = batch;
+    const results: GroupResult[] = [];
+    const others: TaskRecord[] = [];
+    let left = limit;
+    for (const record of batch.records) {
+      if (left === 0) break;
+      const before = record.reason;
+      record.reason = undefined;
+      if (view.successors.predecessorOf(record.task) !== undefined) {
+        view.withoutPredecessor(record.task, () => {
+          const result = this.#placeBatch({ ...batch, records: [record] });
+          if (result.placements.length === 0) record.reason ??= this.#refusals(group, requirements);
+          left -= result.placements.length;
+          results.push(result);
+        });
+      } else others.push(record);
+      group.unexplained ||= record.reason !== before;
     }
+    if (left > 0) results.push(this.#placeBatch({ ...batch, records: others, limit: left }));
+    const placements = results.flatMap((result) => result.placements);
+    const retryAt = Math.min(...results.flatMap((result) => result.retryAt ?? []));
+    const exhausted = placements.length < limit && group.tasks.size > 0;
+    return { placements, exhausted, ...(Number.isFinite(retryAt) && { retryAt }) };
+  }
+
+  #placeBatch(batch: Batch): GroupResult {
+    const { group, requirements, records, limit, now } = batch;
+    if (this.#view.volumes.follows(group.service.id)) return this.#placeWithVolumes(batch);
+    const placements: TaskPlacement[] = [];
     const candidates = this.#candidates(group, requirements, now);
-    for (const record of group.tasks.values()) {
+    for (const record of records) {
       if (placements.length === limit) return { placements, exhausted: false };
       const node = candidates.next();
       if (node === undefined) return { placements, exhausted: true };
@@ -181,12 +224,7 @@ export class Placer {
   }
 
   /** Decides task by task, because each slot may have a home of its own. */
-  #placeWithVolumes(
-    group: PendingGroup,
-    requirements: Requirements,
-    limit: number,
-    now: Instant,
-  ): GroupResult {
+  #placeWithVolumes({ group, requirements, records, limit, now }: Batch): GroupResult {
     const view = this.#view;
     const placements: TaskPlacement[] = [];
     // The orchestrator is about to remove them. Until then they must not make a volume elsewhere.
@@ -195,7 +233,7 @@ export class Placer {
     let retryAt: Instant | undefined;
     /** Valid until a task takes a node that it did not offer. */
     let candidates: NodeSource | undefined;
-    for (const record of group.tasks.values()) {
+    for (const record of records) {
       if (placements.length === limit) return { placements, exhausted: false };
       const { task } = record;
       const needs = needsOf(view.volumes, task);
@@ -248,6 +286,10 @@ export class Placer {
 
   /** For a task that was created for a node; undefined when nothing changes. */
   confirm(task: Task, now: Instant): Decision | undefined {
+    return this.#view.withoutPredecessor(task, () => this.#confirm(task, now));
+  }
+
+  #confirm(task: Task, now: Instant): Decision | undefined {
     const node = this.#view.node(task.nodeId);
     const requirements = this.#view.requirementsOf(task);
     // The orchestrator removes the task.
@@ -276,13 +318,12 @@ export class Placer {
     if (requirements === undefined) return "";
     const limited = requirements.maxReplicas > 0;
     const key = limited ? `${group.specKey} ${requirements.class.key}` : requirements.class.key;
-    let text = this.#explanations.get(key);
-    if (text === undefined) {
-      const parts = explain(this.#countRejections(group, requirements));
-      text = parts === "" ? "no suitable node" : `no suitable node (${parts})`;
-      this.#explanations.set(key, text);
-    }
-    return text;
+    return cached(this.#explanations, key, () => this.#refusals(group, requirements));
+  }
+
+  #refusals(group: PendingGroup, requirements: Requirements): string {
+    const parts = explain(this.#countRejections(group, requirements));
+    return parts === "" ? "no suitable node" : `no suitable node (${parts})`;
   }
 
   #countRejections(group: PendingGroup, requirements: Requirements): Map<Rejection, number> {

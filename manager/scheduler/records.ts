@@ -58,6 +58,8 @@ export class PendingGroup {
   explained = "";
   /** Has new tasks without a reason. */
   unexplained = true;
+  /** True if some of its tasks may have a predecessor. */
+  hasSuccessors = false;
   queued = false;
   /** Its index in PendingGroups. */
   place = -1;

@@ -6,18 +6,12 @@
  */
 
 import type { Instant } from "../../shared/clock.ts";
-import { apiAccessOf } from "../../shared/domain/api-access.ts";
-import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
-import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
 import { mayStartFirst } from "../../shared/domain/update-order.ts";
-import { hasRoutes } from "../../shared/http/labels.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
 import { specRevisionId } from "../../shared/ids.ts";
-import { boundHostPorts } from "../../shared/network/port-bindings.ts";
-import { portsOf } from "../allocator/allocation.ts";
-import { joinsIngress } from "../allocator/needs.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";
@@ -30,12 +24,11 @@ import {
   type TaskRecord,
 } from "./records.ts";
 import type { Requirements } from "./requirements.ts";
-import { hostPortsOf, parseRequirements } from "./requirements.ts";
+import { hostPortsOf } from "./requirements.ts";
+import { RequirementsReader } from "./requirements-reader.ts";
 import { comesBefore, SchedulerNode } from "./scheduler-node.ts";
 import { FAILURE_WINDOW_MS, FailureHistory } from "./service-load.ts";
-
-/** No id or name looks like it. */
-const INGRESS = "*ingress*";
+import { Successors } from "./successors.ts";
 
 export class SchedulerView {
   readonly journal: Journal = new Journal();
@@ -55,8 +48,8 @@ export class SchedulerView {
   readonly #byId = new Map<NodeId, SchedulerNode>();
   readonly #records = new Map<TaskId, TaskRecord>();
   readonly #services = new Map<ServiceId, ServiceRecord>();
-  /** By id and by name. */
-  readonly #networks = new Map<string, NetworkSpec>();
+  readonly #reader = new RequirementsReader();
+  readonly successors: Successors = new Successors(this.#records);
   /** Holding tasks whose node or spec is unknown. */
   #unresolved = 0;
 
@@ -134,9 +127,7 @@ export class SchedulerView {
   }
 
   putNetwork(network: Network): void {
-    for (const name of [network.id, network.spec.Name, network.spec.Ingress && INGRESS]) {
-      if (name) this.#networks.set(name, network.spec);
-    }
+    this.#reader.putNetwork(network);
   }
 
   putService({ id, specVersion, spec, waitsFor, updateStatus, hold }: Service): void {
@@ -249,6 +240,12 @@ export class SchedulerView {
   putTask(task: Task, now: Instant): void {
     this.volumes.putTask(task);
     const record = this.#records.get(task.id);
+    const replaced = task.replaces ?? record?.task.replaces;
+    this.#put(task, record, now);
+    if (replaced !== undefined) this.#recount(replaced, task.id);
+  }
+
+  #put(task: Task, record: TaskRecord | undefined, now: Instant): void {
     if (isTerminal(task.status.state)) {
       this.#noteFailure(task, record, now);
       if (record !== undefined) this.#drop(task.id, record);
@@ -284,6 +281,7 @@ export class SchedulerView {
     record.counted = true;
     this.#occupy(record, group?.service);
     this.#leaveGroup(record);
+    if (task.replaces !== undefined) this.#recount(task.replaces, task.id);
   }
 
   removeTask(id: TaskId): void {
@@ -291,6 +289,25 @@ export class SchedulerView {
     if (record === undefined) return;
     this.volumes.removeTask(record.task);
     this.#drop(id, record);
+    if (record.task.replaces !== undefined) this.#recount(record.task.replaces, id);
+  }
+
+  /** Calls `decide` while all that the task's predecessor holds counts as free. */
+  withoutPredecessor<R>(task: Task, decide: () => R): R {
+    const old = this.successors.predecessorOf(task);
+    if (old === undefined) return decide();
+    this.#drop(old.task.id, old);
+    try {
+      return decide();
+    } finally {
+      this.#hold(old.task, undefined);
+    }
+  }
+
+  #recount(oldId: TaskId, nextId: TaskId): void {
+    this.successors.note(oldId, nextId);
+    const old = this.#records.get(oldId);
+    if (old?.kind === "holding") this.#hold(old.task, old);
   }
 
   requirementsOfGroup(group: PendingGroup): Requirements | undefined {
@@ -306,10 +323,10 @@ export class SchedulerView {
   }
 
   #require(service: ServiceRecord | undefined, task: Task): Requirements | undefined {
-    if (task.ownSpec !== undefined) return this.#parse(task.ownSpec, undefined, task);
+    if (task.ownSpec !== undefined) return this.#reader.read(task.ownSpec, undefined, task);
     const known = service?.specs.get(task.specVersion);
     if (known?.spec === undefined) return undefined;
-    known.requirements ??= this.#parse(known.spec.TaskTemplate ?? {}, known.spec, task);
+    known.requirements ??= this.#reader.read(known.spec.TaskTemplate ?? {}, known.spec, task);
     return known.requirements;
   }
 
@@ -327,29 +344,6 @@ export class SchedulerView {
     for (const group of this.pending) this.fresh.add(group);
   }
 
-  #parse(spec: TaskSpec, service: ServiceSpec | undefined, task: Task): Requirements {
-    const allocated = task.endpointPorts.length > 0;
-    const ports = allocated ? task.endpointPorts : portsOf(service?.EndpointSpec);
-    const attachments = spec.Networks ?? service?.Networks ?? [];
-    const networks = attachments.map(({ Target = "" }) => this.#networkSpec(Target));
-    const usesIngress = service !== undefined && joinsIngress(service);
-    return parseRequirements(spec, hostPortsOf(ports), {
-      networkDrivers: [
-        ...networks.map(({ Driver = "" }) => Driver),
-        ...(usesIngress ? ["overlay"] : []),
-      ],
-      encrypted:
-        networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
-      readsApi: service !== undefined && apiAccessOf(service) === "read",
-      isSite: service !== undefined && hasRoutes(service),
-      bindsHostPort: service !== undefined && boundHostPorts(service).length > 0,
-    });
-  }
-
-  #networkSpec(idOrName: string): NetworkSpec {
-    return this.#networks.get(idOrName) ?? {};
-  }
-
   #await(task: Task, record: TaskRecord | undefined): void {
     if (record?.kind === "pending") {
       record.task = task;
@@ -361,6 +355,7 @@ export class SchedulerView {
     pending.group = group;
     group.tasks.set(task.id, pending);
     group.unexplained = true;
+    group.hasSuccessors ||= task.replaces !== undefined;
     this.fresh.add(group);
     this.#records.set(task.id, pending);
   }
@@ -394,7 +389,7 @@ export class SchedulerView {
   }
 
   #hold(task: Task, record: TaskRecord | undefined): void {
-    const counted = isWanted(task);
+    const counted = this.successors.counts(task);
     if (record?.kind === "holding") {
       // The most frequent change in a large cluster.
       if (record.task.nodeId === task.nodeId && record.counted === counted) {

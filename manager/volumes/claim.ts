@@ -1,5 +1,6 @@
 /** What a placement does to the homes of the task's volumes. Both are written in one entry. */
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { succeeds } from "../../shared/domain/successor.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
@@ -52,6 +53,8 @@ export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | 
     const isRemoved = view.service(other.serviceId) === undefined;
     if (other.serviceId !== task.serviceId && !isRemoved) return false;
     const canReport = isReachable(view.nodeOf(other.nodeId));
+    // The task is only prepared. The orchestrator starts it when its predecessor has ended.
+    if (canReport && succeeds(task, other)) return false;
     if (binds(home) && isAt(home, other.nodeId, view.nodeOf)) return need.waits || canReport;
     return canReport && isSameSlot(task, other) && !isWanted(other);
   })?.task;

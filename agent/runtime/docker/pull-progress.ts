@@ -1,5 +1,7 @@
 /** Sums up how much of an image has been transferred, from the lines of the engine's answer. */
+
 import { megabytesOf } from "../../../shared/domain/image-progress.ts";
+import { PULLING } from "../../../shared/domain/successor.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
 
 export interface Amount {
@@ -49,10 +51,10 @@ export class PullProgress {
   get text(): string | undefined {
     const { amount } = this.#download;
     if (amount.size === 0) return undefined;
-    return amount.bytes < amount.size ? pullText(amount) : "pulling image: unpacking";
+    return amount.bytes < amount.size ? pullText(amount) : `${PULLING}unpacking`;
   }
 }
 
 export function pullText({ bytes, size }: Amount): string {
-  return `pulling image: ${megabytesOf(bytes, size)}`;
+  return `${PULLING}${megabytesOf(bytes, size)}`;
 }

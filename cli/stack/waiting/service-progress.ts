@@ -182,7 +182,7 @@ function paused(input: Input): Verdict | undefined {
   );
   const isStuck = hasOldTasks || slots.some(({ kind }) => kind === "outdated");
   if (!isStuck && (isByTask || slots.every(hasArrived))) return undefined;
-  const named = service.tasks.find(({ ID }) => message.endsWith(ID));
+  const named = service.tasks.find(({ ID }) => message.includes(`termination of task ${ID}`));
   const task = isByTask ? (named ?? lastCrash(input)) : undefined;
   const text = task ? `its update is paused: a new task ${describeEnd(task)}` : message;
   return { state: "failed", text, task };

@@ -4,7 +4,7 @@ import { silentLogger } from "../../shared/logger.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { explainName } from "../plan/why.ts";
 import { SchedulerLoop } from "../scheduler/scheduler-loop.ts";
-import { inPlaceWarnings } from "./slot-in-place.ts";
+import { inPlaceWarnings } from "./slot-successor.ts";
 
 const ORDER = { Order: "start-first", Parallelism: 1, Monitor: 1e9 } as const;
 const SPEC: ServiceSpec = {

@@ -1,0 +1,125 @@
+/**
+ * Stops a slot's old task only when its successor is prepared: the successor's node has the image,
+ * has checked mounts and devices, and has created the container. A successor that can't get there is
+ * rejected, and the old task runs on.
+ *
+ * Each stop-first update makes successors. So does the scheduler, of a start-first task that fits
+ * only in the old task's place (../scheduler/in-place.ts).
+ */
+import { labelOf } from "../../shared/domain/label-values.ts";
+import { mustStop } from "../../shared/domain/node-absence.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { PULLING, predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/successor.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { asksToStartFirst } from "../../shared/domain/update-order.ts";
+import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
+import { hasOneWriter } from "../volumes/policy.ts";
+import type { Plan } from "./context.ts";
+import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
+import { changeTask, desire } from "./orchestrator-actions.ts";
+import { isPaused } from "./policy.ts";
+import type { Slot } from "./service-view.ts";
+
+/** A script may still be labelling a node, or an agent restarting. */
+const REFUSAL_MS = 20_000;
+/** The longest wait for something that another task is about to give up. */
+const MAX_ROOM_WAIT_MS = 600_000;
+const LOOK_AGAIN_MS = 5_000;
+const HELD_BY_A_TASK =
+  /insufficient resources|in use|max replicas|no available IPs|waits (a moment|for the end of)/;
+/** A move or a restore has time limits of its own. */
+const HELD_BY_A_MOVE = /^waits (while|until) /;
+export const CANNOT_START = "cannot take over from the running task";
+
+/** True if the task's container may be running, and should be. */
+export function isAtWork({ desiredState, status: { state } }: Task): boolean {
+  return desiredState === "running" && (state === "starting" || state === "running");
+}
+
+/** The one of `tasks` that stops for `next`, and has neither been told so nor ended. */
+export function holderFor(next: Task, tasks: readonly Task[]): Task | undefined {
+  if (next.replaces === undefined) return undefined;
+  return tasks.find((old) => succeeds(next, old) && !isTerminal(old.status.state));
+}
+
+/** For a held task whose delay is over. */
+export function planTakeover(plan: Plan, next: Task, old: Task): void {
+  const { nodes } = plan.context;
+  // After a rollback it is the new task that goes.
+  if (!plan.view.isDirty(old, nodes) || plan.view.isDirty(next, nodes)) return;
+  const isPrepared = next.status.state === "ready";
+  if (isPrepared && nodes.get(next.nodeId)?.status.state === "ready") {
+    plan.act(desire(old, "shutdown"));
+  }
+}
+
+/** True if the task must wait for the end of its predecessor, however long that takes. */
+export function excludesPredecessor(plan: Plan, service: Service, next: Task, slot: Slot): boolean {
+  const { view, context } = plan;
+  if (hasFixedAddress(view.specOf(next.specVersion) ?? {})) return true;
+  const old = slot.tasks.find(({ id }) => id === next.replaces);
+  if (old === undefined || !mustStop(old, context.nodes)) return false;
+  const addresses = old.networks.flatMap((network) => network.addresses);
+  return (
+    takesPlaceOf(next, old) ||
+    hasOneWriter(service, context.waitsForVolumes) ||
+    next.networks.some((network) => network.addresses.some((one) => addresses.includes(one)))
+  );
+}
+
+/** Why the task gets no node, or why its node does not prepare it. */
+function obstacleOf({ status: { state, err = "" } }: Task): string | undefined {
+  if (err === "" || err.startsWith(PULLING) || HELD_BY_A_MOVE.test(err)) return undefined;
+  return state === "new" || state === "pending" || state === "preparing" ? err : undefined;
+}
+
+/**
+ * Rejects an update's task that stays unable to start while the old task runs, so that the update
+ * fails with the reason. The label `skep.update.timeout` sets another time for that.
+ * @returns whether the task is rejected
+ */
+export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task): boolean {
+  const err = slot.stale ? obstacleOf(next) : undefined;
+  if (err === undefined) return false;
+  const { nodes, now, leadingSince, isRoomComing } = plan.context;
+  const old = slot.tasks.find((task) => isAtWork(task) && plan.view.isDirty(task, nodes));
+  const node = old && nodes.get(old.nodeId);
+  // The old task's node may be what the new task waits for. Its return leads to another plan.
+  if (node?.status.state !== "ready" || plan.view.isDirty(next, nodes)) return false;
+  if (labelOf(service.spec, UPDATE_TIMEOUT_LABEL) !== undefined && !isPaused(service)) return false;
+  const since = Math.min(now, Math.max(next.meta.createdMs, node.meta.updatedMs, leadingSince));
+  if (now < since + REFUSAL_MS) {
+    plan.wake(since + REFUSAL_MS, slot.key);
+    return false;
+  }
+  if (HELD_BY_A_TASK.test(err) && now < since + MAX_ROOM_WAIT_MS && isRoomComing?.() === true) {
+    plan.wake(now + LOOK_AGAIN_MS, slot.key);
+    return false;
+  }
+  const status = { state: "rejected", timestampMs: now, message: CANNOT_START, err } as const;
+  plan.act(changeTask(next, { status }));
+  return true;
+}
+
+/** True if the task is stopping, or is a successor on its way to stop another. */
+export function freesRoom(task: Task, nodes: Plan["context"]["nodes"]): boolean {
+  if (!mustStop(task, nodes)) return false;
+  if (!isWanted(task)) return true;
+  return predecessorIdOf(task) !== undefined && obstacleOf(task) === undefined;
+}
+
+/** For what a spec alone tells. Reservations depend on the nodes. */
+export function inPlaceWarnings(spec: ServiceSpec): readonly string[] {
+  const { Name, EndpointSpec, TaskTemplate, Mode } = spec;
+  if (!asksToStartFirst(spec)) return [];
+  const port = EndpointSpec?.Ports?.find((one) => one.PublishMode === "host" && one.PublishedPort);
+  const most = TaskTemplate?.Placement?.MaxReplicas ?? 0;
+  if (port === undefined && most === 0) return [];
+  const where = Mode?.Global === undefined ? " where no other node is free" : "";
+  const reason =
+    port === undefined
+      ? `a node takes at most ${most} of its tasks`
+      : `two tasks can't share host-mode port ${port.PublishedPort}`;
+  return [`${Name}: start-first runs as stop-first${where}, because ${reason}`];
+}

@@ -1,0 +1,47 @@
+/** Reads a task's requirements from its specs and from the networks that they name. */
+import { apiAccessOf } from "../../shared/domain/api-access.ts";
+import { isEncrypted } from "../../shared/domain/encrypted.ts";
+import type { Network, Task } from "../../shared/domain/objects.ts";
+import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
+import { hasRoutes } from "../../shared/http/labels.ts";
+import { boundHostPorts } from "../../shared/network/port-bindings.ts";
+import { portsOf } from "../allocator/allocation.ts";
+import { joinsIngress } from "../allocator/needs.ts";
+import { hostPortsOf, parseRequirements, type Requirements } from "./requirements.ts";
+
+/** No id or name looks like it. */
+const INGRESS = "*ingress*";
+
+export class RequirementsReader {
+  /** By id and by name. */
+  readonly #networks = new Map<string, NetworkSpec>();
+
+  putNetwork(network: Network): void {
+    for (const name of [network.id, network.spec.Name, network.spec.Ingress && INGRESS]) {
+      if (name) this.#networks.set(name, network.spec);
+    }
+  }
+
+  read(spec: TaskSpec, service: ServiceSpec | undefined, task: Task): Requirements {
+    const allocated = task.endpointPorts.length > 0;
+    const ports = allocated ? task.endpointPorts : portsOf(service?.EndpointSpec);
+    const attachments = spec.Networks ?? service?.Networks ?? [];
+    const networks = attachments.map(({ Target = "" }) => this.#networkSpec(Target));
+    const usesIngress = service !== undefined && joinsIngress(service);
+    return parseRequirements(spec, hostPortsOf(ports), {
+      networkDrivers: [
+        ...networks.map(({ Driver = "" }) => Driver),
+        ...(usesIngress ? ["overlay"] : []),
+      ],
+      encrypted:
+        networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
+      readsApi: service !== undefined && apiAccessOf(service) === "read",
+      isSite: service !== undefined && hasRoutes(service),
+      bindsHostPort: service !== undefined && boundHostPorts(service).length > 0,
+    });
+  }
+
+  #networkSpec(idOrName: string): NetworkSpec {
+    return this.#networks.get(idOrName) ?? {};
+  }
+}
