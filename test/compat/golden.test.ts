@@ -24,7 +24,7 @@ import { backupChunks, verifyBackup } from "../../shared/node/backup-file.ts";
 import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const VERSIONS = ["0.2.0"];
+const VERSIONS = ["0.2.0", "0.3.0"];
 
 function apply(store: RaftStore, entries: readonly Entry[]): RaftStore {
   const committed = entries.map((entry) => ({
@@ -109,6 +109,24 @@ function expectObjects(tx: ReadTx, name: string): void {
   expect(task?.networks.map((one) => one.networkId)).toContain(network?.id);
 }
 
+/** The objects of `createVolume` in main.ts. */
+function expectVolume(tx: ReadTx, name: string): void {
+  const [manager] = tx.by("node", "role", "manager");
+  expect(tx.level).toBe(3);
+  expect(tx.get("volumeHome", name)).toMatchObject({ nodeId: manager?.id, used: true });
+  expect(tx.by("volumeMove", "volume", name)).toMatchObject([
+    {
+      sourceHostname: "worker-1",
+      targetHostname: "manager-1",
+      volumes: [{ name, oldCopy: expect.stringContaining(`${name}.old.`) }],
+    },
+  ]);
+  expect(tx.get("volumeBackup", name)?.last?.snapshot).toMatch(/^[0-9a-f]{8,}$/);
+  expect(tx.by("stackVersion", "stack", name)).toMatchObject([
+    { version: 1, services: [{ spec: { Name: `${name}_db` } }] },
+  ]);
+}
+
 const contentOf = (store: RaftStore): unknown =>
   store.view((tx) => TABLE_NAMES.map((table) => [...tx.all(table)]));
 
@@ -120,10 +138,15 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
+  function expectNamed(tx: ReadTx, name: string): void {
+    expectObjects(tx, name);
+    if (version !== "0.2.0") expectVolume(tx, name);
+  }
+
   function expectAll(tx: ReadTx): void {
     expectCluster(tx, version);
-    expectObjects(tx, "early");
-    expectObjects(tx, "late");
+    expectNamed(tx, "early");
+    expectNamed(tx, "late");
   }
 
   test("the log holds every object", async () => {
@@ -135,7 +158,7 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     const { entries, store } = await readRaft(folder);
     const index = store.view((tx) => {
       expectCluster(tx, version);
-      expectObjects(tx, "early");
+      expectNamed(tx, "early");
       expect(tx.by("service", "name", "late")).toEqual([]);
       return tx.index;
     });

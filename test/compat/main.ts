@@ -2,13 +2,15 @@
  * Runs a release on loopback, and keeps its log, its snapshot and a backup in
  * testdata/VERSION.tar.gz, for golden.test.ts. The keys in them belong to that cluster alone.
  *
- *     node --import tsx test/compat/main.ts VERSION
+ *     npm run inside -- node --import tsx test/compat/main.ts VERSION
  */
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { formSwarm, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { levelOfVersion } from "../../shared/feature-level.ts";
+import { formSwarm, runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { outputOf } from "../lib/hosts/lan.ts";
 import { RELEASES, releaseProgram } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -36,6 +38,39 @@ async function createObjects(manager: TestNode, name: string): Promise<void> {
   );
 }
 
+/** The volume `name` has moved from the worker to the manager, and has a backup. Its stack has a version. */
+async function createVolume(cluster: TestCluster, name: string): Promise<void> {
+  const manager = cluster.first;
+  const post = (path: string, body: object): Promise<unknown> =>
+    manager.api(path, { method: "POST", body });
+  const secrets = { repository: join(cluster.folder, "backups"), password: "password" };
+  const Labels: Record<string, string> = { "skep.backup": "manual", "skep.backup.pause": "off" };
+  for (const [kind, text] of Object.entries(secrets)) {
+    await post("/secrets/create", { Name: `${name}-${kind}`, Data: btoa(text) });
+    Labels[`skep.backup.${kind}`] = `${name}-${kind}`;
+  }
+  const ContainerSpec = {
+    Image: "host",
+    Args: ["sh", "-c", "echo row >/data/rows; exec sleep 3600"],
+    Mounts: [{ Type: "volume", Source: name, Target: "/data" }],
+  };
+  const Services = [{ Name: `${name}_db`, Labels, TaskTemplate: { ContainerSpec } }];
+  await manager.dockerOk("node", "update", "--availability", "pause", manager.name);
+  await post(`/skep/v1/stacks/${name}/deploy`, { Spec: { Services } });
+  await eventually("the volume's task runs", WAIT_MS, async () =>
+    / Running \w+ .*ago/.test(await manager.dockerOk("service", "ps", `${name}_db`)),
+  );
+  await manager.dockerOk("node", "update", "--availability", "active", manager.name);
+  await skepOf(manager, "volume", "move", name, manager.name);
+  await skepOf(manager, "volume", "backup", name);
+}
+
+async function skepOf(manager: TestNode, ...args: readonly string[]): Promise<void> {
+  const skep = join(manager.program, "../../../cli/bin/skep.js");
+  const result = await runCommand(process.execPath, [skep, "-H", manager.host, ...args]);
+  outputOf(manager.name, ["skep", ...args], result);
+}
+
 async function setSnapshotInterval(manager: TestNode, entries: number): Promise<void> {
   await manager.dockerOk("swarm", "update", "--snapshot-interval", String(entries));
 }
@@ -49,13 +84,16 @@ try {
   const manager = cluster.first;
   const state = join(manager.plan.dataRoot, "swarm");
   await formSwarm(cluster.nodes);
+  const hasVolumes = levelOfVersion(version) >= 3;
   await createObjects(manager, "early");
+  if (hasVolumes) await createVolume(cluster, "early");
   await setSnapshotInterval(manager, 10);
   await eventually("there is a snapshot", WAIT_MS, () =>
     readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
   );
   await setSnapshotInterval(manager, 10_000);
   await createObjects(manager, "late");
+  if (hasVolumes) await createVolume(cluster, "late");
   await manager.skepOk("backup", "create", join(state, "backup"));
   await manager.stop();
   const anonymous = ["--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];

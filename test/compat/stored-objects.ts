@@ -93,7 +93,7 @@ async function storeReceiver(manager: Host): Promise<void> {
   await manager.api("/skep/v1/receivers", { method: "POST", body });
 }
 
-const hasLevel3 = (release: Release): boolean => !["0.1.0", "0.2.0"].includes(release);
+export const hasLevel3 = (release: Release): boolean => !["0.1.0", "0.2.0"].includes(release);
 
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
+import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import { SKEP, SKEPD } from "../lib/cluster.ts";
 import { startHosts } from "../lib/hosts.ts";
 import { buildRelease, releaseProgram } from "../lib/release.ts";
@@ -54,7 +55,7 @@ async function upgrade(project: SkepProject): Promise<void> {
   project.program = SKEP;
   await eventually("all nodes report the upgrade", WAIT_MS, async () => {
     const nodes = await project.skepOk("node", "ls", "--format", "{{.Status}} {{.Level}}");
-    return nodes.split("\n").every((line) => line === "Ready 3");
+    return nodes.split("\n").every((line) => line === `Ready ${FEATURE_LEVEL}`);
   });
   await project.skepOk("stack", "deploy", "--wait", project.name);
   await project.expectNoDiff();

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/version.ts";
 import { addressFlags, SKEPD, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -46,7 +47,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await restart(node, SKEPD);
     await eventually(`${node.name} is upgraded`, WAIT_MS, async () => {
       if (node.plan.role === "manager") await node.api("/readyz");
-      return (await levels()).includes(`${node.name} Ready ${SKEP_VERSION} 3`);
+      return (await levels()).includes(`${node.name} Ready ${SKEP_VERSION} ${FEATURE_LEVEL}`);
     });
   }
 

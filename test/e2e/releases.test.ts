@@ -7,6 +7,7 @@ import {
   createService,
   deployStack,
   fileWith,
+  hasLevel3,
   oldSkep,
   readObjects,
   storeObjects,
@@ -121,7 +122,14 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     const before = await tasksIn("running", "shop_app", 2);
     await storeStackVersions(manager);
     const format = ["--format", "{{.Version}} {{.Change}}"];
+    // A release that keeps versions has stored the first three itself.
+    const later = [
+      "6 rollback to version 4: removed service shop_new",
+      "5 deploy: new service shop_new",
+      expect.stringMatching(/^4 changed by other commands: .*Replicas 1 → 2/),
+    ];
     expect((await manager.skepOk("stack", "history", "shop", ...format)).split("\n")).toEqual([
+      ...(hasLevel3(release) ? later : []),
       "3 rollback to version 1: removed service shop_new",
       "2 deploy: new service shop_new",
       "1 found running: new service shop_app",

@@ -9,7 +9,7 @@ import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
 
-const RELEASE = "0.2.0";
+const RELEASE = "0.3.0";
 const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
@@ -113,7 +113,6 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
       const pattern = "agent/network/names/[m]ain.js";
       return (await hosts.node(3).run("pgrep", "-cf", pattern)).stdout.trim() === "1";
     });
-    // The release ends the last name server before it starts its own.
-    if (to() === SKEPD) expect(new Set((await lookups()).slice(asked))).toEqual(new Set(["0"]));
+    expect(new Set((await lookups()).slice(asked))).toEqual(new Set(["0"]));
   });
 });
