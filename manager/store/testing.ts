@@ -3,7 +3,7 @@
 import type { Clock } from "../../shared/clock.ts";
 import { SERVICE_LABELS } from "../features.ts";
 import type { CommittedEntry } from "../raft/consensus.ts";
-import { LoopbackConsensus } from "../raft/host/loopback-consensus.ts";
+import { LoopbackConsensus, type LoopbackOptions } from "../raft/host/loopback-consensus.ts";
 import { RaftStore } from "./store.ts";
 
 export interface StoreForTest {
@@ -17,6 +17,7 @@ export interface StoreForTestOptions {
   readonly clock?: Clock;
   /** False drops `entries`, for benchmarks. */
   readonly keepEntries?: boolean;
+  readonly consensus?: LoopbackOptions;
 }
 
 const stillClock: Clock = { now: () => 0, after: () => ({ cancel: () => {} }) };
@@ -25,14 +26,17 @@ export function storeForTest(options: StoreForTestOptions = {}): StoreForTest {
   const store = new RaftStore({ labels: SERVICE_LABELS, clock: options.clock ?? stillClock });
   const entries: CommittedEntry[] = [];
   const keep = options.keepEntries ?? true;
-  const consensus = new LoopbackConsensus({
-    apply: (committed) => {
-      if (keep) entries.push(...committed);
-      store.apply(committed);
+  const consensus = new LoopbackConsensus(
+    {
+      apply: (committed) => {
+        if (keep) entries.push(...committed);
+        store.apply(committed);
+      },
+      image: () => store.image(),
+      restore: (index, chunks) => store.restore(index, chunks),
     },
-    image: () => store.image(),
-    restore: (index, chunks) => store.restore(index, chunks),
-  });
+    options.consensus,
+  );
   store.attach(consensus);
   return { store, consensus, entries };
 }

@@ -55,7 +55,8 @@ export function mounting(
 
 export class VolumeCluster {
   readonly clock: HandClock = new HandClock();
-  readonly store: RaftStore = storeForTest({ clock: this.clock, keepEntries: false }).store;
+  /** A subclass may replace the store before a `failOver`. */
+  store: RaftStore = storeForTest({ clock: this.clock, keepEntries: false }).store;
   /** The attributes of `docker events --filter type=volume`. */
   readonly events: Readonly<Record<string, string>>[] = [];
   readonly #agents = new Map<string, Agent>();

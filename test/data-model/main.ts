@@ -1,0 +1,42 @@
+/** `npm run data-model` plays many random sequences of commands and faults: see README.md. */
+import { parseArgs } from "node:util";
+import { INVARIANTS, type Invariant } from "./ledger.ts";
+import { formatFailure, parseSequence, play, playSeed } from "./play.ts";
+
+const { values } = parseArgs({
+  options: {
+    seeds: { type: "string", default: "1-1000" },
+    only: { type: "string" },
+    play: { type: "string" },
+    "no-shrink": { type: "boolean", default: false },
+  },
+});
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(2);
+}
+
+const invariants = (values.only?.split(",") ?? INVARIANTS) as readonly Invariant[];
+if (!invariants.every((one) => INVARIANTS.includes(one))) {
+  refuse(`--only: "${values.only}": expected some of ${INVARIANTS.join(",")}`);
+}
+const [, first, last = first] =
+  /^(\d+)(?:-(\d+))?$/.exec(values.seeds) ??
+  refuse(`--seeds: "${values.seeds}": expected a number, or a range like 1-100`);
+
+if (values.play !== undefined) {
+  const failure = await play(parseSequence(values.play), invariants);
+  console.log(failure === undefined ? "The invariants hold." : formatFailure(failure));
+  process.exit(failure === undefined ? 0 : 1);
+}
+
+let failed = 0;
+for (let seed = Number(first); seed <= Number(last); seed++) {
+  const failure = await playSeed(seed, { invariants, shrinks: !values["no-shrink"] });
+  if (failure === undefined) continue;
+  failed++;
+  console.log(`seed ${seed}: ${formatFailure(failure)}\n`);
+}
+console.log(`${Number(last) - Number(first) + 1} sequences, ${failed} failed`);
+process.exit(failed === 0 ? 0 : 1);

@@ -1,0 +1,161 @@
+/** Draws a sequence from a seed, plays it, and shrinks it if it breaks an invariant. */
+import fc from "fast-check";
+import { seededRng } from "../../shared/rng.ts";
+import { followAdvice, reasonToWait } from "./advice.ts";
+import { INVARIANTS, type Invariant, type Violation } from "./ledger.ts";
+import { Operator, SETUPS, type Setup } from "./operator.ts";
+import { ACTIONS, PLACES, type Step, take } from "./steps.ts";
+
+export interface Sequence {
+  readonly setup: Setup;
+  readonly steps: readonly Step[];
+}
+
+export interface Failure {
+  readonly violation: Violation;
+  readonly sequence: Sequence;
+  readonly transcript: readonly string[];
+}
+
+/** A move is over within this time, so shorter pauses put the next step into its middle. */
+const CALM_SECONDS = 10;
+const MAX_STEPS = 20;
+/** The operator checks the advice, and the timers get their turn, at the end of each sequence. */
+const LAST_SECONDS = 2;
+
+/** Actions that make sense together. A seed takes a few of these, so that they meet often. */
+const THEMES: readonly (readonly Step["action"][])[] = [
+  ["deploy", "update", "rollback", "scale", "stack-rm"],
+  ["move", "move", "move", "cancel", "drain"],
+  ["backup", "restore"],
+  ["forget", "discard", "discard-copy", "advice"],
+  ["use", "use-copy", "rm", "scale"],
+  ["prune", "docker-run", "docker-run", "docker-rm"],
+  ["backup-cluster", "restore-cluster"],
+  ["off", "off", "destroy", "on", "on"],
+  ["rejoin", "node-rm"],
+  ["crash", "kill-skepd", "election", "clients"],
+  ["jump", "jump"],
+];
+const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;
+
+function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
+  const rng = seededRng(seed);
+  const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
+  const setup = setups[rng.below(setups.length)] as Setup;
+  const themes = THEMES.filter((theme) => rng.fraction() < (theme.includes("move") ? 0.7 : 0.4));
+  const actions = ["move", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
+  const step = fc.record({
+    action: fc.noShrink(fc.constantFrom(...actions)),
+    place: fc.constantFrom("home", "away", ...PLACES),
+    variant: fc.nat(11),
+    seconds: fc.oneof(
+      { withCrossShrink: true },
+      { arbitrary: fc.constant(CALM_SECONDS), weight: 3 },
+      { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
+    ),
+  });
+  // Most sequences have many steps, and each can shrink to none.
+  const steps = fc.array(step, { maxLength: MAX_STEPS, size: "max" });
+  return steps.map((all) => ({ setup, steps: all }));
+}
+
+/**
+ * Checks the invariants after every step. Advice can only be judged by following it, so wherever a
+ * task begins to wait, the steps so far are played again on another cluster, which then follows it.
+ */
+export async function play(
+  sequence: Sequence,
+  invariants: readonly Invariant[] = INVARIANTS,
+): Promise<Failure | undefined> {
+  const waits: number[] = [];
+  let failure = await playOnce(sequence, invariants, (count) => waits.push(count));
+  for (const count of invariants.includes("advice") ? waits : []) {
+    if (failure !== undefined || count === sequence.steps.length) break;
+    failure = await playOnce({ ...sequence, steps: sequence.steps.slice(0, count) }, invariants);
+  }
+  return failure;
+}
+
+async function playOnce(
+  sequence: Sequence,
+  invariants: readonly Invariant[],
+  onWait: (count: number) => void = () => {},
+): Promise<Failure | undefined> {
+  const operator = await Operator.start(sequence.setup);
+  const { cluster, transcript } = operator;
+  const failureAfter = (count: number): Failure | undefined => {
+    const violation = cluster.ledger.violations.find((one) => invariants.includes(one.invariant));
+    const steps = sequence.steps.slice(0, count);
+    return violation && { violation, sequence: { ...sequence, steps }, transcript };
+  };
+  const scene = { operator };
+  for (const [at, step] of sequence.steps.entries()) {
+    const lines = transcript.length;
+    await take(scene, step);
+    const failure = failureAfter(at + 1);
+    if (failure !== undefined) return failure;
+    const hasActed = transcript.slice(lines).some((line) => !/^sleep|# exit/.test(line));
+    if (hasActed && (await reasonToWait(operator)) !== undefined) onWait(at + 1);
+  }
+  await followAdvice(operator);
+  await cluster.run(LAST_SECONDS);
+  return failureAfter(sequence.steps.length);
+}
+
+/** Plays the seed's sequence. A failure shrinks to a shorter one of the same kind. */
+export async function playSeed(
+  seed: number,
+  { invariants = INVARIANTS, shrinks = true } = {},
+): Promise<Failure | undefined> {
+  let smallest: Failure | undefined;
+  const property = fc.asyncProperty(sequencesOf(seed), async (sequence) => {
+    const { invariant, kind } = smallest?.violation ?? {};
+    const failure = await play(sequence, invariant ? [invariant] : invariants);
+    if (failure === undefined || (kind !== undefined && failure.violation.kind !== kind))
+      return true;
+    smallest = failure;
+    return false;
+  });
+  const options = { seed, numRuns: 1, unbiased: true, endOnFailure: !shrinks };
+  const { failed, errorInstance, counterexample } = await fc.check(property, options);
+  if (failed && !errorInstance?.message?.includes("returning false")) {
+    throw new Error(`seed ${seed}: ${formatSequence(counterexample[0])}`, { cause: errorInstance });
+  }
+  return smallest;
+}
+
+/** Like `plain: move away 0 10, off home 0 2.5`. */
+export function formatSequence({ setup, steps }: Sequence): string {
+  const words = steps.map((one) => [one.action, one.place, one.variant, one.seconds].join(" "));
+  return `${setup}: ${words.join(", ")}`;
+}
+
+/** A step may lack its later words: `move away, off` moves, and switches the new home off. */
+export function parseSequence(text: string): Sequence {
+  const [setup = "", list = ""] = text.split(":");
+  const expect = (word: string, known: readonly string[]): string => {
+    if (known.includes(word)) return word;
+    throw new Error(`"${word}": expected one of ${known.join(", ")}`);
+  };
+  const steps = list.split(",").map((one) => {
+    const [action = "", place = "home", variant = 0, seconds = CALM_SECONDS] = one
+      .trim()
+      .split(" ");
+    return {
+      action: expect(action, Object.keys(ACTIONS)),
+      place: expect(place, PLACES),
+      variant: Number(variant),
+      seconds: Number(seconds),
+    };
+  });
+  return { setup: expect(setup, Object.keys(SETUPS)), steps } as Sequence;
+}
+
+export function formatFailure({ violation, sequence, transcript }: Failure): string {
+  return [
+    `${violation.kind}: ${violation.detail}`,
+    ...transcript.map((line) => `  ${line}`),
+    `npm run data-model -- --play "${formatSequence(sequence)}"`,
+  ].join("\n");
+}
