@@ -18,16 +18,14 @@ export interface Failure {
 }
 
 /** A move is over within this time, so shorter pauses put the next step into its middle. */
-const CALM_SECONDS = 10;
-const MAX_STEPS = 20;
-/** The operator checks the advice, and the timers get their turn, at the end of each sequence. */
-const LAST_SECONDS = 2;
+const CALM_SECONDS = 8;
+const MAX_STEPS = 50;
 
 /** Actions that make sense together. A seed takes a few of these, so that they meet often. */
 const THEMES: readonly (readonly Step["action"][])[] = [
   ["deploy", "update", "rollback", "scale", "stack-rm"],
-  ["move", "move", "move", "cancel", "drain"],
-  ["backup", "restore"],
+  ["move", "cancel", "drain"],
+  ["backup", "backup", "restore", "restore"],
   ["forget", "discard", "discard-copy", "advice"],
   ["use", "use-copy", "rm", "scale"],
   ["prune", "docker-run", "docker-run", "docker-rm"],
@@ -37,14 +35,15 @@ const THEMES: readonly (readonly Step["action"][])[] = [
   ["crash", "kill-skepd", "election", "clients"],
   ["jump", "jump"],
 ];
+const THEME_SHARE = 0.45;
 const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;
 
 function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
   const rng = seededRng(seed);
   const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
   const setup = setups[rng.below(setups.length)] as Setup;
-  const themes = THEMES.filter((theme) => rng.fraction() < (theme.includes("move") ? 0.7 : 0.4));
-  const actions = ["move", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
+  const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
+  const actions = ["move", "move", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
   const step = fc.record({
     action: fc.noShrink(fc.constantFrom(...actions)),
     place: fc.constantFrom("home", "away", ...PLACES),
@@ -55,7 +54,6 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
       { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
     ),
   });
-  // Most sequences have many steps, and each can shrink to none.
   const steps = fc.array(step, { maxLength: MAX_STEPS, size: "max" });
   return steps.map((all) => ({ setup, steps: all }));
 }
@@ -91,15 +89,12 @@ async function playOnce(
   };
   const scene = { operator };
   for (const [at, step] of sequence.steps.entries()) {
-    const lines = transcript.length;
-    await take(scene, step);
+    const hasActed = await take(scene, step);
     const failure = failureAfter(at + 1);
     if (failure !== undefined) return failure;
-    const hasActed = transcript.slice(lines).some((line) => !/^sleep|# exit/.test(line));
     if (hasActed && (await reasonToWait(operator)) !== undefined) onWait(at + 1);
   }
   await followAdvice(operator);
-  await cluster.run(LAST_SECONDS);
   return failureAfter(sequence.steps.length);
 }
 
@@ -125,7 +120,7 @@ export async function playSeed(
   return smallest;
 }
 
-/** Like `plain: move away 0 10, off home 0 2.5`. */
+/** Like `plain: move away 0 8, off home 0 2.5`. */
 export function formatSequence({ setup, steps }: Sequence): string {
   const words = steps.map((one) => [one.action, one.place, one.variant, one.seconds].join(" "));
   return `${setup}: ${words.join(", ")}`;

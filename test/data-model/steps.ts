@@ -215,10 +215,14 @@ function hostAt({ cluster }: Operator, place: Step["place"], volume: string): Ho
   return cluster.host(place) as Host;
 }
 
-export async function take(scene: Scene, { action, place, variant, seconds }: Step): Promise<void> {
+/** Returns false, and lets no more time pass, if the step was refused or did not apply. */
+export async function take(scene: Scene, { action, place, variant, seconds }: Step): Promise<boolean> {
   const { operator } = scene;
+  const lines = operator.transcript.length;
   const pick = (choices) => choices[variant % choices.length];
   const volume = operator.volumes[(variant >> 2) % operator.volumes.length] as string;
   await ACTIONS[action]({ ...scene, scene, host: hostAt(operator, place, volume), volume, pick });
-  await operator.sleep(seconds);
+  const hasActed = operator.transcript.slice(lines).some((line) => !/# exit [1-3]/.test(line));
+  if (hasActed) await operator.sleep(seconds);
+  return hasActed;
 }
