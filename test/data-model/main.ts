@@ -1,7 +1,7 @@
 /** `npm run data-model` plays many random sequences of commands and faults: see README.md. */
 import { parseArgs } from "node:util";
 import { INVARIANTS, type Invariant } from "./ledger.ts";
-import { formatFailure, parseSequence, play, playSeed } from "./play.ts";
+import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
 
 const { values } = parseArgs({
   options: {
@@ -33,10 +33,10 @@ if (values.play !== undefined) {
 
 let failed = 0;
 for (let seed = Number(first); seed <= Number(last); seed++) {
-  const failure = await playSeed(seed, { invariants, shrinks: !values["no-shrink"] });
+  const failure = await playSeed(seed, invariants);
   if (failure === undefined) continue;
   failed++;
-  console.log(`seed ${seed}: ${formatFailure(failure)}\n`);
+  console.log(`seed ${seed}: ${formatFailure(values["no-shrink"] ? failure : await shrink(failure))}\n`);
 }
 console.log(`${Number(last) - Number(first) + 1} sequences, ${failed} failed`);
 process.exit(failed === 0 ? 0 : 1);

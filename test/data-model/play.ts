@@ -14,6 +14,8 @@ export interface Sequence {
 export interface Failure {
   readonly violation: Violation;
   readonly sequence: Sequence;
+  /** The steps that were not refused. */
+  readonly acted: readonly Step[];
   readonly transcript: readonly string[];
 }
 
@@ -45,11 +47,10 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
   const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
   const actions = ["move", "move", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
   const step = fc.record({
-    action: fc.noShrink(fc.constantFrom(...actions)),
+    action: fc.constantFrom(...actions),
     place: fc.constantFrom("home", "away", ...PLACES),
     variant: fc.nat(11),
     seconds: fc.oneof(
-      { withCrossShrink: true },
       { arbitrary: fc.constant(CALM_SECONDS), weight: 3 },
       { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
     ),
@@ -82,14 +83,16 @@ async function playOnce(
 ): Promise<Failure | undefined> {
   const operator = await Operator.start(sequence.setup);
   const { cluster, transcript } = operator;
+  const acted: Step[] = [];
   const failureAfter = (count: number): Failure | undefined => {
     const violation = cluster.ledger.violations.find((one) => invariants.includes(one.invariant));
     const steps = sequence.steps.slice(0, count);
-    return violation && { violation, sequence: { ...sequence, steps }, transcript };
+    return violation && { violation, sequence: { ...sequence, steps }, acted, transcript };
   };
   const scene = { operator };
   for (const [at, step] of sequence.steps.entries()) {
     const hasActed = await take(scene, step);
+    if (hasActed) acted.push(step);
     const failure = failureAfter(at + 1);
     if (failure !== undefined) return failure;
     if (hasActed && (await reasonToWait(operator)) !== undefined) onWait(at + 1);
@@ -98,26 +101,41 @@ async function playOnce(
   return failureAfter(sequence.steps.length);
 }
 
-/** Plays the seed's sequence. A failure shrinks to a shorter one of the same kind. */
 export async function playSeed(
   seed: number,
-  { invariants = INVARIANTS, shrinks = true } = {},
+  invariants: readonly Invariant[] = INVARIANTS,
 ): Promise<Failure | undefined> {
-  let smallest: Failure | undefined;
-  const property = fc.asyncProperty(sequencesOf(seed), async (sequence) => {
-    const { invariant, kind } = smallest?.violation ?? {};
-    const failure = await play(sequence, invariant ? [invariant] : invariants);
-    if (failure === undefined || (kind !== undefined && failure.violation.kind !== kind))
-      return true;
-    smallest = failure;
-    return false;
+  const [sequence] = fc.sample(sequencesOf(seed), { seed, numRuns: 1, unbiased: true });
+  return await play(sequence, invariants).catch((cause) => {
+    throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
   });
-  const options = { seed, numRuns: 1, unbiased: true, endOnFailure: !shrinks };
-  const { failed, errorInstance, counterexample } = await fc.check(property, options);
-  if (failed && !errorInstance?.message?.includes("returning false")) {
-    throw new Error(`seed ${seed}: ${formatSequence(counterexample[0])}`, { cause: errorInstance });
+}
+
+/**
+ * Returns a failure of the same kind from which no step can go. A play takes a fraction of a second,
+ * and fast-check's own shrinking would need many hundreds of them.
+ */
+export async function shrink(failure: Failure): Promise<Failure> {
+  const { invariant, kind } = failure.violation;
+  let best = failure;
+  const attempt = async (steps: readonly Step[]): Promise<void> => {
+    const found = await playOnce({ ...best.sequence, steps }, [invariant]);
+    if (found?.violation.kind === kind) best = found;
+  };
+  await attempt(best.acted);
+  for (let before: Failure | undefined; before !== best; ) {
+    before = best;
+    for (let at = best.sequence.steps.length - 1; at >= 0; at--) {
+      const { steps } = best.sequence;
+      if (at < steps.length) await attempt(steps.toSpliced(at, 1));
+    }
   }
-  return smallest;
+  for (const [at, step] of best.sequence.steps.entries()) {
+    const { steps } = best.sequence;
+    if (step.seconds === CALM_SECONDS || at >= steps.length) continue;
+    await attempt(steps.with(at, { ...step, seconds: CALM_SECONDS }));
+  }
+  return best;
 }
 
 /** Like `plain: move away 0 8, off home 0 2.5`. */

@@ -222,7 +222,7 @@ export async function take(scene: Scene, { action, place, variant, seconds }: St
   const pick = (choices) => choices[variant % choices.length];
   const volume = operator.volumes[(variant >> 2) % operator.volumes.length] as string;
   await ACTIONS[action]({ ...scene, scene, host: hostAt(operator, place, volume), volume, pick });
-  const hasActed = operator.transcript.slice(lines).some((line) => !/# exit [1-3]/.test(line));
+  const hasActed = operator.transcript.slice(lines).some((line) => !/# exit [1-3]:/.test(line));
   if (hasActed) await operator.sleep(seconds);
   return hasActed;
 }

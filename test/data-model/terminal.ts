@@ -22,6 +22,8 @@ export interface Outcome {
 }
 
 const MIGRATE_TIMEOUT_MS = 30_000;
+/** The operator interrupts a command that takes longer. */
+const CTRL_C_MS = 120_000;
 const NODE_CALL = new RegExp(`^${NODES_PATH}/(\\w+)(/\\w+)(.*)$`);
 
 export class Terminal {
@@ -29,6 +31,7 @@ export class Terminal {
   readonly #cluster: DataCluster;
   readonly #context: CliContext;
   #program: Command | undefined;
+  #interrupt = new AbortController();
   #printed = { stdout: "", text: "" };
 
   constructor(cluster: DataCluster) {
@@ -40,6 +43,7 @@ export class Terminal {
       this.#printed.stdout += text;
       note(text);
     };
+    const interrupt = (): AbortSignal => this.#interrupt.signal;
     this.#context = {
       api: () => this.api,
       dockerFlags: () => [],
@@ -49,7 +53,9 @@ export class Terminal {
       rawNote: note,
       interactive: false,
       screen: "none",
-      signal: new AbortController().signal,
+      get signal() {
+        return interrupt();
+      },
       finishFirst: () => {},
       now: () => cluster.clock.now(),
     };
@@ -129,16 +135,20 @@ export class Terminal {
     syncBuiltinESMExports();
     performance.now = () => clock.now();
     this.#printed = { stdout: "", text: "" };
+    this.#interrupt = new AbortController();
+    const ctrlC = clock.after(CTRL_C_MS, () => this.#interrupt.abort());
     try {
       await this.#cluster.during(command(this.#context));
       return { exitCode: EXIT.ok, ...this.#printed };
     } catch (error) {
       if (error instanceof CommanderError) return { exitCode: EXIT.usage, ...this.#printed };
+      if (this.#interrupt.signal.aborted) return { exitCode: EXIT.interrupted, ...this.#printed };
       const known = asCliError(error);
       if (known === undefined) throw error;
       const { stdout, text } = this.#printed;
       return { exitCode: known.exitCode, stdout, text: text + known.message };
     } finally {
+      ctrlC.cancel();
       timers.setTimeout = real;
       syncBuiltinESMExports();
       Reflect.deleteProperty(performance, "now");
