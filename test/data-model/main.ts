@@ -36,7 +36,9 @@ for (let seed = Number(first); seed <= Number(last); seed++) {
   const failure = await playSeed(seed, invariants);
   if (failure === undefined) continue;
   failed++;
-  console.log(`seed ${seed}: ${formatFailure(values["no-shrink"] ? failure : await shrink(failure))}\n`);
+  console.log(
+    `seed ${seed}: ${formatFailure(values["no-shrink"] ? failure : await shrink(failure))}\n`,
+  );
 }
 console.log(`${Number(last) - Number(first) + 1} sequences, ${failed} failed`);
 process.exit(failed === 0 ? 0 : 1);

@@ -216,7 +216,10 @@ function hostAt({ cluster }: Operator, place: Step["place"], volume: string): Ho
 }
 
 /** Returns false, and lets no more time pass, if the step was refused or did not apply. */
-export async function take(scene: Scene, { action, place, variant, seconds }: Step): Promise<boolean> {
+export async function take(
+  scene: Scene,
+  { action, place, variant, seconds }: Step,
+): Promise<boolean> {
   const { operator } = scene;
   const lines = operator.transcript.length;
   const pick = (choices) => choices[variant % choices.length];
