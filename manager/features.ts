@@ -24,6 +24,7 @@ import { SETTINGS } from "./settings/feature.ts";
 import { STACKS } from "./stacks/feature.ts";
 import { START_ORDER } from "./start-order/feature.ts";
 import { VOLUME_BACKUPS } from "./volume-backups/feature.ts";
+import { VOLUME_COPIES } from "./volume-copies/feature.ts";
 import { VOLUME_MOVES } from "./volume-moves/feature.ts";
 import { VOLUMES } from "./volumes/feature.ts";
 
@@ -46,6 +47,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   START_ORDER,
   VOLUMES,
   VOLUME_MOVES,
+  VOLUME_COPIES,
   VOLUME_BACKUPS,
   SECRET_ROLLOUTS,
   SETTINGS,

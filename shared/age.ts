@@ -30,3 +30,10 @@ export function nextAge(ms: number): number {
   const { count, unitMs } = stepOf(ms);
   return (count + 1) * unitMs;
 }
+
+/** Like "2026-03-01 04:00 UTC". */
+export function formatMinute(atMs: number): string {
+  const date = new Date(atMs);
+  if (Number.isNaN(date.getTime())) return "an unknown time";
+  return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}

@@ -185,8 +185,11 @@ describe("a task waits for its home", () => {
     await fault(cluster, home);
     await cluster.run(40);
     expect(cluster.nodesOf("db").filter((id) => id !== home)).toEqual([]);
+    const move = /^it (is down|was removed)$/.test(detail)
+      ? ""
+      : "To take the data to another node: `skep volume move data host-d`. ";
     expect(cluster.reasonOf("db")).toBe(
-      `waits for volume data on host-${home} (${detail}). To start without the data: ` +
+      `waits for volume data on host-${home} (${detail}). ${move}To start without the data: ` +
         "`skep volume forget data`, or the label skep.volume=anywhere",
     );
     await cluster.forget("data");

@@ -19,7 +19,7 @@ afterEach(() => expect(cluster.wrong).toEqual([]));
 describe("the old copy", () => {
   const pass = async (days: number): Promise<number> => {
     await cluster.clock.advance(days * DAY_MS);
-    await cluster.run(2);
+    await cluster.run(3);
     return cluster.disk("a").oldCopies.size;
   };
 
@@ -104,9 +104,7 @@ describe("a restore", () => {
     const { targetId } = await cluster.restore("data");
     await finish();
     expect(cluster.nodesOf("db")).toEqual(["a", targetId]);
-    expect(cluster.list()[0]?.OldCopies).toEqual([
-      { Node: "host-a", KeptUntil: expect.any(String) },
-    ]);
+    expect(cluster.list()[0]?.OldCopies).toEqual([{ Node: "host-a", IsUnique: true }]);
     await cluster.setState("a", "ready");
     await cluster.run();
     // The container ran for the moment that its agent needed to hear of its end.
@@ -127,7 +125,7 @@ describe("a restore", () => {
     cluster.machine("a").endAll(1);
     await cluster.restore("queue", "c");
     cluster.acknowledged.set("queue", SNAPSHOT_WRITES);
-    await cluster.runTo("starting");
+    await cluster.runTo("keeping");
     await cluster.restore("data");
     await finish();
     expect([cluster.nodeOf("db"), cluster.nodeOf("worker")]).toEqual(["c", "c"]);

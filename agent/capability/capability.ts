@@ -49,7 +49,7 @@ export interface CapabilityNode {
    * being ready. Other acknowledgements don't wait for the release.
    */
   readonly holdStop: (taskId: TaskId) => () => void;
-  readonly worker: Pick<TaskWorker, "running" | "described" | "statuses">;
+  readonly worker: Pick<TaskWorker, "running" | "described" | "statuses" | "unknownTasks">;
   readonly session: Pick<
     AgentSession,
     "connected" | "leaderAddr" | "onConnected" | "sendUsage" | "topics"

@@ -1,4 +1,5 @@
 /** Rewrites requests for engines with an older API, so that they keep their meaning. */
+
 import {
   type ApiVersion,
   compareApiVersions,
@@ -11,7 +12,8 @@ import {
   refuse,
   strictBooleanOf,
 } from "../../shared/node/docker-query.ts";
-import { withFilters, without } from "./engine-filters.ts";
+import { OLD_COPY_LABEL } from "../../shared/volumes/copy-names.ts";
+import { adding, withFilters, without } from "./engine-filters.ts";
 
 const VOLUME_PRUNE_FILTERS = ["label", "label!", "all"] as const;
 
@@ -52,6 +54,17 @@ export function planVolumePrune(
   const filters = without(given, "all");
   if (!prunesAll(given.get("all") ?? ["false"])) return { kind: "anonymous", filters };
   return { kind: "engine", query: `?${withFilters(query, filters)}` };
+}
+
+/**
+ * Podman would prune the old copies of moved volumes, and Docker those that 0.3.0 has made. A second
+ * `label!` would make the client's own one spare less, so such a request stays as it is.
+ */
+export function sparingOldCopies(text: string): string {
+  const query = new URLSearchParams(text);
+  const filters = givenFiltersOf(query, undefined);
+  if (filters.has("label!")) return text;
+  return `?${withFilters(query, adding(filters, "label!", [OLD_COPY_LABEL]))}`;
 }
 
 function prunesAll(values: readonly string[]): boolean {

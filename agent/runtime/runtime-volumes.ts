@@ -15,6 +15,15 @@ export interface RuntimeVolume extends VolumeSettings {
   readonly hostPath: string;
 }
 
+export interface NamedVolume extends RuntimeVolume {
+  readonly name: string;
+}
+
+export interface NewVolume extends VolumeSettings {
+  /** Asks that the engine's `volume prune` leave the volume alone. Only Docker can do that. */
+  readonly survivesPrune?: boolean;
+}
+
 /** A container or a process task that runs with a volume. */
 export interface VolumeUser {
   /** Names the user in a message, such as `container backup`. */
@@ -31,8 +40,9 @@ export interface RuntimeVolumes {
   /** Returns the host's id of a task's root, which is 0 unless the engine remaps users. */
   rootUid(signal: AbortSignal): Promise<number>;
   find(name: string, signal: AbortSignal): Promise<RuntimeVolume | undefined>;
+  list(signal: AbortSignal): Promise<readonly NamedVolume[]>;
   /** Leaves a volume that exists as it is. */
-  create(name: string, settings: VolumeSettings, signal: AbortSignal): Promise<void>;
+  create(name: string, settings: NewVolume, signal: AbortSignal): Promise<void>;
   /**
    * Deletes the volume, and the ended containers of tasks that mount it.
    *

@@ -10,6 +10,7 @@ import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 export function decodeAssignments(wire: skep.v1.Assignments.$Properties): AssignmentChange {
   return {
     complete: wire.complete ?? false,
+    ...(wire.keepsUnknownTasks === true && { keepsUnknownTasks: true }),
     specs: (wire.specs ?? []).map(decodeSpec),
     tasks: (wire.tasks ?? []).map(({ task, specRevision }) => ({
       task: decodeTask(task ?? {}),

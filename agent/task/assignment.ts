@@ -30,6 +30,8 @@ export interface AssignedTask {
 export interface AssignmentChange {
   /** Removes everything that the change does not name. */
   readonly complete: boolean;
+  /** See unknown-tasks.ts. */
+  readonly keepsUnknownTasks?: boolean;
   readonly specs: readonly AssignedSpec[];
   readonly tasks: readonly AssignedTask[];
   readonly removedTasks: readonly TaskId[];

@@ -117,7 +117,7 @@ export class TaskVolumes {
       if (fault !== undefined && check.identity === AS_AT_HOME) {
         throw new TaskRejected(`${titleOf(check.name)} is missing or empty on ${node.hostname}`);
       }
-      reason ??= fault && faultText(check.name, fault, node.hostname);
+      reason ??= fault && faultText(check.name, fault, node.hostname, check.advice);
     }
     this.found = found;
     return reason;

@@ -21,6 +21,7 @@ import { Assignment, type AssignmentChange, type NodeName } from "./assignment.t
 import type { SavedTasks, TaskDb } from "./task-db.ts";
 import type { TaskHooks } from "./task-hooks.ts";
 import { type TaskHost, TaskLoop } from "./task-loop.ts";
+import { UnknownTasks } from "./unknown-tasks.ts";
 
 export interface TaskWorkerOptions {
   readonly nodeId: NodeId;
@@ -72,6 +73,9 @@ const NOTHING: AssignmentChange = {
 export class TaskWorker {
   readonly #options: TaskWorkerOptions;
   readonly #assignment = new Assignment();
+  readonly unknownTasks: UnknownTasks = new UnknownTasks(this.#assignment, (removedTasks) =>
+    this.#take({ ...NOTHING, complete: false, removedTasks }),
+  );
   readonly #loops = new Map<TaskId, TaskLoop>();
   readonly #statusListeners = new Set<(id: TaskId, status: TaskStatus) => void>();
   readonly #healthListeners = new Set<(event: HealthEvent) => void>();
@@ -127,10 +131,12 @@ export class TaskWorker {
       onStatus: (id, status) => {
         if (this.#assignment.tasks.has(id)) this.#save({ kind: "status", id, status });
         for (const listener of this.#statusListeners) listener(id, status);
+        if (isTerminal(status.state)) this.unknownTasks.noteEnd(id);
       },
       onForgotten: (id) => {
         this.#loops.delete(id);
         this.#stopping.delete(id);
+        this.unknownTasks.forget(id);
         this.#options.hooks?.remove(id);
         this.#save({ kind: "gone", id });
       },
@@ -142,6 +148,7 @@ export class TaskWorker {
     await this.#sweeping;
     const own = this.#assignment.tasks.get(id)?.task;
     for (const loop of this.#loops.values()) {
+      if (this.unknownTasks.uses(loop.id, volume)) return loop.id;
       if (loop.id === id || !loop.lingers) continue;
       const other = this.#host.attachable(loop.id);
       if (other === undefined) return loop.id;
@@ -211,7 +218,13 @@ export class TaskWorker {
 
   apply(change: AssignmentChange): void {
     // The managers may replace the stopped tasks on this node.
-    if (!this.#leaving) this.#take(change);
+    if (this.#leaving) return;
+    const isRunning = (id: TaskId): boolean => {
+      const { state } = this.#loops.get(id)?.status ?? {};
+      const isWanted = this.#assignment.tasks.get(id)?.task.desiredState === "running";
+      return isWanted && (state === "starting" || state === "running");
+    };
+    this.#take(this.unknownTasks.spare(change, isRunning));
   }
 
   /** For containers that are created from now on, and whose spec names none. */

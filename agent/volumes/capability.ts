@@ -1,4 +1,4 @@
-/** Carries out this node's orders in moves and restores of volumes. */
+/** Reports this node's copies of volumes, and carries out its orders in moves and restores. */
 import type { Capability } from "../capability/capability.ts";
 import type { Fillers } from "./filler.ts";
 import { HOST_DISK } from "./folder-driver.ts";
@@ -26,6 +26,7 @@ export function volumeTransfers(fillers: Fillers): Capability {
         topics: session.topics,
         volumes: runtime.volumes,
         disk: HOST_DISK,
+        unknownTasks: node.worker.unknownTasks,
         dataRoot: config.dataRoot,
         newSender: (store) => new Sender(rsyncPorts(store)),
         async newFiller(kind, store) {
@@ -35,7 +36,7 @@ export function volumeTransfers(fillers: Fillers): Capability {
         clock,
         logger,
       });
-      return { stop: (why) => side.stop(why === "leave") };
+      return side;
     },
   };
 }

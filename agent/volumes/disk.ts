@@ -1,4 +1,6 @@
 /** What a node's volume code does with its file system. Paths are those by which skepd gets there. */
+import type { CopySize } from "../../shared/domain/objects.ts";
+
 export interface Disk {
   /** Follows the links of a host's path as the host would. The result begins with `root`. */
   reach(root: string, hostPath: string): Promise<string>;
@@ -9,6 +11,8 @@ export interface Disk {
   folderIdOf(path: string): Promise<string | undefined>;
   /** A missing folder is empty too. */
   isEmpty(path: string): Promise<boolean>;
+  /** Stops counting at `maxFiles`. Folders count as files. */
+  measure(path: string, maxFiles: number, signal: AbortSignal): Promise<CopySize>;
   /** Leaves a folder that exists as it is. */
   makeFolder(path: string): Promise<void>;
   /** Puts a folder in the place of an empty or missing one, durably. It fails if `to` has content. */

@@ -1,4 +1,5 @@
 /** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it. */
+
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import {
@@ -18,6 +19,7 @@ import { promisify } from "node:util";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { followLinks } from "../../shared/node/host-root.ts";
 import type { Disk } from "./disk.ts";
+import { measure } from "./measure-driver.ts";
 
 export const HOST_DISK: Disk = {
   reach: async (root, hostPath) => root + (await followLinks(root, hostPath)),
@@ -28,6 +30,7 @@ export const HOST_DISK: Disk = {
   },
   folderIdOf,
   isEmpty,
+  measure,
   async makeFolder(path) {
     await mkdir(path, { recursive: true, mode: 0o755 });
   },

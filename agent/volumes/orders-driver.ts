@@ -1,7 +1,9 @@
 /** Carries out each kind of order (shared/volumes/transfer-topic.ts). */
+
 import { cached } from "../../shared/cached.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import { oldCopyName, stagingName } from "../../shared/volumes/copy-names.ts";
 import type {
   FillSource,
   TransferAction,
@@ -40,8 +42,6 @@ export class OrderExecutor {
   /** These two hold what a transfer's next pass needs to know of the last one, by its id. */
   readonly #senders = new Map<string, ReturnType<OrderPorts["newSender"]>>();
   readonly #fillers = new Map<string, Filler<FillSource>>();
-  /** The last change of each volume's name that has begun. */
-  readonly #changes = new Map<string, Promise<unknown>>();
 
   constructor(ports: OrderPorts) {
     this.#ports = ports;
@@ -49,28 +49,47 @@ export class OrderExecutor {
 
   readonly #executors: Executors = {
     measure: (order, { signal }) => this.#senderOf(order).measure(order, signal),
-    send: (order, { signal }) => this.#senderOf(order).send(order, signal),
+    send: async (order, { signal }) => {
+      const { store, clock } = this.#ports;
+      if (order.isLast) await store.noteCopied(order, clock.now());
+      return this.#senderOf(order).send(order, signal);
+    },
     "set-aside": (order, { signal }) =>
       this.#change(order, async (store) => {
         const oldCopy = await store.setAside(order, order.identity, signal);
         return oldCopy === undefined ? {} : { oldCopy };
       }),
     discard: (order, { signal }) =>
-      this.#change(order, (store) => store.discard(order, signal).then(() => ({}))),
-    probe: async ({ volume, from, replaces }, { signal }) => {
+      this.#change(order, async (store) => {
+        await store.delete(order.volume, oldCopyName(order.volume, order.transferId), signal);
+        return {};
+      }),
+    probe: async (order, { signal }) => {
       const { store, fillerOf } = this.#ports;
+      const { from } = order;
       const freeBytes = await store.freeBytes(signal);
-      if (!replaces) await store.requireFreeName(volume, signal);
+      await this.#check(order, signal);
+      if (from.kind === "copy") return { freeBytes };
       return { ...(await (await fillerOf(from.kind)).probe(from, signal)), freeBytes };
     },
-    fill: (order, work) => this.#fill(order, work),
+    fill: async (order, work) => {
+      const result = order.from.kind === "copy" ? {} : await this.#fill(order, work);
+      const { replaces } = order;
+      // A container may have started since the probe, and the tasks stop after this pass.
+      if (replaces !== undefined) await this.#check({ ...order, replaces }, work.signal);
+      return result;
+    },
     adopt: (order, { signal }) =>
       this.#change(order, async (store) => {
         const { identity, oldCopy } = await store.adopt(order, signal);
         return oldCopy === undefined ? { identity } : { identity, oldCopy };
       }),
     abandon: (order, { signal }) =>
-      this.#change(order, (store) => store.abandon(order, signal).then(() => ({}))),
+      this.#change(order, async (store) => {
+        const identity = await store.abandon(order, signal);
+        if (!order.keeps) await store.delete(order.volume, stagingName(order.transferId), signal);
+        return identity === undefined ? {} : { identity };
+      }),
   };
 
   execute<Action extends TransferAction>(
@@ -94,8 +113,13 @@ export class OrderExecutor {
     return cached(this.#senders, transferId, this.#ports.newSender);
   }
 
+  #check(order: Omit<TransferOrder<"probe">, "action">, signal: AbortSignal): Promise<void> {
+    const copy = order.from.kind === "copy" && { copy: order.from };
+    return this.#ports.store.checkAdoption({ ...order, ...copy }, signal);
+  }
+
   async #fill(order: TransferOrder<"fill">, { onProgress, signal }: Work): Promise<Result> {
-    const { store, fillerOf } = this.#ports;
+    const { store, fillerOf, clock } = this.#ports;
     // The leader may have this pass's report from before a restart, and be about to order `adopt`.
     if (order.isLast && (await store.isSealed(order))) return {};
     const filler = await fillerOf(order.from.kind);
@@ -107,6 +131,7 @@ export class OrderExecutor {
     await (order.isLast
       ? store.seal(order, staging, settings, signal)
       : store.flush(staging.path, signal));
+    if (order.isLast) await store.noteCopied(order, clock.now());
     return result;
   }
 
@@ -130,18 +155,11 @@ export class OrderExecutor {
     return done.value;
   }
 
-  /** Two transfers may concern one name, such as a move back and the end of an old copy's week. */
-  async #change(
+  #change(
     { volume }: TransferOrder,
     change: (store: VolumeStore) => Promise<Result>,
   ): Promise<Result> {
-    const run = (): Promise<Result> => change(this.#ports.store);
-    const mine = this.#changes.get(volume)?.then(run, run) ?? run();
-    this.#changes.set(volume, mine);
-    try {
-      return await mine;
-    } finally {
-      if (this.#changes.get(volume) === mine) this.#changes.delete(volume);
-    }
+    const { store } = this.#ports;
+    return store.exclusively(volume, () => change(store));
   }
 }

@@ -14,9 +14,18 @@ interface Kinds {
     readonly filled?: { readonly folderId: string; readonly settings: VolumeSettings };
     /** The volume's name was free, so an empty volume of that name is this transfer's. */
     readonly isAdopting?: boolean;
+    /** The name of a copy that stands in for the staging area. */
+    readonly copy?: string;
   };
   /** An old copy, by its transfer's id. */
-  readonly old: { readonly volume: string; readonly folderId: string };
+  readonly old: {
+    readonly volume: string;
+    readonly folderId: string;
+    /** Those that it had under the volume's name. Absent in records of 0.3.0. */
+    readonly settings?: VolumeSettings;
+  };
+  /** When this node's copy was last equal to the other node's, by the transfer's id. */
+  readonly copied: { readonly atMs: number };
   /** A volume whose files are set aside, by its name. A stopped container keeps it in the engine. */
   readonly vacated: { readonly identity: string };
 }

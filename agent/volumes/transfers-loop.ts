@@ -1,4 +1,4 @@
-/** Runs one job for each order, reports on it, and deletes staging areas that no order names. */
+/** Runs one job for each order, and reports on it. */
 import { backoffMs } from "../../shared/backoff.ts";
 import type { Clock, Timer } from "../../shared/clock.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
@@ -17,7 +17,7 @@ import type { VolumeStore } from "./volume-store-driver.ts";
 
 export interface TransfersOptions {
   readonly executor: Pick<OrderExecutor, "execute" | "keepOnly">;
-  readonly store: Pick<VolumeStore, "staged" | "dropStaging"> | undefined;
+  readonly store: Pick<VolumeStore, "staged" | "tidy"> | undefined;
   readonly report: (key: string, report: TransferReport | undefined) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -33,7 +33,6 @@ interface Job {
 
 const RETRY = { firstMs: 250, mostMs: 10_000 };
 const PROGRESS_EVERY_MS = 500;
-const LEAVE_BOUND_MS = 10_000;
 const ENGINE_ATTEMPTS = 6;
 const MAX_MESSAGE_LENGTH = 600;
 
@@ -76,13 +75,10 @@ export class Transfers {
   }
 
   /** Resolves when all jobs and their processes have ended. */
-  async stop(isLeaving: boolean): Promise<void> {
+  async stop(): Promise<void> {
     this.#isStopped = true;
     for (const { end } of this.#jobs.values()) end.abort();
     await Promise.all([...this.#jobs.values()].map(({ ended }) => ended));
-    if (!isLeaving) return;
-    const signal = AbortSignal.timeout(LEAVE_BOUND_MS);
-    for (const id of this.#options.store?.staged() ?? []) await this.#sweep(id, signal);
   }
 
   /** INVARIANT: a job begins when the last one of its key has ended, with all of its processes. */
@@ -139,10 +135,10 @@ export class Transfers {
     const { store, clock, logger } = this.#options;
     for (let failures = 1; !signal.aborted; failures++) {
       try {
-        return await store?.dropStaging(transferId, signal);
+        return await store?.tidy(transferId, signal);
       } catch (error) {
         if (failures === 1 && !signal.aborted) {
-          logger.warn({ transferId, err: messageOf(error) }, "cannot delete a staging area yet");
+          logger.warn({ transferId, err: messageOf(error) }, "cannot close a transfer yet");
         }
         await sleep(clock, backoffMs(RETRY, failures), signal);
       }

@@ -1,15 +1,19 @@
 /** Puts together all that a node does with its volumes for the leader. It reaches only its ports. */
+
 import { cached } from "../../shared/cached.ts";
 import type { Clock } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/logger.ts";
 import { type FillSource, TRANSFERS } from "../../shared/volumes/transfer-topic.ts";
 import type { RuntimeVolumes } from "../runtime/runtime-volumes.ts";
 import type { NodeTopics } from "../session/node-topic.ts";
+import type { UnknownTaskList } from "../task/unknown-tasks.ts";
+import { NodeCopies } from "./copies-driver.ts";
+import { CopiesLoop } from "./copies-loop.ts";
 import type { Disk } from "./disk.ts";
 import type { Filler } from "./filler.ts";
 import { OrderExecutor, type OrderPorts } from "./orders-driver.ts";
 import { Transfers, type TransfersOptions } from "./transfers-loop.ts";
-import { refusal, VolumeStore } from "./volume-store-driver.ts";
+import { NO_ACCESS, refusal, VolumeStore } from "./volume-store-driver.ts";
 
 export interface VolumeSidePorts {
   readonly topics: NodeTopics;
@@ -17,6 +21,7 @@ export interface VolumeSidePorts {
   readonly volumes: RuntimeVolumes | undefined;
   readonly disk: Disk;
   readonly dataRoot: string;
+  readonly unknownTasks: UnknownTaskList;
   /** Called once for each transfer that leaves this node. */
   readonly newSender: (store: VolumeStore) => ReturnType<OrderPorts["newSender"]>;
   /** Called when the node gets its first order of that kind. */
@@ -30,7 +35,7 @@ export interface VolumeSidePorts {
 
 export interface VolumeSide {
   /** Resolves when all jobs and their processes have ended. */
-  stop(isLeaving: boolean): Promise<void>;
+  stop(): Promise<void>;
 }
 
 export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
@@ -38,15 +43,26 @@ export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
   const store = volumes && new VolumeStore(volumes, dataRoot, disk);
   const executor = store === undefined ? WITHOUT_VOLUMES : executorOf(ports, store);
   const topic = topics.follow(TRANSFERS, (orders) => transfers.apply(orders));
-  const report: TransfersOptions["report"] = (key, row) => topic.report(key, row);
+  const copies = new CopiesLoop({
+    ...ports,
+    disk: store && { store, copies: new NodeCopies(store, volumes, disk) },
+  });
+  const report: TransfersOptions["report"] = (key, row) => {
+    topic.report(key, row);
+    if (row?.state !== "working") copies.listSoon();
+  };
   const transfers: Transfers = new Transfers({ executor, store, report, clock, logger });
-  return transfers;
+  return {
+    async stop() {
+      await Promise.all([transfers.stop(), copies.stop()]);
+    },
+  };
 }
 
 const WITHOUT_VOLUMES: TransfersOptions["executor"] = {
   async execute({ action }) {
     if (action === "abandon" || action === "discard") return {};
-    throw refusal("skepd can't reach its engine's volumes. Give --engine a unix socket");
+    throw refusal(NO_ACCESS);
   },
   keepOnly() {},
 };

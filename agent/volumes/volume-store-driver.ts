@@ -4,15 +4,25 @@
  * one to the next by one rename of their folder.
  *
  * INVARIANT: a volume's name never leads to a part of the data. Each method may be called again
- * after a crash at any point. The caller runs one method at a time for a volume.
+ * after a crash at any point. The caller changes a volume's name only inside `exclusively`.
  */
+import type { ChosenCopy } from "../../shared/domain/objects.ts";
 import { CREATOR_LABEL, EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
 import { ClusterError } from "../../shared/errors.ts";
-import type {
-  RuntimeVolume,
-  RuntimeVolumes,
-  VolumeSettings,
-  VolumeUser,
+import {
+  INCOMING_LABEL,
+  OLD_COPY_LABEL,
+  oldCopyName,
+  parseCopyName,
+  stagingName,
+} from "../../shared/volumes/copy-names.ts";
+import {
+  type NewVolume,
+  NO_SETTINGS,
+  type RuntimeVolume,
+  type RuntimeVolumes,
+  type VolumeSettings,
+  type VolumeUser,
 } from "../runtime/runtime-volumes.ts";
 import type { Disk } from "./disk.ts";
 import { HOST_DISK } from "./folder-driver.ts";
@@ -35,12 +45,16 @@ export interface Transfer {
 export interface Adoption extends Transfer {
   readonly replaces: boolean;
   readonly labels: VolumeSettings["labels"];
+  readonly copy?: ChosenCopy;
 }
 
-const stagingName = (transferId: string): string => `skep-incoming.${transferId}`;
-/** A folder's name has at most 255 bytes. */
-const oldCopyName = ({ volume, transferId }: Transfer): string =>
-  `${volume.slice(0, 200)}.old.${transferId}`;
+export const NO_ACCESS = "skepd can't reach its engine's volumes. Give --engine a unix socket";
+
+/** The settings of an old or an incoming copy. */
+function copySettings(name: string, volume: string): NewVolume {
+  const label = parseCopyName(name)?.role === "old" ? OLD_COPY_LABEL : INCOMING_LABEL;
+  return { labels: { [label]: volume }, options: {}, survivesPrune: true };
+}
 
 export function refusal(message: string): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", message);
@@ -48,13 +62,32 @@ export function refusal(message: string): ClusterError {
 
 export class VolumeStore {
   readonly #volumes: RuntimeVolumes;
-  readonly #records: Records;
+  readonly records: Records;
   readonly #disk: Disk;
+  /** The last change of each volume's name that has begun. */
+  readonly #changes = new Map<string, Promise<unknown>>();
 
   constructor(volumes: RuntimeVolumes, dataRoot: string, disk: Disk = HOST_DISK) {
     this.#disk = disk;
     this.#volumes = volumes;
-    this.#records = new Records(dataRoot, disk);
+    this.records = new Records(dataRoot, disk);
+  }
+
+  /** Two orders may concern one name, such as a move back and the end of an old copy's week. */
+  async exclusively<Result>(volume: string, change: () => Promise<Result>): Promise<Result> {
+    const mine = this.#changes.get(volume)?.then(change, change) ?? change();
+    this.#changes.set(volume, mine);
+    try {
+      return await mine;
+    } finally {
+      if (this.#changes.get(volume) === mine) this.#changes.delete(volume);
+    }
+  }
+
+  /** Returns undefined also for an empty volume that a stopped container keeps in the engine. */
+  async find(name: string, signal: AbortSignal): Promise<VolumeFolder | undefined> {
+    const found = await this.#inspect(name, signal);
+    return found === undefined || (await this.#isVacated(found)) ? undefined : found;
   }
 
   /**
@@ -64,7 +97,7 @@ export class VolumeStore {
    */
   async open(name: string, identity: string, signal: AbortSignal): Promise<VolumeFolder> {
     await this.#baseFolder(signal);
-    const found = await this.#find(name, signal);
+    const found = await this.#inspect(name, signal);
     if (found?.identity === EXTERNAL) {
       throw refusal(`volume ${name} belongs to a plugin, or mounts another file system`);
     }
@@ -93,9 +126,25 @@ export class VolumeStore {
     return this.#disk.flush(path, signal);
   }
 
+  /** Throws what would keep `adopt` from its work once the tasks have ended. */
+  async checkAdoption(
+    { volume, replaces, copy }: Omit<Adoption, "labels">,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (copy !== undefined) await this.open(copy.name, copy.identity, signal);
+    if (copy?.name === volume) return;
+    if (!replaces) await this.requireFreeName(volume, signal);
+    else if ((await this.#inspect(volume, signal))?.identity === EXTERNAL)
+      await this.open(volume, "", signal);
+    for (const name of copy === undefined ? [volume] : [volume, copy.name]) {
+      const user = (await this.users(name, signal)).find(({ isTask }) => !isTask);
+      if (user !== undefined) throw refusal(`${user.title} runs with volume ${name}. Stop it`);
+    }
+  }
+
   async requireFreeName(name: string, signal: AbortSignal): Promise<void> {
-    const found = await this.#find(name, signal);
-    if (found === undefined || (await this.#isVacated(found))) return;
+    const found = await this.find(name, signal);
+    if (found === undefined) return;
     const how = found.hostPath.endsWith("/_data")
       ? `\`docker volume rm ${name}\``
       : `\`rm -r ${found.hostPath}\``;
@@ -106,9 +155,9 @@ export class VolumeStore {
 
   /** Returns the transfer's staging area, which keeps what earlier passes have brought. */
   async stage({ transferId, volume }: Transfer, signal: AbortSignal): Promise<VolumeFolder> {
-    await this.#records.write("staging", transferId, { volume });
-    const labels = { "skep.incoming": volume };
-    return this.#ensure(stagingName(transferId), { labels, options: {} }, signal);
+    await this.records.write("staging", transferId, { volume });
+    const name = stagingName(transferId);
+    return this.#ensure(name, copySettings(name, volume), signal);
   }
 
   /** Flushes a staging area that has all data, and notes that it may be adopted. */
@@ -119,109 +168,182 @@ export class VolumeStore {
     signal: AbortSignal,
   ): Promise<void> {
     if (folderId === undefined || (await this.#disk.folderIdOf(path)) !== folderId)
-      throw lost(transferId);
+      throw lost(stagingName(transferId));
     await this.#disk.flush(path, signal);
-    await this.#records.write("staging", transferId, { volume, filled: { folderId, settings } });
+    await this.records.write("staging", transferId, { volume, filled: { folderId, settings } });
   }
 
   async isSealed({ transferId }: Transfer): Promise<boolean> {
-    return (await this.#records.read("staging", transferId))?.filled !== undefined;
+    return (await this.records.read("staging", transferId))?.filled !== undefined;
+  }
+
+  /** Notes that this node's copy has no write that the transfer's other node lacks. */
+  async noteCopied({ transferId }: Transfer, atMs: number): Promise<void> {
+    if ((await this.records.read("copied", transferId)) !== undefined) return;
+    await this.records.write("copied", transferId, { atMs });
   }
 
   async adopt(
     adoption: Adoption,
     signal: AbortSignal,
   ): Promise<{ readonly identity: string; readonly oldCopy: string | undefined }> {
-    const { transferId, volume } = adoption;
-    const record = await this.#records.read("staging", transferId);
+    const { transferId, volume, copy } = adoption;
+    if (copy?.name === volume) {
+      const { identity } = await this.open(volume, copy.identity, signal);
+      return { identity, oldCopy: undefined };
+    }
+    if (copy !== undefined && !(await this.isSealed(adoption)))
+      await this.#standIn(adoption, copy.name, signal);
+    const record = await this.records.read("staging", transferId);
     if (record?.filled === undefined) throw refusal(`the copy of volume ${volume} is not complete`);
     const { folderId, settings } = record.filled;
-    const present = await this.#find(volume, signal);
+    const from = record.copy ?? stagingName(transferId);
+    const present = await this.#inspect(volume, signal);
     if (present?.folderId !== folderId) {
-      const staging = await this.#find(stagingName(transferId), signal);
-      if (staging?.folderId !== folderId) throw lost(transferId);
+      const staging = await this.#inspect(from, signal);
+      if (staging?.folderId !== folderId) throw lost(from);
+      await this.#requireUnused(from, signal);
       if (record.isAdopting !== true) {
         if (adoption.replaces) await this.setAside(adoption, "", signal);
         await this.requireFreeName(volume, signal);
         await this.#removeVacated(volume, signal);
-        await this.#records.write("staging", transferId, { ...record, isAdopting: true });
+        await this.records.write("staging", transferId, { ...record, isAdopting: true });
       }
       const labels = { ...adoption.labels, ...settings.labels, [CREATOR_LABEL]: transferId };
-      const empty = await this.#ensure(volume, { ...settings, labels }, signal);
       await this.#requireUnused(volume, signal);
-      await this.#disk.moveFolder(staging.path, empty.path);
+      await this.#rename(staging, volume, { ...settings, labels }, signal);
     }
-    await this.#records.remove("vacated", volume);
-    await this.#volumes.remove(stagingName(transferId), signal);
+    await this.#finishRename(from, volume, signal);
     const { identity, path } = await this.open(volume, "", signal);
     // An engine does not flush the folders that it makes.
     await this.#disk.flush(path, signal);
-    const old = await this.#records.read("old", transferId);
-    return { identity, oldCopy: old && oldCopyName(adoption) };
+    const old = await this.records.read("old", transferId);
+    return { identity, oldCopy: old && oldCopyName(volume, transferId) };
+  }
+
+  /** Lets an old or an incoming copy take the place of the transfer's staging area. */
+  async #standIn(transfer: Transfer, copy: string, signal: AbortSignal): Promise<void> {
+    const { folderId = "" } = await this.open(copy, "", signal);
+    const { role, transferId: earlier = "" } = parseCopyName(copy) ?? {};
+    const { settings = NO_SETTINGS } =
+      (role === "old"
+        ? await this.records.read("old", earlier)
+        : (await this.records.read("staging", earlier))?.filled) ?? {};
+    const record = { volume: transfer.volume, filled: { folderId, settings }, copy };
+    await this.records.write("staging", transfer.transferId, record);
   }
 
   /** Returns the old copy's name, or undefined if this node does not have that volume. */
   async setAside(
-    transfer: Transfer,
+    { transferId, volume }: Transfer,
     identity: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { transferId, volume } = transfer;
-    const present = await this.#find(volume, signal);
-    let record = await this.#records.read("old", transferId);
+    const name = oldCopyName(volume, transferId);
+    const present = await this.#inspect(volume, signal);
+    let record = await this.records.read("old", transferId);
     if (record === undefined) {
       if (present?.folderId === undefined || present.identity === EXTERNAL) return undefined;
       if (!isSameVolume(identity, present.identity)) return undefined;
       if (await this.#isVacated(present)) return undefined;
-      record = { volume, folderId: present.folderId };
-      await this.#records.write("old", transferId, record);
+      const { folderId, labels, options } = present;
+      record = { volume, folderId, settings: { labels, options } };
+      await this.records.write("old", transferId, record);
     }
     if (present?.folderId === record.folderId) {
       await this.#requireUnused(volume, signal);
-      const labels = { "skep.old-copy-of": volume };
-      const old = await this.#ensure(oldCopyName(transfer), { labels, options: {} }, signal);
-      await this.#records.write("vacated", volume, { identity: present.identity });
-      await this.#disk.moveFolder(present.path, old.path);
+      await this.#rename(present, name, copySettings(name, volume), signal);
     }
     await this.#removeVacated(volume, signal);
-    return oldCopyName(transfer);
+    return name;
   }
 
-  async discard(transfer: Transfer, signal: AbortSignal): Promise<void> {
-    await this.#remove(oldCopyName(transfer), signal);
-    await this.#removeVacated(transfer.volume, signal);
-    await this.#records.remove("old", transfer.transferId);
-  }
-
-  /** Deletes the staging area, or the volume that it has become. */
-  async abandon({ transferId, volume }: Transfer, signal: AbortSignal): Promise<void> {
-    const record = await this.#records.read("staging", transferId);
-    const present = record?.isAdopting ? await this.#find(volume, signal) : undefined;
-    if (present !== undefined && present.folderId === record?.filled?.folderId) {
-      // The data leave the name at once, even if a stopped container keeps the volume.
-      await this.#requireUnused(volume, signal);
-      const staging = await this.#ensure(stagingName(transferId), present, signal);
-      await this.#records.write("vacated", volume, { identity: present.identity });
-      await this.#disk.moveFolder(present.path, staging.path);
-    } else if (present !== undefined && (await this.#disk.isEmpty(present.path))) {
-      await this.#records.write("vacated", volume, { identity: present.identity });
-    }
+  /** Deletes the volume or one of its copies, with what this node has noted about that. */
+  async delete(volume: string, name: string, signal: AbortSignal): Promise<void> {
+    if (!(await this.#volumes.remove(name, signal)))
+      throw refusal(`a container mounts volume ${name}. Remove that container`);
     await this.#removeVacated(volume, signal);
-    await this.dropStaging(transferId, signal);
+    await this.#dropRecords(name);
+  }
+
+  /**
+   * Undoes `adopt`, however far that got, and deletes no data.
+   *
+   * @returns the identity of the replaced volume, if that has its name again
+   */
+  async abandon(
+    { transferId, volume }: Transfer,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const record = await this.records.read("staging", transferId);
+    const old = await this.records.read("old", transferId);
+    const present = record?.isAdopting ? await this.find(volume, signal) : undefined;
+    if (record?.isAdopting) {
+      const from = record.copy ?? stagingName(transferId);
+      if (present !== undefined && present.folderId === record.filled?.folderId) {
+        await this.#requireUnused(volume, signal);
+        await this.#rename(present, from, copySettings(from, volume), signal);
+      } else if (present !== undefined && (await this.#disk.isEmpty(present.path))) {
+        await this.records.write("vacated", volume, { identity: present.identity });
+      }
+      await this.#finishRename(volume, from, signal);
+      await this.records.write("staging", transferId, { ...record, isAdopting: false });
+    }
+    if (old === undefined) return undefined;
+    const name = oldCopyName(volume, transferId);
+    const aside = await this.#inspect(name, signal);
+    if (aside?.folderId === old.folderId) {
+      await this.#requireUnused(name, signal);
+      await this.#rename(aside, volume, old.settings ?? NO_SETTINGS, signal);
+    }
+    const back = await this.#inspect(volume, signal);
+    if (back?.folderId !== old.folderId) return undefined;
+    // A crash may have left the old copy's volume without its data.
+    if (aside !== undefined)
+      await this.records.write("vacated", name, { identity: aside.identity });
+    await this.#finishRename(name, volume, signal);
+    return back.identity;
   }
 
   /** Returns the transfers that have a staging area here, or had one until its adoption. */
   staged(): readonly string[] {
-    return this.#records.keys("staging");
+    return this.records.keys("staging");
   }
 
-  /** Leaves an adopted volume alone. */
-  async dropStaging(transferId: string, signal: AbortSignal): Promise<void> {
-    await this.#remove(stagingName(transferId), signal);
-    await this.#records.remove("staging", transferId);
+  /** Drops the records of a transfer that has ended, unless it has left an incoming copy. */
+  async tidy(transferId: string, signal: AbortSignal): Promise<void> {
+    const { copy } = (await this.records.read("staging", transferId)) ?? {};
+    if ((await this.find(stagingName(transferId), signal)) !== undefined) return;
+    if (copy !== undefined && (await this.find(copy, signal)) === undefined)
+      await this.#dropRecords(copy);
+    await this.#dropRecords(stagingName(transferId));
   }
 
-  async #find(name: string, signal: AbortSignal): Promise<VolumeFolder | undefined> {
+  async #dropRecords(name: string): Promise<void> {
+    const { role, transferId } = parseCopyName(name) ?? {};
+    if (transferId === undefined) return;
+    await this.records.remove("copied", transferId);
+    await this.records.remove(role === "old" ? "old" : "staging", transferId);
+  }
+
+  /** The data leave their name at once, even if a stopped container keeps that volume. */
+  async #rename(
+    from: VolumeFolder,
+    to: string,
+    settings: NewVolume,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const empty = await this.#ensure(to, settings, signal);
+    await this.records.write("vacated", from.name, { identity: from.identity });
+    await this.#disk.moveFolder(from.path, empty.path);
+  }
+
+  async #finishRename(from: string, to: string, signal: AbortSignal): Promise<void> {
+    await this.records.remove("vacated", to);
+    await this.#removeVacated(from, signal);
+  }
+
+  async #inspect(name: string, signal: AbortSignal): Promise<VolumeFolder | undefined> {
     const volume = await this.#volumes.find(name, signal);
     if (volume === undefined) return undefined;
     const path = await this.#reach(volume.hostPath);
@@ -244,22 +366,13 @@ export class VolumeStore {
     return path;
   }
 
-  async #ensure(
-    name: string,
-    settings: VolumeSettings,
-    signal: AbortSignal,
-  ): Promise<VolumeFolder> {
+  async #ensure(name: string, settings: NewVolume, signal: AbortSignal): Promise<VolumeFolder> {
     await this.#volumes.create(name, settings, signal);
-    const made = await this.#find(name, signal);
+    const made = await this.#inspect(name, signal);
     if (made === undefined || made.identity === EXTERNAL) {
       throw refusal(`somebody has removed or replaced the new volume ${name}`);
     }
     return made;
-  }
-
-  async #remove(name: string, signal: AbortSignal): Promise<void> {
-    if (await this.#volumes.remove(name, signal)) return;
-    throw refusal(`a container mounts volume ${name}. Remove that container`);
   }
 
   async #requireUnused(name: string, signal: AbortSignal): Promise<void> {
@@ -269,7 +382,7 @@ export class VolumeStore {
 
   /** Docker's creation time of a volume, and so its identity, changes when its folder goes or comes. */
   async #isVacated({ name, identity, path, folderId }: VolumeFolder): Promise<boolean> {
-    const record = await this.#records.read("vacated", name);
+    const record = await this.records.read("vacated", name);
     if (record === undefined || identity === EXTERNAL) return false;
     return (
       folderId === undefined || (record.identity === identity && (await this.#disk.isEmpty(path)))
@@ -278,19 +391,19 @@ export class VolumeStore {
 
   /** An engine keeps a volume that a stopped container mounts. That volume stays, empty. */
   async #removeVacated(name: string, signal: AbortSignal): Promise<void> {
-    const found = await this.#find(name, signal);
+    const found = await this.#inspect(name, signal);
     if (found !== undefined && (await this.#isVacated(found))) {
       if (!(await this.#volumes.remove(name, signal))) {
         await this.#disk.makeFolder(found.path);
-        const { identity } = (await this.#find(name, signal)) ?? found;
-        await this.#records.write("vacated", name, { identity });
+        const { identity } = (await this.#inspect(name, signal)) ?? found;
+        await this.records.write("vacated", name, { identity });
         return;
       }
     }
-    await this.#records.remove("vacated", name);
+    await this.records.remove("vacated", name);
   }
 }
 
-function lost(transferId: string): ClusterError {
-  return refusal(`somebody has removed the incoming copy, volume ${stagingName(transferId)}`);
+function lost(name: string): ClusterError {
+  return refusal(`somebody has removed the incoming copy, volume ${name}`);
 }

@@ -37,8 +37,9 @@ export function successText(given: MoveReport): string {
   const move = escapedTexts(given);
   const { From, To, Bytes, DowntimeMs, Step } = move;
   const what = `${volumesText(move)} (${formatBytes(Bytes)})`;
-  const places = move.Cause === "restore" ? `on ${To}` : `from ${From} to ${To}`;
-  const [would, did] = move.Cause === "restore" ? ["restore", "Restored"] : ["move", "Moved"];
+  const places =
+    move.Cause === "restore" || move.Cause === "use" ? `on ${To}` : `from ${From} to ${To}`;
+  const [would, did] = verbsOf(move);
   const services = move.Services.join(", ");
   if (Step === "probed") {
     return `Would ${would} ${what} ${places}${services && `, with a stop of ${services}`}.\n`;
@@ -47,12 +48,17 @@ export function successText(given: MoveReport): string {
   return `${did} ${what} ${places}.${seconds && ` ${services} ran again after ${seconds} s.`}\n`;
 }
 
+function verbsOf({ Cause }: MoveReport): readonly [string, string] {
+  if (Cause === "use") return ["use that copy of", "Changed to the copy of"];
+  return Cause === "restore" ? ["restore", "Restored"] : ["move", "Moved"];
+}
+
 function hasEnded({ Step, Error: error, TaskError }: MoveReport): boolean {
   return ["keeping", "discarding", "probed"].includes(Step) || (error ?? TaskError) !== undefined;
 }
 
 function failureText(move: MoveReport): string {
-  const verb = move.Cause === "restore" ? "restore" : "move";
+  const [verb] = verbsOf(move);
   const left = move.From === "" ? "Nothing was changed" : `The data on ${move.From} are untouched`;
   return `cannot ${verb} ${volumesText(move)}: ${move.Error}. ${left}`;
 }

@@ -1,9 +1,8 @@
-/** `skep volume move`, `moves` and `discard`. */
+/** `skep volume move` and `moves`. */
 
 import type { Command } from "commander";
 import { formatAge } from "../../shared/age.ts";
 import type { OldCopyReport } from "../../shared/domain/volume-report.ts";
-import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { MoveReport } from "../../shared/volumes/move-report.ts";
 import { type CliContext, withOutput } from "../context.ts";
@@ -60,20 +59,6 @@ export function registerMoves(volume: Command, context: CliContext): void {
       context.write(renderRows(rows, COLUMNS, moves, options));
     },
   );
-  volume
-    .command("discard")
-    .description(
-      "Delete the old copies that moves have left of a volume, before their week is over",
-    )
-    .argument("<volume>")
-    .action(async (name: string) => {
-      const path = `/skep/v1/volumes/${encodeURIComponent(name)}/discard`;
-      const { Copies } = await context
-        .api()
-        .call<{ readonly Copies: readonly OldCopyReport[] }>(path, { method: "POST" });
-      for (const { Node, Name } of Copies)
-        context.write(`${Node} deletes ${escapedLine(Name ?? "")}\n`);
-    });
 }
 
 async function move(
@@ -113,11 +98,12 @@ async function move(
 
 /** Like `node-1 (6 days left)`. */
 export function oldCopiesText(copies: readonly OldCopyReport[], now: number): string {
-  const stateOf = ({ Name, KeptUntil }: OldCopyReport): string => {
+  const stateOf = ({ Name, KeptUntil, IsUnique }: OldCopyReport): string => {
     if (Name === undefined) return "not yet set aside";
+    if (IsUnique) return KeptUntil ? "while the home is out of reach" : "until you delete it";
     if (KeptUntil === undefined) return "until a task has run";
     const leftMs = Date.parse(KeptUntil) - now;
-    return leftMs > 0 ? `${formatAge(leftMs)} left` : "while the home is out of reach";
+    return leftMs > 0 ? `${formatAge(leftMs)} left` : "until the home confirms its data";
   };
   return copies.map((copy) => `${copy.Node} (${stateOf(copy)})`).join(", ");
 }

@@ -3,10 +3,12 @@
 import { Argument, type Command } from "commander";
 import type { VolumePolicy, VolumeReport } from "../../shared/domain/volume-report.ts";
 import { type CliContext, warn, withOutput } from "../context.ts";
+import { CliError } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { lastBackupText } from "../plan/backup-words.ts";
 import { volumeWarnings } from "../plan/words.ts";
 import { registerBackup } from "./volume-backup.ts";
+import { copyText, registerCopies, surveyCopies } from "./volume-copies.ts";
 import { oldCopiesText, registerMoves } from "./volume-move.ts";
 import { registerRestore } from "./volume-restore.ts";
 
@@ -21,10 +23,10 @@ export function registerVolume(program: Command, context: CliContext): void {
     volume
       .command("ls")
       .alias("list")
-      .description("List volumes and folders, their nodes and their services"),
+      .description("List volumes and folders, their nodes, their services and their copies"),
   ).action(async (options: OutputOptions) => {
-    const volumes = await context.api().call<VolumeReport[]>(PATH);
-    const rows = volumes.map(({ Name, Node, State, Services, OldCopies, Backup }) => ({
+    const volumes = await listVolumes(context, options);
+    const rows = volumes.map(({ Name, Node, State, Services, OldCopies, Backup, Copies }) => ({
       ID: Name,
       Name,
       Node,
@@ -32,16 +34,19 @@ export function registerVolume(program: Command, context: CliContext): void {
       Services: Services.join(", "),
       Backup: Backup === undefined ? "" : lastBackupText(Backup, context.now()),
       OldCopies: oldCopiesText(OldCopies ?? [], context.now()),
+      Copies: (Copies ?? []).map((copy) => copyText(copy, context.now())).join(", "),
     }));
     const columns = {
       ...COLUMNS,
       ...(volumes.some(({ Backup }) => Backup !== undefined) && { Backup: "LAST BACKUP" }),
       ...(volumes.some(({ OldCopies }) => OldCopies !== undefined) && { OldCopies: "OLD COPIES" }),
+      ...(volumes.some(({ Copies = [] }) => Copies.length > 0) && { Copies: "COPIES" }),
     };
     context.write(renderRows(rows, columns, volumes, options));
     for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
   });
   registerMoves(volume, context);
+  registerCopies(volume, context);
   registerBackup(volume, context);
   registerRestore(volume, context);
   volume
@@ -65,6 +70,26 @@ export function registerVolume(program: Command, context: CliContext): void {
       const Policy = wanted ?? (await context.api().call<VolumePolicy>(`${PATH}/policy`)).Policy;
       context.write(`${Policy}\n`);
     });
+}
+
+/** Only the leader hears the nodes, so the list comes without their news if it does not answer. */
+async function listVolumes(
+  context: CliContext,
+  { quiet }: OutputOptions,
+): Promise<readonly VolumeReport[]> {
+  const list = (): Promise<VolumeReport[]> => context.api().call(PATH);
+  const stored = await list();
+  if (quiet || stored.length === 0) return stored;
+  const survey = await surveyCopies(context).catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    warn(context, `the copies were not measured: ${error.message}`);
+  });
+  if (survey === undefined) return stored;
+  const copies = new Map(survey.Volumes.map(({ Name, Copies }) => [Name, Copies]));
+  return (await list()).map((volume) => {
+    const Copies = copies.get(volume.Name);
+    return Copies === undefined ? volume : { ...volume, Copies };
+  });
 }
 
 async function act(context: CliContext, action: string, body: object): Promise<void> {

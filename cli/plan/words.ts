@@ -245,9 +245,9 @@ function volumeText(volume: VolumeReport, now: number): string {
 }
 
 export function volumeWarnings(volume: VolumeReport): string[] {
-  const { Name, Warning, StaysBecause, Move } = volume;
+  const { Name, Warning, StaysBecause, Move, Advice } = volume;
   const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
-  return [Warning, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
+  return [Warning, Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
     (warning) => warning || [],
   );
 }

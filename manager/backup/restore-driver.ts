@@ -56,7 +56,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<FirstClus
     now,
   );
   const { cluster, node } = first;
-  adoptState(state, node, now);
+  adoptState(state, node, now, facts.createdMs);
   await foundFromImage({
     disk: new NodeDisk(stateDir),
     clock,

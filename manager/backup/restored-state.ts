@@ -2,11 +2,13 @@
  * Adapts a backed-up state to one new manager: keeps what users configured, drops what was observed
  * of the old managers. Pure.
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import type { State } from "../store/state.ts";
+import { doubtVolumes } from "../volumes/restored.ts";
 
 export function clusterOf(state: Pick<State, "all">, clusterId: string): Cluster {
   const [cluster, second] = [...state.all("cluster")];
@@ -39,7 +41,9 @@ function formerManager(node: Node, now: Instant): Node {
   };
 }
 
-export function adoptState(state: State, self: Node, now: Instant): void {
+/** @param backupMs when the backup was made */
+export function adoptState(state: State, self: Node, now: Instant, backupMs: Instant = 0): void {
+  doubtVolumes(state, backupMs, now);
   for (const node of [...state.all("node")]) {
     const isManager = node.spec.Role === "manager" || node.role === "manager";
     if (isManager) state.put("node", Object.freeze(formerManager(node, now)));

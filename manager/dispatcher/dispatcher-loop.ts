@@ -427,6 +427,7 @@ export class LeaderLoop {
       secret: (id) => tx.get("secret", id),
       config: (id) => tx.get("config", id),
       spec: (id) => this.#specs.get(tx, id),
+      isRestored: () => [...tx.all("cluster")].some(({ restored }) => restored !== undefined),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),
       takeTurn: (session) => this.#window.takeTurn(session),

@@ -21,6 +21,8 @@ export type LogSubscription = skep.v1.LogSubscription.$Properties;
 
 export interface SessionSource extends AssignmentSource {
   clusterView(nodeId: NodeId): AgentView | undefined;
+  /** True if the cluster was ever restored from a backup. */
+  isRestored(): boolean;
   networkRows(networkHost: string): NetworkRows;
   /** False while its assignments must wait (dispatch-window.ts). */
   takeTurn(session: DispatcherSession): boolean;
@@ -199,7 +201,10 @@ export class DispatcherSession {
       const assignments = this.assignments.next(source);
       if (assignments !== undefined) {
         this.#unackedSets++;
-        return { assignments };
+        const keepsUnknownTasks = assignments.complete === true && source.isRestored();
+        return {
+          assignments: keepsUnknownTasks ? { ...assignments, keepsUnknownTasks } : assignments,
+        };
       }
     }
     if (this.#heartbeatSeq === undefined) return undefined;

@@ -1,4 +1,5 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
+
 import type { Instant } from "../../shared/clock.ts";
 import { isEdge } from "../../shared/http/edge-nodes.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
@@ -14,6 +15,7 @@ import {
   siteCertificateFindings,
   type ValidityOf,
 } from "./certificates.ts";
+import { disputeFindings } from "./disputed-volumes.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { lostNodeFindings } from "./lost-nodes.ts";
@@ -84,7 +86,7 @@ export class Judge {
 
   apply(tx: ReadTx, change: Change): void {
     this.#tally.apply(tx, change);
-    if (change.table === "volumeBackup") this.#survey = undefined;
+    if (change.table === "volumeBackup" || change.table === "volumeCopy") this.#survey = undefined;
     if (change.table === "node" && change.kind === "remove") this.#disks.delete(change.before.id);
   }
 
@@ -179,6 +181,7 @@ export class Judge {
       ...edgeFindings(scene, nodes.filter(isEdge), views.read(EDGE_REPORTS)),
       ...siteCertificateFindings(scene, sites),
       ...clusterCertificateFindings(scene, nodes, validityOf),
+      ...disputeFindings(scene),
       ...backupFindings(scene),
       ...receiverFindings(scene),
       ...versionFindings(scene, nodes),

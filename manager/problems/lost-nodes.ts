@@ -1,4 +1,5 @@
 /** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
+
 import { titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
@@ -8,6 +9,9 @@ import { plainLine } from "../../shared/plain-text.ts";
 import type { Consequence, NextStep } from "../../shared/problems/problem.ts";
 import { HEARTBEAT_FAILURE } from "../dispatcher/liveness.ts";
 import type { RaftMember } from "../raft/consensus.ts";
+import { type Advice, recoveryAdvice } from "../volumes/advice.ts";
+import { copiesOf } from "../volumes/copies.ts";
+import { recordsOf } from "../volumes/records.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
 import type { ServiceVerdict } from "./service-check.ts";
@@ -50,7 +54,7 @@ export function lostNodeFindings(
       if (groups.length === 1 && groupOf.has(id)) break;
     }
   }
-  return [...harmed].map(([nodes, hit]) => findingOf(nodes, [...hit], members));
+  return [...harmed].map(([nodes, hit]) => findingOf(scene, nodes, [...hit], members));
 }
 
 /** An operator has drained the node or taken it out, and so expects it to be down. */
@@ -63,6 +67,7 @@ function downMs({ downSinceMs, meta }: Node): number {
 }
 
 function findingOf(
+  { tx }: Scene,
   nodes: readonly Node[],
   harmed: readonly ServiceVerdict[],
   members: readonly RaftMember[],
@@ -76,6 +81,10 @@ function findingOf(
   const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
   const ofServices = worstFirst.flatMap((verdict) => consequenceOf(verdict, ids));
   const hasData = harmed.some((verdict) => volumesOf(verdict, ids).length > 0);
+  const records = recordsOf(tx);
+  const copied = worstFirst
+    .map(({ homes }) => homes.filter(({ nodeId }) => ids.has(nodeId)))
+    .find((homes) => homes.some(({ id }) => copiesOf(records, id).length > 0));
   return {
     key: `lost-node ${first.id}`,
     aliases: [...ids],
@@ -86,7 +95,7 @@ function findingOf(
     startedMs: downMs(first),
     evidence: {},
     consequences: [...(margin === undefined ? [] : [{ text: margin }]), ...ofServices],
-    next: nextStepOf(first, hasData),
+    next: nextStepOf(first, hasData, copied && recoveryAdvice(records, [...new Set(copied)])),
     services: worstFirst.map(({ service }) => serviceSubject(service)),
     nodes: nodes.map(nodeSubject),
   };
@@ -113,9 +122,11 @@ function consequenceOf(verdict: ServiceVerdict, ids: ReadonlySet<NodeId>): reado
 }
 
 /** No command here removes a node, because somebody may paste it while the machine still runs. */
-function nextStepOf(node: Node, hasData: boolean): NextStep {
+function nextStepOf(node: Node, hasData: boolean, advice: Advice | undefined): NextStep {
   const name = hostnameOf(node);
   const start = `Check that ${name} is on and reachable, and that skepd runs there.`;
+  if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
+  if (advice !== undefined) return { text: `${start} ${advice.text}`, command: "skep volume ls" };
   if (hasData) {
     const text = `${start} If it is gone for good, restore its volumes from their backups.`;
     return { text, command: "skep volume ls" };

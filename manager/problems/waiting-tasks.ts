@@ -1,4 +1,5 @@
 /** Finds services whose tasks wait for longer than an ordinary start takes. */
+
 import { wantedReplicas } from "../../shared/autoscale/range.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
@@ -9,9 +10,11 @@ import type { NodeId } from "../../shared/ids.ts";
 import { isHeldForMigration } from "../../shared/migration/stage.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import { modeOf } from "../orchestrator/policy.ts";
+import { recoveryAdvice } from "../volumes/advice.ts";
 import { binds } from "../volumes/home.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../volumes/policy.ts";
+import { recordsOf } from "../volumes/records.ts";
 import { readLogs } from "./failure-cause.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, reasonText, sentence } from "./wording.ts";
@@ -81,6 +84,7 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   if (homes.length === 0) return { ...noPlace(scene, err), kind, sinceMs };
   // The rest of the reason offers to start without the data, which is no first step.
   const [reason = err] = err.split(/(?<=\.) (?=To start without|The last backup)/);
+  const safe = recoveryAdvice(recordsOf(scene.tx), homes)?.safeCommand;
   return {
     kind,
     sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,
@@ -88,10 +92,13 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
     cause: sentence(reason.startsWith("waits") ? `its task ${reason}` : reason),
     sinceMs,
     ...(homes[0] && { nodeId: homes[0].nodeId }),
-    next: {
-      text: "Let the volume's node take the task again, or move or restore the volume.",
-      command: `skep why ${scene.word}`,
-    },
+    next:
+      safe === undefined
+        ? {
+            text: "Let the volume's node take the task again, or move or restore the volume.",
+            command: `skep why ${scene.word}`,
+          }
+        : { text: "Use the volume on the node that has it now.", command: safe },
   };
 }
 

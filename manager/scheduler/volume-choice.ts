@@ -7,12 +7,12 @@ import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import { isLost, nodeWord, recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
-import { backupAdvice } from "../volumes/last-backup.ts";
-import { excusesOf, holdReason } from "../volumes/moving.ts";
+import { awaitsNodesUntil, excusesOf, holdReason } from "../volumes/moving.ts";
 import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
 import { rejectionOf } from "./filters.ts";
@@ -46,6 +46,13 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   const { view, task, needs } = input;
   const held = holdReason(view.volumes, task);
   if (held !== undefined) return { kind: "wait", reason: held };
+  const heardBy = needs.some(({ waits }) => waits)
+    ? awaitsNodesUntil(view.volumes, now)
+    : undefined;
+  if (heardBy !== undefined) {
+    const reason = "waits a moment for the nodes to report their volumes to the restored cluster";
+    return { kind: "wait", reason, until: heardBy };
+  }
   const { homes, waits } = bondsOf(input);
   if (homes.length > 0 && waits) return chooseHome(input, homes, now);
   const writer = writerReason(input);
@@ -133,8 +140,7 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
   if (!homes.every(isThere)) {
     const places = homes.map(({ id, hostname }) => `${shownName(id)} on ${hostname}`).join(", ");
-    const reason = `its volumes have different homes: ${places}. ${waysOut("NAME")}`;
-    return { kind: "wait", reason };
+    return waitFor(input, homes, `its volumes have different homes: ${places}.`, "NAME", now);
   }
   const writer = all.some(({ ready }) => ready) ? writerReason(input) : undefined;
   if (writer !== undefined) return { kind: "wait", reason: writer };
@@ -146,10 +152,36 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     own === undefined
       ? `${first.hostname} (it was removed)`
       : `${hostnameOf(own.node)} (${refusalOf(input, own)})`;
-  const advice = backupAdvice(homes, view.volumes.backups, own?.node, now);
-  const parts = [`waits for ${volumes} on ${place}.`, advice?.text, waysOut(names.join(" "))];
-  const reason = parts.filter(Boolean).join(" ");
-  return { kind: "wait", reason, ...(advice && { until: advice.until }) };
+  return waitFor(input, homes, `waits for ${volumes} on ${place}.`, names.join(" "), now);
+}
+
+/** The advice begins with what keeps the newest data, and ends with an empty start. */
+function waitFor(
+  input: VolumeTask,
+  homes: readonly VolumeHome[],
+  cause: string,
+  names: string,
+  now: Instant,
+): VolumeChoice {
+  const { volumes } = input.view;
+  const advice = recoveryAdvice(volumes, homes, now);
+  const text = homes.some((home) => isLost(volumes, home))
+    ? advice?.text
+    : moveAdvice(input, homes);
+  const reason = [cause, text, waysOut(names)].filter(Boolean).join(" ");
+  return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
+}
+
+/** For homes that are up. It prefers a target that has some of the task's data already. */
+function moveAdvice(input: VolumeTask, homes: readonly VolumeHome[]): string | undefined {
+  const { view } = input;
+  const own = homes.flatMap(({ nodeId }) => view.node(nodeId) ?? []);
+  if (!own.every(({ node }) => node.status.state === "ready")) return undefined;
+  const target = [...own, ...view.rankedNodes].find((one) => fits(input, one))?.node;
+  const away = homes.filter((home) => target && !isAt(home, target.id, view.volumes.nodeOf));
+  if (target === undefined || away.some(({ id }) => parseFolderName(id))) return undefined;
+  const node = nodeWord({ nodeId: target.id, hostname: hostnameOf(target) });
+  return away[0] && `To take the data to another node: \`skep volume move ${away[0].id} ${node}\`.`;
 }
 
 function waysOut(names: string): string {

@@ -20,6 +20,7 @@ import {
   decodeTask,
   decodeVolume,
   decodeVolumeBackup,
+  decodeVolumeCopy,
   decodeVolumeHome,
   decodeVolumeMove,
   encodeCluster,
@@ -35,6 +36,7 @@ import {
   encodeTask,
   encodeVolume,
   encodeVolumeBackup,
+  encodeVolumeCopy,
   encodeVolumeHome,
   encodeVolumeMove,
 } from "../../shared/domain/gen/objects.ts";
@@ -293,6 +295,14 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     encode: encodeReceiver,
     decode: decodeReceiver,
     indexes: {},
+    events: false,
+  },
+  volumeCopy: {
+    level: 4,
+    noun: "a copy of a volume",
+    encode: encodeVolumeCopy,
+    decode: decodeVolumeCopy,
+    indexes: { volume: single((copy) => copy.volume), node: single((copy) => copy.nodeId) },
     events: false,
   },
 };

@@ -17,6 +17,7 @@ import type {
   Task,
   Volume,
   VolumeBackup,
+  VolumeCopy,
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
@@ -34,6 +35,7 @@ export interface Tables {
   readonly volumeHome: VolumeHome;
   readonly volumeMove: VolumeMove;
   readonly volumeBackup: VolumeBackup;
+  readonly volumeCopy: VolumeCopy;
   readonly stackVersion: StackVersion;
   readonly hostCertificate: HostCertificate;
   readonly receiver: Receiver;
@@ -63,6 +65,7 @@ export interface Indexes {
   readonly volumeHome: "node";
   readonly volumeMove: "volume";
   readonly volumeBackup: never;
+  readonly volumeCopy: "volume" | "node";
   readonly stackVersion: "stack";
   readonly hostCertificate: never;
   readonly receiver: never;

@@ -41,7 +41,7 @@ export const restoreVolumes: ClusterAction = (document) => {
     refuse("Volumes", `expected 1 to ${MAX_VOLUMES} volumes, each with a snapshot`);
   }
   return (tx, now, context) => {
-    const snapshots = new Map<string, MoveSnapshot>();
+    const snapshots = new Map<string, { readonly snapshot: MoveSnapshot }>();
     for (const [index, volume] of Volumes.entries()) {
       const { Name, ID: id = "", Time = "", Bytes: bytes = 0 } = volume ?? {};
       const name = homeNamed(tx, Name);
@@ -54,7 +54,8 @@ export const restoreVolumes: ClusterAction = (document) => {
       const secrets = secretsOf(tx, name, Secrets);
       // A faulty secret refuses the request instead of failing the move.
       accessOf(tx, secrets, name);
-      snapshots.set(name, { id, takenMs: Math.max(0, Date.parse(Time) || now), bytes, secrets });
+      const takenMs = Math.max(0, Date.parse(Time) || now);
+      snapshots.set(name, { snapshot: { id, takenMs, bytes, secrets } });
     }
     const names = [...snapshots.keys()];
     if (new Set(names.map((one) => tx.get("volumeHome", one)?.nodeId ?? "")).size > 1) {
@@ -67,7 +68,7 @@ export const restoreVolumes: ClusterAction = (document) => {
     const target = Node === undefined ? undefined : lookUpNode(tx, Node);
     const move = beginMove(
       tx,
-      { name, target, cause: "restore", snapshots, isDryRun: DryRun },
+      { name, target, cause: "restore", given: snapshots, isDryRun: DryRun },
       context,
     );
     return { answer: reportMove(VolumeView.of(tx), move) };

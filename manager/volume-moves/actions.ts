@@ -1,15 +1,17 @@
 /** What the leader does for the routes of moves. */
+
 import { boolean, conform, object, refuse, show, string } from "../../shared/document.ts";
 import type { VolumeMove } from "../../shared/domain/objects.ts";
 import type { ClusterAction } from "../api/action.ts";
 import { lookUpNode } from "../api/lookup.ts";
 import type { ReadTx } from "../store/types.ts";
+import { hasOtherData } from "../volumes/copies.ts";
 import { isUnderWay } from "../volumes/moving.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { beginMove } from "./begin.ts";
 import { MOVES } from "./moves-loop.ts";
 import { reportMove } from "./report.ts";
-import { become, canGiveUp, givenUp } from "./steps.ts";
+import { canGiveUp, givenUp } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { writeFailure } from "./writes.ts";
 
@@ -24,7 +26,9 @@ const move: ClusterAction = (document) => {
     // The same request again, as after a lost connection, follows the move that it began.
     const begun = tx
       .by("volumeMove", "volume", Name)
-      .find((one) => isUnderWay(one) && one.targetId === target.id && one.cause !== "restore");
+      .find(
+        (one) => isUnderWay(one) && one.targetId === target.id && !one.volumes.some(hasOtherData),
+      );
     const request = { name: Name, target, cause: "command", isDryRun: DryRun } as const;
     const { id } = begun === undefined || DryRun ? beginMove(tx, request, context) : begun;
     return { answer: reportMove(VolumeView.of(tx), lookUpMove(tx, id)) };
@@ -58,35 +62,13 @@ const cancel: ClusterAction =
     const view = VolumeView.of(tx);
     if (found.error !== undefined || found.step === "probed")
       return { answer: reportMove(view, found) };
-    if (!canGiveUp(found)) {
+    if (!canGiveUp(found, view.nodeOf)) {
       const message = `it is too late to cancel: ${found.targetHostname} has ${namesOf(found).join(", ")}`;
       refuse("", message, "FAILED_PRECONDITION");
     }
     const cancelled = { ...givenUp(found, "it was cancelled", now), isCancelled: true };
     writeFailure(tx, view, cancelled);
     return { answer: reportMove(view, cancelled) };
-  };
-
-/** Ends the week of a volume's old copies, and of those that were set aside with them. */
-const discard: ClusterAction =
-  () =>
-  (tx, now, { subject }) => {
-    const kept = tx
-      .by("volumeMove", "volume", subject)
-      .filter(
-        ({ step, volumes }) =>
-          step === "keeping" && volumes.every(({ oldCopy }) => oldCopy !== undefined),
-      )
-      .filter(({ volumes }) => volumes.some(({ oldCopy }) => oldCopy));
-    if (kept.length === 0) {
-      const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
-      refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
-    }
-    for (const one of kept) tx.update("volumeMove", become(one, "discarding", now));
-    const Copies = kept.flatMap(({ volumes, sourceHostname: Node }) =>
-      volumes.flatMap(({ oldCopy }) => (oldCopy ? [{ Node, Name: oldCopy }] : [])),
-    );
-    return { answer: { Copies } };
   };
 
 const measure: ClusterAction =
@@ -97,6 +79,5 @@ export const MOVE_ACTIONS: Readonly<Record<string, ClusterAction>> = {
   "move-volume": move,
   "show-volume-moves": showMoves,
   "cancel-volume-move": cancel,
-  "discard-old-copies": discard,
   "measure-volume": measure,
 };

@@ -11,9 +11,9 @@ import {
 } from "../../shared/volumes/transfer-topic.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { LeaderTopic } from "../topics/leader-topic.ts";
+import { transferIdOf } from "../volumes/copies.ts";
 import type { VolumeView } from "../volumes/volume-view.ts";
 import { type Addressed, needOrders, transferOrders } from "./orders.ts";
-import { transferIdOf } from "./transfers.ts";
 
 export interface MoveReports {
   readonly transfers: Pick<LeaderTopic<TransferOrder, TransferReport>, "reportsOf">;

@@ -1,7 +1,8 @@
 /** Derives the nodes' orders from a stored move. */
+
 import { isSystemPath } from "../../shared/domain/folders.ts";
 import { utf8Text } from "../../shared/domain/json-bytes.ts";
-import type { MovedVolume, MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
+import type { MovedVolume, MoveStep, VolumeCopy, VolumeMove } from "../../shared/domain/objects.ts";
 import { type NodeId, specRevisionId } from "../../shared/ids.ts";
 import type { TaskNeed } from "../../shared/volumes/needs-topic.ts";
 import {
@@ -11,12 +12,14 @@ import {
   transferKey,
 } from "../../shared/volumes/transfer-topic.ts";
 import type { ReadTx } from "../store/types.ts";
+import { hasOtherData, transferIdOf } from "../volumes/copies.ts";
 import { hasOutdatedCopy } from "../volumes/moving.ts";
 import { accessOf } from "../volumes/repository-access.ts";
 import type { VolumeView } from "../volumes/volume-view.ts";
+import { recordsCopiesOn } from "./aftermath.ts";
 import { sharersOf } from "./group.ts";
 import { versionsToRun } from "./target.ts";
-import { namesOf, transferIdOf } from "./transfers.ts";
+import { namesOf } from "./transfers.ts";
 
 export interface Addressed<Order> {
   readonly nodeId: NodeId;
@@ -36,37 +39,49 @@ interface Input {
 type Pair = { readonly [Role in TransferRole]?: TransferOrder | false };
 
 /** It throws a ClusterError if a secret of the snapshot's repository is missing or faulty. */
-function fillSourceOf({ tx, volume: { name, snapshot } }: Input): FillSource {
+function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSource {
+  if (copy !== undefined) return { kind: "copy", ...copy };
   if (snapshot === undefined) return { kind: "node" };
   const access = accessOf(tx, snapshot.secrets, name);
   return { kind: "snapshot", snapshot: { id: snapshot.id, bytes: snapshot.bytes, access } };
 }
 
+/** A person who asks for other data gets them, so a known copy under their name is set aside. */
+function isReplacing({ view, move, volume }: Input): boolean {
+  if (move.sourceId === move.targetId || volume.copy !== undefined) return true;
+  const isInTheWay = ({ role, nodeId }: VolumeCopy): boolean =>
+    role === "other" && nodeId === move.targetId;
+  return hasOtherData(volume) && view.recordedCopiesOf(volume.name).some(isInTheWay);
+}
+
 function probe(input: Input): Pair {
   const { view, move, volume, transfer } = input;
-  const { name, identity, snapshot } = volume;
-  const replaces = move.sourceId === move.targetId;
+  const { name, identity } = volume;
+  const replaces = isReplacing(input);
   // The copy of an earlier move would look like somebody else's volume.
   const isClear = !hasOutdatedCopy(view, name, move.targetId);
   return {
-    source: snapshot === undefined && { ...transfer, action: "measure", identity },
+    source: !hasOtherData(volume) && { ...transfer, action: "measure", identity },
     target: isClear && { ...transfer, action: "probe", from: fillSourceOf(input), replaces },
   };
 }
 
 function copy(input: Input): Pair {
   const { move, volume, transfer } = input;
-  const { identity, snapshot } = volume;
-  const pass = snapshot
+  const { identity } = volume;
+  const replaces = isReplacing(input);
+  const pass = hasOtherData(volume)
     ? { pass: 1, isLast: true }
     : { pass: move.pass, isLast: move.step === "finishing" };
   return {
-    source: snapshot === undefined && { ...transfer, action: "send", identity, ...pass },
-    target: { ...transfer, action: "fill", from: fillSourceOf(input), ...pass },
+    source: !hasOtherData(volume) && { ...transfer, action: "send", identity, ...pass },
+    target: { ...transfer, action: "fill", from: fillSourceOf(input), replaces, ...pass },
   };
 }
 
-function adopt({ view, move, volume: { name }, transfer }: Input): Pair {
+function adopt(input: Input): Pair {
+  const { view, transfer } = input;
+  const { name, copy } = input.volume;
   const mounts = view
     .usersOf(name)
     .flatMap(({ service, volume }) =>
@@ -75,8 +90,8 @@ function adopt({ view, move, volume: { name }, transfer }: Input): Pair {
       ),
     );
   const labels = mounts[0]?.VolumeOptions?.Labels ?? {};
-  const replaces = move.sourceId === move.targetId;
-  return { target: { ...transfer, action: "adopt", replaces, labels } };
+  const replaces = isReplacing(input);
+  return { target: { ...transfer, action: "adopt", replaces, labels, ...(copy && { copy }) } };
 }
 
 function setAside({ volume: { identity, oldCopy }, transfer }: Input): Pair {
@@ -94,7 +109,13 @@ const ORDERS: Readonly<Record<MoveStep, (input: Input) => Pair>> = {
   discarding: ({ volume, transfer }) => ({
     source: !!volume.oldCopy && { ...transfer, action: "discard" },
   }),
-  undoing: ({ transfer }) => ({ target: { ...transfer, action: "abandon" } }),
+  undoing: ({ tx, move, transfer }) => ({
+    target: !move.hasRecordedCopies && {
+      ...transfer,
+      action: "abandon",
+      keeps: recordsCopiesOn(tx, move.targetId),
+    },
+  }),
   failed: () => ({}),
   probed: () => ({}),
 };

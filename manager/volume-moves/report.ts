@@ -1,4 +1,5 @@
 /** Describes a move for clients. */
+
 import { compareNames } from "../../shared/compare-names.ts";
 import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import type { VolumeMove } from "../../shared/domain/objects.ts";
@@ -6,6 +7,7 @@ import { slotName } from "../../shared/domain/task-name.ts";
 import type { MoveReport } from "../../shared/volumes/move-report.ts";
 import { timestamp } from "../api/json.ts";
 import type { VolumeView } from "../volumes/volume-view.ts";
+import { lateTaskOf, startDeadline } from "./aftermath.ts";
 import { sharersOf, tasksOf } from "./group.ts";
 import type { Progress } from "./moves-loop.ts";
 import { canGiveUp } from "./steps.ts";
@@ -33,7 +35,7 @@ export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progre
     ...(progress?.waitsFor !== undefined && { Waits: progress.waitsFor }),
     ...(error !== undefined && { Error: error }),
     ...(TaskError !== undefined && { TaskError }),
-    CanCancel: canGiveUp(move),
+    CanCancel: canGiveUp(move, view.nodeOf),
     ...(stoppedMs !== undefined &&
       startedMs !== undefined && { DowntimeMs: Math.max(0, startedMs - stoppedMs) }),
     CreatedAt: timestamp(move.meta.createdMs),
@@ -46,5 +48,7 @@ function taskErrorOf(view: VolumeView, move: VolumeMove): string | undefined {
     ({ nodeId, status, meta }) =>
       nodeId === move.targetId && isOwnFailure(status) && meta.updatedMs >= (move.releasedMs ?? 0),
   );
-  return failed && `${slotName(failed)}: ${failed.status.err ?? failed.status.message}`;
+  const hasTimedOut = move.step === "keeping" && move.stepSinceMs >= startDeadline(move);
+  const task = failed ?? (hasTimedOut ? lateTaskOf(view, move) : undefined);
+  return task && `${slotName(task)}: ${task.status.err ?? task.status.message}`;
 }

@@ -29,12 +29,6 @@ export const MOVE_ROUTES: readonly Route[] = [
     about: "Gives a move up before the home has changed (`skep volume move --cancel`).",
   },
   {
-    method: "POST",
-    path: "/skep/v1/volumes/:id/discard",
-    handler: asking("discard-old-copies"),
-    about: "Deletes the old copies of a volume before their week is over (`skep volume discard`).",
-  },
-  {
     method: "GET",
     path: "/skep/v1/volumes/:id/size",
     handler: asking("measure-volume"),

@@ -9,15 +9,18 @@
  * | `finishing`  | the last pass is on the target's disk                                |
  * | `adopting`   | the target has the volumes under their names; then the homes change  |
  * | `starting`   | the old copies are set aside, and the tasks run at the new home      |
- * | `keeping`    | a week after a task has run at the new home                          |
- * | `discarding` | the old copies are deleted; then the move is removed                 |
- * | `undoing`    | the target has deleted what it got; the tasks run where they were    |
+ * | `keeping`    | a week after a task has run at the new home; then it is removed      |
+ * | `discarding` | a node of 0.3.0 has deleted its old copies, as a person has asked    |
+ * | `undoing`    | the target has put away what it got; the tasks run where they were   |
  * | `failed`     | the move is removed, after a while                                   |
  * | `probed`     | the same, for a dry run                                              |
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
 import { invariant } from "../../shared/errors.ts";
+import { reportsCopies } from "../volumes/copies.ts";
+import type { NodeOf } from "../volumes/home.ts";
 
 export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   probing: ["copying", "probed", "failed"],
@@ -33,6 +36,17 @@ export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   probed: [],
 };
 
+/** The tasks stay stopped for at most this long without any progress. */
+export const STALL_MS: number = 15 * 60_000;
+
+export type Verdict =
+  | { readonly kind: "wait"; readonly reason?: string | undefined; readonly until?: Instant }
+  | { readonly kind: "write"; readonly move: VolumeMove }
+  | { readonly kind: "remove" };
+
+export const write = (move: VolumeMove): Verdict => ({ kind: "write", move });
+export const wait = (reason?: string): Verdict => ({ kind: "wait", reason });
+
 /** The only function that changes a move's step. */
 export function become(move: VolumeMove, step: MoveStep, now: Instant): VolumeMove {
   invariant(EDGES[move.step].includes(step), `a move can't go from ${move.step} to ${step}`);
@@ -40,11 +54,11 @@ export function become(move: VolumeMove, step: MoveStep, now: Instant): VolumeMo
 }
 
 /**
- * False once the homes have changed. A restore in place passes that point earlier, because the node
- * may have set the present volume aside.
+ * False once the homes have changed. A restore in place passes that point earlier on a node of
+ * 0.3.0, which can't bring back the volume that it may have set aside.
  */
-export function canGiveUp({ step, sourceId, targetId }: VolumeMove): boolean {
-  if (step === "adopting") return sourceId !== targetId;
+export function canGiveUp({ step, sourceId, targetId }: VolumeMove, nodeOf: NodeOf): boolean {
+  if (step === "adopting") return sourceId !== targetId || reportsCopies(nodeOf(targetId));
   return step === "probing" || EDGES[step].includes("undoing");
 }
 

@@ -39,7 +39,12 @@ export function moveMetrics(): FeatureMetrics {
     },
     families(tx) {
       const moves = [...tx.all("volumeMove")];
-      const copies = moves.flatMap(({ volumes }) => volumes.filter(({ oldCopy }) => oldCopy));
+      const copies = [
+        ...[...tx.all("volumeCopy")].filter(({ role }) => role === "old"),
+        ...moves
+          .filter(({ hasRecordedCopies }) => !hasRecordedCopies)
+          .flatMap(({ volumes }) => volumes.filter(({ oldCopy }) => oldCopy)),
+      ];
       const stuck = [...tx.all("volumeHome")].filter(({ staysBecause }) => staysBecause);
       const results = Object.entries(ended).map(([result, value]) => ({
         labels: { result },

@@ -1,11 +1,10 @@
 /** Names the transfers of a move, one for each of its volumes. */
-import type { VolumeMove } from "../../shared/domain/objects.ts";
+
+import type { VolumeCopy, VolumeMove } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
-
-export function transferIdOf(move: VolumeMove, index: number): string {
-  return `${move.id}-${index}`;
-}
+import { hasOtherData, transferIdOf } from "../volumes/copies.ts";
+import type { VolumeRecords } from "../volumes/records.ts";
 
 /** The two nodes that may exchange the transfer's data now; undefined if no nodes may. */
 export function transferEnds(
@@ -17,10 +16,16 @@ export function transferEnds(
     return undefined;
   }
   const volume = move.volumes.find((_, index) => transferIdOf(move, index) === transferId);
-  if (volume === undefined || volume.snapshot !== undefined) return undefined;
+  if (volume === undefined || hasOtherData(volume)) return undefined;
   return { source: move.sourceId, target: move.targetId };
 }
 
 export function namesOf({ volumes }: VolumeMove): readonly string[] {
   return volumes.map(({ name }) => name);
+}
+
+export function copiesLeftBy(records: VolumeRecords, move: VolumeMove): readonly VolumeCopy[] {
+  return move.volumes.flatMap(({ name }, index) =>
+    records.recordedCopiesOf(name).filter((copy) => copy.transferId === transferIdOf(move, index)),
+  );
 }

@@ -4,6 +4,7 @@
  * INVARIANT: the entry that begins the stop tells every task with one of the volumes to end, and
  * the scheduler commits no placement of such a task until the move lets go (../volumes/moving.ts).
  */
+
 import type { Instant } from "../../shared/clock.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
@@ -14,12 +15,14 @@ import { ANY_NODE, newTask } from "../orchestrator/new-task.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";
 import type { WriteTx } from "../store/types.ts";
 import { isSameSlot } from "../volumes/claim.ts";
+import { hasOtherData, passHolding, settleDisputes } from "../volumes/copies.ts";
 import { isLive } from "../volumes/current-home.ts";
 import { homeAt, writeHome } from "../volumes/home.ts";
 import { noteRestore } from "../volumes/last-backup.ts";
 import type { VolumeView } from "../volumes/volume-view.ts";
 import type { MoveFacts } from "./facts.ts";
 import { isActive, sharersOf, tasksOf } from "./group.ts";
+import { recordCopies } from "./left-copies.ts";
 import { namesOf } from "./transfers.ts";
 
 /** @param facts must be those of this transaction */
@@ -30,6 +33,7 @@ export function writeMove(tx: WriteTx, facts: MoveFacts, after: VolumeMove, rng:
     return;
   }
   tx.update("volumeMove", after);
+  recordCopies(tx, facts, after, rng);
   if (after.step === move.step) return;
   if (after.step === "stopping") stopTasks(tx, tasksOf(view, namesOf(move)), { now, rng });
   if (after.step === "finishing") dropNeedlessTasks(tx, view, move);
@@ -89,7 +93,8 @@ function dropNeedlessTasks(tx: WriteTx, view: VolumeView, move: VolumeMove): voi
 }
 
 function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
-  for (const [index, { name, snapshot }] of move.volumes.entries()) {
+  for (const [index, volume] of move.volumes.entries()) {
+    const { name, snapshot, copy } = volume;
     const before = tx.get("volumeHome", name);
     const identity = done(index, "target")?.identity ?? "";
     // The new home has no former one, because the old copy must never become the home by itself.
@@ -100,6 +105,15 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
       ...(before?.series !== undefined && { series: before.series }),
     };
     writeHome(tx, before, after);
+    // A machine that has joined again brings the old home's very volume.
+    const losesNothing =
+      !hasOtherData(volume) || (!!copy?.identity && identity === before?.identity);
+    if (before !== undefined) passHolding(tx, before, losesNothing ? after : undefined);
+    for (const { id, nodeId, name: own } of tx.by("volumeCopy", "volume", name)) {
+      if (nodeId === move.targetId && (own === name || own === copy?.name))
+        tx.remove("volumeCopy", id);
+    }
+    settleDisputes(tx, name);
     if (snapshot !== undefined) noteRestore(tx, name, snapshot);
   }
   // Only a lost node still has such tasks. If it comes back, its agent stops their containers.

@@ -12,7 +12,9 @@ import type { ClusterAction } from "../api/action.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { disputeAdvice } from "./advice.ts";
 import { storesHomes } from "./claim.ts";
+import { copiesOf, settleDisputes } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { binds, forgotten, isAt, isReachable, writeHome } from "./home.ts";
 import { isUnderWay } from "./moving.ts";
@@ -73,16 +75,21 @@ function namesOf(view: VolumeView, typed: string): readonly string[] {
 
 function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly string[] {
   const home = currentHome(view, name);
-  if (home === undefined) {
+  const isDisputed = disputeAdvice(view, [name]) !== undefined;
+  if (home === undefined && !isDisputed) {
     refuse("", `volume ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
   }
-  if (home.nodeId === "") return [];
   const move = view.movesOf(name).find(isUnderWay);
   if (move !== undefined) {
     const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
     const message = `volume ${name} is on its way to ${move.targetHostname}; ${remedy}`;
     refuse("", message, "FAILED_PRECONDITION");
   }
+  settleDisputes(tx, name);
+  const stay = copiesOf(view, name).map(
+    ({ hostname }) => `${hostname} keeps a copy of ${name}; \`skep volume ls\` shows it`,
+  );
+  if (home === undefined || home.nodeId === "") return stay;
   for (const use of view.usesOf(name)) {
     const task = tx.get("task", use.task.id);
     if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
@@ -92,9 +99,10 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
     else endTask(tx, task, name, now);
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
-  if (home.fault !== undefined) return [];
+  if (home.fault !== undefined) return stay;
   return [
     `nothing was deleted: a task that is placed on ${home.hostname} finds ${shownName(name)} there`,
+    ...stay,
   ];
 }
 

@@ -2,13 +2,16 @@
  * The leader's duty that stores the homes which follow from its placements, and keeps the checks of
  * tasks that have no container yet up to date. It logs each start on a new volume.
  */
+
 import type { Task, VolumeCheck, VolumeHome } from "../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { isSame } from "../is-same.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
+import { recoveryAdvice } from "./advice.ts";
 import { needsOf, storesHomes } from "./claim.ts";
+import { storesCopies } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { checkOf, isAt, newWarning, writeHome } from "./home.ts";
 import { VolumeView } from "./volume-view.ts";
@@ -35,7 +38,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
       return view.touched.size > 0;
     },
     // The marks stay until the last manager is upgraded.
-    plan: (tx) => (storesHomes(tx) ? takeOutdated(view) : []),
+    plan: (tx) => (storesHomes(tx) ? takeOutdated(view, storesCopies(tx)) : []),
     execute: async (outdated) => {
       if (outdated.length === 0) return null;
       try {
@@ -49,7 +52,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
   });
 }
 
-function takeOutdated(view: VolumeView): readonly Outdated[] {
+function takeOutdated(view: VolumeView, advises: boolean): readonly Outdated[] {
   const outdated: Outdated[] = [];
   for (const name of view.touched) {
     if (outdated.length === CHANGES_A_WRITE) break;
@@ -59,7 +62,7 @@ function takeOutdated(view: VolumeView): readonly Outdated[] {
     if (before === undefined && view.usersOf(name).length === 0) continue;
     const after = currentHome(view, name);
     const tasks = view.usesOf(name).flatMap(({ task }) => {
-      const volumes = newChecks(view, task);
+      const volumes = newChecks(view, task, advises);
       return volumes === undefined ? [] : [{ task, volumes }];
     });
     if (before !== after || tasks.length > 0) outdated.push({ name, before, after, tasks });
@@ -67,12 +70,24 @@ function takeOutdated(view: VolumeView): readonly Outdated[] {
   return outdated;
 }
 
-/** After `forget` or a change of the policy, an agent that waits for a volume may go on. */
-function newChecks(view: VolumeView, task: Task): readonly VolumeCheck[] | undefined {
+/**
+ * After `forget` or a change of the policy, an agent that waits for a volume may go on.
+ *
+ * @param advises false while a manager would not understand a check's advice
+ */
+function newChecks(
+  view: VolumeView,
+  task: Task,
+  advises: boolean,
+): readonly VolumeCheck[] | undefined {
   if (!isLive(task) || compareTaskStates(task.status.state, "preparing") > 0) return undefined;
-  const checks = needsOf(view, task).map((need) => {
+  const needs = needsOf(view, task);
+  const faulty = needs.flatMap(({ home }) => (home?.fault === undefined ? [] : home));
+  const advice = advises && faulty.length > 0 ? recoveryAdvice(view, faulty)?.text : undefined;
+  const checks = needs.map((need) => {
     const isHome = need.home !== undefined && isAt(need.home, task.nodeId, view.nodeOf);
-    return checkOf(need.name, isHome ? need.home : undefined, need);
+    const check = checkOf(need.name, isHome ? need.home : undefined, need);
+    return advice !== undefined && need.home?.fault !== undefined ? { ...check, advice } : check;
   });
   return isSame(checks, task.volumes ?? []) ? undefined : checks;
 }

@@ -1,5 +1,6 @@
 /** Says what a volume's backups offer, above all to a person whose volume or node is lost. */
-import { formatAge, nextAge } from "../../shared/age.ts";
+
+import { formatAge, formatMinute, nextAge } from "../../shared/age.ts";
 import type { Instant } from "../../shared/clock.ts";
 import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
 import type {
@@ -12,6 +13,7 @@ import type {
 import type { BackupSummary } from "../../shared/volumes/backup-report.ts";
 import { shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
 import type { WriteTx } from "../store/types.ts";
+import type { VolumeRecords } from "./records.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -80,37 +82,40 @@ export interface BackupAdvice {
   /** Whole sentences. */
   readonly text: string;
   /** When the age in the text changes. */
-  readonly until: Instant;
+  readonly until?: Instant;
 }
 
-/** For a task whose volumes are on a lost node. Returns undefined if none has a backup. */
+/**
+ * For a task whose volumes are lost. Returns undefined if none has a backup.
+ *
+ * @param now undefined for a text without the backup's age
+ */
 export function backupAdvice(
   homes: readonly VolumeHome[],
-  records: ReadonlyMap<string, VolumeBackup>,
+  records: Pick<VolumeRecords, "backupOf">,
   node: Node | undefined,
-  now: Instant,
+  now?: Instant,
 ): BackupAdvice | undefined {
   const saved = homes.flatMap((home) => {
-    const last = lastBackupOf(home, records.get(home.id));
+    const last = lastBackupOf(home, records.backupOf(home.id));
     return last === undefined ? [] : [{ home, last }];
   });
-  const isLost = node === undefined || node.status.state === "down";
-  if (!isLost || saved.length === 0) return undefined;
+  if (saved.length === 0) return undefined;
   const others = homes.filter((one) => !saved.some(({ home }) => home === one));
   const lacking = others.map(({ id }) => shownName(id)).join(", ");
   const takenMs = Math.min(...saved.map(({ last }) => last.takenMs));
-  const ageMs = now - takenMs;
+  const ageMs = (now ?? takenMs) - takenMs;
   // Each new text is a write of the task, so the age does not count seconds.
   const age = ageMs < MINUTE_MS ? "less than a minute" : formatAge(ageMs);
   const command = restoreCommand(saved, node);
-  const when = node === undefined ? "To restore it" : "If the node is off for good";
+  const when = node?.status.state === "down" ? "If the node is off for good" : "To restore it";
   const sentences = [
-    `The last backup is ${age} old.`,
+    `The last backup is ${now === undefined ? `from ${formatMinute(takenMs)}` : `${age} old`}.`,
     lacking && `There is none of ${lacking}.`,
     command && `${when}: \`${command}\`.`,
   ];
   return {
     text: sentences.filter(Boolean).join(" "),
-    until: takenMs + Math.max(MINUTE_MS, nextAge(ageMs)),
+    ...(now !== undefined && { until: takenMs + Math.max(MINUTE_MS, nextAge(ageMs)) }),
   };
 }

@@ -1,12 +1,19 @@
-/** What the moves of ../volume-moves mean for the placement of tasks. */
+/** What the moves of ../volume-moves and the copies of ../volume-copies mean for placements. */
+import type { Instant } from "../../shared/clock.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { MoveStep, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
 import { type NodeId, specRevisionId } from "../../shared/ids.ts";
 import type { ReadTx } from "../store/types.ts";
+import { disputeAdvice } from "./advice.ts";
+import { reportsCopies } from "./copies.ts";
+import { isAt, isReachable } from "./home.ts";
+import { recordsOf, type VolumeRecords } from "./records.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** An old copy stays this long after a task has run at the new home. */
 export const KEEP_MS: number = 7 * 24 * 3_600_000;
+/** A node that never reports holds no task up for longer. */
+const HEARING_MS = 120_000;
 const STOPPED: readonly MoveStep[] = ["stopping", "finishing", "adopting"];
 
 /** True until the homes have changed or the move is given up. A volume has at most one such move. */
@@ -23,16 +30,20 @@ export function holdsTasks(move: VolumeMove): boolean {
 }
 
 /** True if the node may still have a copy that the move must take from under the volume's name. */
-function leavesCopyOn(move: VolumeMove, name: string, nodeId: NodeId): boolean {
-  if (move.sourceId === move.targetId) return false;
-  if (move.step === "undoing") return nodeId === move.targetId;
+export function leavesCopyOn(move: VolumeMove, name: string, nodeId: NodeId): boolean {
+  const isInPlace = move.sourceId === move.targetId;
+  if (move.step === "undoing") {
+    const mayHaveAdopted = !isInPlace || move.stoppedMs !== undefined;
+    return nodeId === move.targetId && mayHaveAdopted && !move.hasRecordedCopies;
+  }
+  if (isInPlace) return false;
   if (nodeId !== move.sourceId || (move.step !== "starting" && move.step !== "keeping"))
     return false;
   return move.volumes.some((one) => one.name === name && one.oldCopy === undefined);
 }
 
 /** True until the node has put away the copy that an earlier move left under the volume's name. */
-export function hasOutdatedCopy(view: VolumeView, name: string, nodeId: NodeId): boolean {
+export function hasOutdatedCopy(view: VolumeRecords, name: string, nodeId: NodeId): boolean {
   return view.movesOf(name).some((move) => leavesCopyOn(move, name, nodeId));
 }
 
@@ -46,27 +57,64 @@ function reasonOf(move: VolumeMove, name: string, nodeId: NodeId | undefined): s
   return `waits until ${hostname} has put away its outdated copy of volume ${name}`;
 }
 
-/**
- * Says why a move keeps the task from being placed, whether or not its volumes have a home.
- * @param nodeId the node that was chosen for the task, if there is one yet
- */
-export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): string | undefined {
-  for (const { name } of view.volumesOf(task)) {
-    for (const move of view.movesOf(name)) {
-      const reason = reasonOf(move, name, nodeId);
-      if (reason !== undefined) return reason;
-    }
+function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): string | undefined {
+  for (const copy of records.recordedCopiesOf(name)) {
+    const { hostname, role, fate } = copy;
+    if (copy.isInUse && isReachable(records.nodeOf(copy.nodeId)))
+      return `waits for the end of a container on ${hostname}, which may still write volume ${name}`;
+    if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
+      return `waits until ${hostname} has put away its copy of volume ${name}`;
   }
   return undefined;
 }
 
+function reasonAmong(
+  records: VolumeRecords,
+  names: readonly string[],
+  nodeId: NodeId | undefined,
+): string | undefined {
+  for (const name of names) {
+    for (const move of records.movesOf(name)) {
+      const reason = reasonOf(move, name, nodeId);
+      if (reason !== undefined) return reason;
+    }
+  }
+  const dispute = disputeAdvice(records, names);
+  if (dispute !== undefined) return `waits for your decision: ${dispute.text}`;
+  return names.map((name) => copyReason(records, name, nodeId)).find(Boolean);
+}
+
+/**
+ * Says why a move or another copy keeps the task from being placed, whether or not its volumes have
+ * a home.
+ *
+ * @param nodeId the node that was chosen for the task, if there is one yet
+ */
+export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): string | undefined {
+  const names = view.volumesOf(task).map(({ name }) => name);
+  return names.length === 0 ? undefined : reasonAmong(view, names, nodeId);
+}
+
 /** Like `holdReason`, for the write of a placement: a move may have gone on since the decision. */
 export function isHeldByMove(tx: ReadTx, task: Task): boolean {
-  if (tx.count("volumeMove") === 0) return false;
+  if (tx.count("volumeMove") + tx.count("volumeCopy") === 0) return false;
   const spec = tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion))?.spec;
-  return localVolumesOf(spec ?? {}, task.serviceId, task.slot).some(({ name }) =>
-    tx.by("volumeMove", "volume", name).some((move) => reasonOf(move, name, task.nodeId)),
-  );
+  const names = localVolumesOf(spec ?? {}, task.serviceId, task.slot).map(({ name }) => name);
+  return names.length > 0 && reasonAmong(recordsOf(tx), names, task.nodeId) !== undefined;
+}
+
+/**
+ * After a restore of the cluster, any node may have newer data than a home. Returns until when tasks
+ * wait for the nodes that have not yet said so; undefined if they need not wait.
+ */
+export function awaitsNodesUntil(view: VolumeView, now: Instant): Instant | undefined {
+  const atMs = view.restored?.atMs;
+  if (atMs === undefined || now < atMs || now >= atMs + HEARING_MS) return undefined;
+  const isAwaited = (node: Node): boolean => {
+    if (node.heardRestoreMs === atMs || node.status.state === "down") return false;
+    return node.status.state !== "ready" || reportsCopies(node);
+  };
+  return [...view.nodes()].some(isAwaited) ? atMs + HEARING_MS : undefined;
 }
 
 /**

@@ -6,11 +6,13 @@ import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { VolumeHome } from "../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
-import { timestamp } from "../api/json.ts";
+import { disputeAdvice, recoveryAdvice } from "./advice.ts";
+import { awaitsSetAside, copiesOf } from "./copies.ts";
+import { reportCopy } from "./copy-report.ts";
 import { currentHome } from "./current-home.ts";
 import { binds, isOnEveryNode } from "./home.ts";
 import { summaryOf } from "./last-backup.ts";
-import { isUnderWay, KEEP_MS } from "./moving.ts";
+import { isUnderWay } from "./moving.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Leaves out volumes that neither have a home nor need one. */
@@ -33,7 +35,8 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
   return [...new Set(names)].sort(compareNames).flatMap((name) => {
     const home = currentHome(view, name);
     const users = view.usersOf(name).map(({ service }) => service.spec.Name ?? service.id);
-    if (home === undefined && users.length === 0 && !view.movesOf(name).some(isUnderWay)) return [];
+    const isKnown = view.movesOf(name).some(isUnderWay) || copiesOf(view, name).length > 0;
+    if (home === undefined && users.length === 0 && !isKnown) return [];
     const node = home && view.nodeOf(home.nodeId);
     const backup = view.backups.get(name);
     return [
@@ -42,40 +45,61 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         ...(shownName(name) !== name && { Homes: [name] }),
         NodeID: binds(home) ? home.nodeId : "",
         Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
-        State: movingStateOf(view, name) ?? stateOf(view, home),
+        State: unsettledStateOf(view, name) ?? stateOf(view, home),
         ...(binds(home) && home.identity !== "" && { Identity: home.identity }),
         Services: users.sort(compareNames),
         ...(home?.warning !== undefined && { Warning: home.warning }),
         ...(home?.staysBecause !== undefined && { StaysBecause: home.staysBecause }),
-        ...movesOf(view, name),
+        ...moveOf(view, name),
+        ...copyFieldsOf(view, name, home),
         ...(backup !== undefined && { Backup: summaryOf(home, backup, node) }),
       },
     ];
   });
 }
 
-function movingStateOf(view: VolumeView, name: string): string | undefined {
+function unsettledStateOf(view: VolumeView, name: string): string | undefined {
   const move = view.movesOf(name).find(isUnderWay);
-  if (move === undefined) return undefined;
+  if (move === undefined) return disputeAdvice(view, [name]) && "disputed";
   const verb = move.cause === "restore" ? "restoring on" : "moving to";
   return `${verb} ${move.targetHostname} (${move.step})`;
 }
 
-function movesOf(view: VolumeView, name: string): Pick<VolumeReport, "Move" | "OldCopies"> {
+function copyFieldsOf(
+  view: VolumeView,
+  name: string,
+  home: VolumeHome | undefined,
+): Pick<VolumeReport, "Copies" | "OldCopies" | "Advice"> {
+  const copies = copiesOf(view, name);
+  if (copies.length === 0) return {};
+  const OldCopies = copies
+    .filter(({ role }) => role === "old")
+    .map((copy) => {
+      const { Node, Name, KeptUntil, IsUnique } = reportCopy(view, copy);
+      return {
+        Node,
+        ...(!awaitsSetAside(copy) && { Name }),
+        ...(KeptUntil && { KeptUntil }),
+        IsUnique,
+      };
+    });
+  const dispute = disputeAdvice(view, [name]);
+  const advice = dispute ?? (binds(home) ? recoveryAdvice(view, [home]) : undefined);
+  return {
+    Copies: copies.map((copy) => reportCopy(view, copy)),
+    ...(OldCopies.length > 0 && { OldCopies }),
+    ...(advice && {
+      Advice: dispute ? advice.text : `volume ${name} is out of reach. ${advice.text}`,
+    }),
+  };
+}
+
+function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {
   const moves = view.movesOf(name).filter(({ isDryRun }) => !isDryRun);
-  const OldCopies = moves.flatMap(({ step, volumes, sourceHostname, startedMs }) => {
-    const Name = volumes.find((volume) => volume.name === name)?.oldCopy;
-    if ((step !== "starting" && step !== "keeping") || Name === "") return [];
-    const until = startedMs !== undefined && { KeptUntil: timestamp(startedMs + KEEP_MS) };
-    return [{ Node: sourceHostname, ...(Name !== undefined && { Name }), ...until }];
-  });
   const last = moves.at(-1);
   const isShown = last !== undefined && (isUnderWay(last) || (last.error && !last.isCancelled));
   const error = last?.error !== undefined && { Error: last.error };
-  return {
-    ...(isShown && { Move: { To: last.targetHostname, Step: last.step, ...error } }),
-    ...(OldCopies.length > 0 && { OldCopies }),
-  };
+  return isShown ? { Move: { To: last.targetHostname, Step: last.step, ...error } } : {};
 }
 
 function stateOf(view: VolumeView, home: VolumeHome | undefined): string {

@@ -2,6 +2,7 @@
  * Holds the services and tasks that mount local volumes or folders, by the name of each. Other
  * services cost it one lookup for each change. No I/O, no clock.
  */
+
 import { cached } from "../../shared/cached.ts";
 import type { Instant } from "../../shared/clock.ts";
 import {
@@ -10,11 +11,13 @@ import {
   mountsLocalVolume,
 } from "../../shared/domain/local-volumes.ts";
 import type {
+  Cluster,
   Node,
   Service,
   SpecRevision,
   Task,
   VolumeBackup,
+  VolumeCopy,
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
@@ -32,6 +35,7 @@ import {
   waitsFor,
   waitsForHome,
 } from "./policy.ts";
+import type { VolumeRecords } from "./records.ts";
 
 /** A task's mount of a volume. */
 export interface Use {
@@ -47,14 +51,15 @@ export interface User {
 
 const NONE: readonly never[] = [];
 
-export class VolumeView {
+export class VolumeView implements VolumeRecords {
   readonly homes: Map<string, VolumeHome> = new Map();
   readonly backups: Map<string, VolumeBackup> = new Map();
   /** The volumes of which something has changed. The view's owner clears it. */
   readonly touched: Set<string> = new Set();
   readonly followers: Followers = new Followers();
-  /** Rises with each change of a home, a move, a service or the cluster's policy. */
+  /** Rises with each change of a home, a move, a copy, a service or the cluster's policy. */
   revision = 0;
+  restored: Cluster["restored"];
   #clusterWaits = false;
   readonly #nodes = new Map<NodeId, Node>();
   /** Only specs with local volumes, by version. */
@@ -67,6 +72,7 @@ export class VolumeView {
   readonly #declared = new Map<string, Set<ServiceId>>();
   /** By the names of their volumes. */
   readonly #moves = new Map<string, Map<string, VolumeMove>>();
+  readonly #copies = new Map<string, Map<string, VolumeCopy>>();
   /** When each stack got its newest service. */
   readonly #stacks = new Map<string, Instant>();
 
@@ -78,11 +84,13 @@ export class VolumeView {
 
   load(tx: ReadTx): void {
     this.#clusterWaits = clusterWaits(tx);
+    this.restored = [...tx.all("cluster")][0]?.restored;
     tx.each("node", (node) => this.#nodes.set(node.id, node));
     tx.each("specRevision", (one) => this.#putSpec(one.serviceId, one.specVersion, one.spec));
     tx.each("service", (service) => this.#putService(service));
     tx.each("volumeHome", (home) => this.#putHome(home.id, home));
     tx.each("volumeMove", (move) => this.#putMove(move));
+    tx.each("volumeCopy", (copy) => this.#putCopy(copy, copy));
     tx.each("volumeBackup", (record) => this.backups.set(record.id, record));
     for (const id of this.#specs.keys()) {
       for (const task of tx.by("task", "service", id)) this.putTask(task);
@@ -106,6 +114,8 @@ export class VolumeView {
       case "node":
         if (after !== undefined) this.#nodes.set(after.id, after);
         else this.#nodes.delete(before.id);
+        if (before?.status.state !== after?.status.state) this.#touchFaulty();
+        if (before?.heardRestoreMs !== after?.heardRestoreMs) this.revision++;
         break;
       case "volumeHome":
         this.#putHome((after ?? before).id, after);
@@ -113,6 +123,9 @@ export class VolumeView {
       case "volumeMove":
         if (after !== undefined) this.#putMove(after);
         else this.#removeMove(before);
+        break;
+      case "volumeCopy":
+        this.#putCopy(after ?? before, after);
         break;
       case "volumeBackup":
         if (after !== undefined) this.backups.set(after.id, after);
@@ -168,6 +181,7 @@ export class VolumeView {
       ...this.#uses.keys(),
       ...this.#declared.keys(),
       ...this.#moves.keys(),
+      ...this.#copies.keys(),
     ]);
   }
 
@@ -236,6 +250,25 @@ export class VolumeView {
     );
   }
 
+  homeOf(name: string): VolumeHome | undefined {
+    return this.homes.get(name);
+  }
+
+  backupOf(name: string): VolumeBackup | undefined {
+    return this.backups.get(name);
+  }
+
+  recordedCopiesOf(name: string): readonly VolumeCopy[] {
+    const copies = this.#copies.get(name);
+    return copies === undefined
+      ? NONE
+      : [...copies.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  nodes(): Iterable<Node> {
+    return this.#nodes.values();
+  }
+
   /** When the newest service of this one's stack was created; undefined outside a stack. */
   stackGrewAt({ spec }: Service): Instant | undefined {
     return this.#stacks.get(spec.Labels?.[STACK_LABEL] ?? "");
@@ -253,6 +286,20 @@ export class VolumeView {
     else this.homes.set(name, home);
     this.touched.add(name);
     this.revision++;
+  }
+
+  #putCopy({ id, volume }: VolumeCopy, after: VolumeCopy | undefined): void {
+    if (after === undefined) deleteFrom(this.#copies, volume, id);
+    else cached(this.#copies, volume, () => new Map()).set(id, after);
+    this.touched.add(volume);
+    this.revision++;
+  }
+
+  /** The advice for a lost volume names only copies on nodes that are ready. */
+  #touchFaulty(): void {
+    for (const name of this.#copies.keys()) {
+      if (this.homes.get(name)?.fault !== undefined) this.touched.add(name);
+    }
   }
 
   #putMove(move: VolumeMove): void {

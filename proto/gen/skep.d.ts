@@ -706,6 +706,8 @@ export namespace skep {
 
             awaitedUntilMs: number;
 
+            heardRestoreMs: number;
+
             static create(properties: skep.v1.Node.$Shape): skep.v1.Node & skep.v1.Node.$Shape;
             static create(properties?: skep.v1.Node.$Properties): skep.v1.Node;
 
@@ -747,6 +749,8 @@ export namespace skep {
                 specSince?: (number|null);
 
                 awaitedUntilMs?: (number|null);
+
+                heardRestoreMs?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -1752,6 +1756,8 @@ export namespace skep {
 
             oneWriter: boolean;
 
+            advice: string;
+
             static create(properties: skep.v1.VolumeCheck.$Shape): skep.v1.VolumeCheck & skep.v1.VolumeCheck.$Shape;
             static create(properties?: skep.v1.VolumeCheck.$Properties): skep.v1.VolumeCheck;
 
@@ -1775,6 +1781,8 @@ export namespace skep {
                 identity?: (string|null);
 
                 oneWriter?: (boolean|null);
+
+                advice?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2228,6 +2236,8 @@ export namespace skep {
 
             series: string;
 
+            isRestored: boolean;
+
             static create(properties: skep.v1.VolumeHome.$Shape): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
             static create(properties?: skep.v1.VolumeHome.$Properties): skep.v1.VolumeHome;
 
@@ -2267,6 +2277,8 @@ export namespace skep {
                 staysBecause?: (string|null);
 
                 series?: (string|null);
+
+                isRestored?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2321,6 +2333,195 @@ export namespace skep {
             type $Shape = skep.v1.VolumePlace.$Properties;
         }
 
+        interface IVolumeCopy extends skep.v1.VolumeCopy.$Properties {
+        }
+
+        class VolumeCopy {
+
+            constructor(properties?: skep.v1.VolumeCopy.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            volume: string;
+
+            name: string;
+
+            role: string;
+
+            nodeId: string;
+
+            hostname: string;
+
+            engine: string;
+
+            identity: string;
+
+            transferId: string;
+
+            holder?: (skep.v1.CopyHolder.$Properties|null);
+
+            snapshot: string;
+
+            copiedMs: number;
+
+            size?: (skep.v1.CopySize.$Properties|null);
+
+            isTorn: boolean;
+
+            isDisputed: boolean;
+
+            isInUse: boolean;
+
+            fate: string;
+
+            static create(properties: skep.v1.VolumeCopy.$Shape): skep.v1.VolumeCopy & skep.v1.VolumeCopy.$Shape;
+            static create(properties?: skep.v1.VolumeCopy.$Properties): skep.v1.VolumeCopy;
+
+            static encode(message: skep.v1.VolumeCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeCopy & skep.v1.VolumeCopy.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace VolumeCopy {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                volume?: (string|null);
+
+                name?: (string|null);
+
+                role?: (string|null);
+
+                nodeId?: (string|null);
+
+                hostname?: (string|null);
+
+                engine?: (string|null);
+
+                identity?: (string|null);
+
+                transferId?: (string|null);
+
+                holder?: (skep.v1.CopyHolder.$Properties|null);
+
+                snapshot?: (string|null);
+
+                copiedMs?: (number|null);
+
+                size?: (skep.v1.CopySize.$Properties|null);
+
+                isTorn?: (boolean|null);
+
+                isDisputed?: (boolean|null);
+
+                isInUse?: (boolean|null);
+
+                fate?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.VolumeCopy.$Properties;
+        }
+
+        interface ICopyHolder extends skep.v1.CopyHolder.$Properties {
+        }
+
+        class CopyHolder {
+
+            constructor(properties?: skep.v1.CopyHolder.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            nodeId: string;
+
+            identity: string;
+
+            usedSinceMs: number;
+
+            static create(properties: skep.v1.CopyHolder.$Shape): skep.v1.CopyHolder & skep.v1.CopyHolder.$Shape;
+            static create(properties?: skep.v1.CopyHolder.$Properties): skep.v1.CopyHolder;
+
+            static encode(message: skep.v1.CopyHolder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopyHolder & skep.v1.CopyHolder.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CopyHolder {
+
+            interface $Properties {
+
+                nodeId?: (string|null);
+
+                identity?: (string|null);
+
+                usedSinceMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.CopyHolder.$Properties;
+        }
+
+        interface ICopySize extends skep.v1.CopySize.$Properties {
+        }
+
+        class CopySize {
+
+            constructor(properties?: skep.v1.CopySize.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            bytes: number;
+
+            files: number;
+
+            lastWriteMs: number;
+
+            static create(properties: skep.v1.CopySize.$Shape): skep.v1.CopySize & skep.v1.CopySize.$Shape;
+            static create(properties?: skep.v1.CopySize.$Properties): skep.v1.CopySize;
+
+            static encode(message: skep.v1.CopySize.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopySize & skep.v1.CopySize.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CopySize {
+
+            interface $Properties {
+
+                bytes?: (number|null);
+
+                files?: (number|null);
+
+                lastWriteMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.CopySize.$Properties;
+        }
+
         interface IVolumeMove extends skep.v1.VolumeMove.$Properties {
         }
 
@@ -2365,6 +2566,8 @@ export namespace skep {
             isSourceLost: boolean;
 
             isCancelled: boolean;
+
+            hasRecordedCopies: boolean;
 
             static create(properties: skep.v1.VolumeMove.$Shape): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
             static create(properties?: skep.v1.VolumeMove.$Properties): skep.v1.VolumeMove;
@@ -2418,6 +2621,8 @@ export namespace skep {
 
                 isCancelled?: (boolean|null);
 
+                hasRecordedCopies?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -2442,6 +2647,10 @@ export namespace skep {
             snapshot?: (skep.v1.MoveSnapshot.$Properties|null);
 
             oldCopy?: (string|null);
+
+            copy?: (skep.v1.ChosenCopy.$Properties|null);
+
+            newIdentity: string;
 
             static create(properties: skep.v1.MovedVolume.$Shape): skep.v1.MovedVolume & skep.v1.MovedVolume.$Shape;
             static create(properties?: skep.v1.MovedVolume.$Properties): skep.v1.MovedVolume;
@@ -2469,10 +2678,53 @@ export namespace skep {
 
                 oldCopy?: (string|null);
 
+                copy?: (skep.v1.ChosenCopy.$Properties|null);
+
+                newIdentity?: (string|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.MovedVolume.$Properties;
+        }
+
+        interface IChosenCopy extends skep.v1.ChosenCopy.$Properties {
+        }
+
+        class ChosenCopy {
+
+            constructor(properties?: skep.v1.ChosenCopy.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            name: string;
+
+            identity: string;
+
+            static create(properties: skep.v1.ChosenCopy.$Shape): skep.v1.ChosenCopy & skep.v1.ChosenCopy.$Shape;
+            static create(properties?: skep.v1.ChosenCopy.$Properties): skep.v1.ChosenCopy;
+
+            static encode(message: skep.v1.ChosenCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChosenCopy & skep.v1.ChosenCopy.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ChosenCopy {
+
+            interface $Properties {
+
+                name?: (string|null);
+
+                identity?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ChosenCopy.$Properties;
         }
 
         interface IMoveSnapshot extends skep.v1.MoveSnapshot.$Properties {
@@ -3664,6 +3916,8 @@ export namespace skep {
 
             localCa?: (skep.v1.LocalCa.$Properties|null);
 
+            restored?: (skep.v1.ClusterRestore.$Properties|null);
+
             static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
             static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
 
@@ -3718,10 +3972,51 @@ export namespace skep {
 
                 localCa?: (skep.v1.LocalCa.$Properties|null);
 
+                restored?: (skep.v1.ClusterRestore.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        interface IClusterRestore extends skep.v1.ClusterRestore.$Properties {
+        }
+
+        class ClusterRestore {
+
+            constructor(properties?: skep.v1.ClusterRestore.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            backupMs: number;
+
+            atMs: number;
+
+            static create(properties: skep.v1.ClusterRestore.$Shape): skep.v1.ClusterRestore & skep.v1.ClusterRestore.$Shape;
+            static create(properties?: skep.v1.ClusterRestore.$Properties): skep.v1.ClusterRestore;
+
+            static encode(message: skep.v1.ClusterRestore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterRestore & skep.v1.ClusterRestore.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ClusterRestore {
+
+            interface $Properties {
+
+                backupMs?: (number|null);
+
+                atMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ClusterRestore.$Properties;
         }
 
         interface IReceiver extends skep.v1.Receiver.$Properties {
@@ -4145,9 +4440,11 @@ export namespace skep {
 
             receiver?: (skep.v1.Receiver.$Properties|null);
 
+            volumeCopy?: (skep.v1.VolumeCopy.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
             static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
@@ -4195,9 +4492,11 @@ export namespace skep {
 
                 receiver?: (skep.v1.Receiver.$Properties|null);
 
+                volumeCopy?: (skep.v1.VolumeCopy.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy");
 
                 $unknowns?: Uint8Array[];
             }
@@ -4218,10 +4517,11 @@ export namespace skep {
               volumeBackup?: skep.v1.VolumeBackup.$Shape|null;
               hostCertificate?: skep.v1.HostCertificate.$Shape|null;
               receiver?: skep.v1.Receiver.$Shape|null;
+              volumeCopy?: skep.v1.VolumeCopy.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape })
             );
         }
 
@@ -7336,6 +7636,8 @@ export namespace skep {
 
             removedSpecs: string[];
 
+            keepsUnknownTasks: boolean;
+
             static create(properties: skep.v1.Assignments.$Shape): skep.v1.Assignments & skep.v1.Assignments.$Shape;
             static create(properties?: skep.v1.Assignments.$Properties): skep.v1.Assignments;
 
@@ -7373,6 +7675,8 @@ export namespace skep {
                 removedConfigs?: (string[]|null);
 
                 removedSpecs?: (string[]|null);
+
+                keepsUnknownTasks?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -2310,6 +2310,8 @@ export const skep = $root.skep = (() => {
 
             Node.prototype.awaitedUntilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            Node.prototype.heardRestoreMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2357,6 +2359,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.specSince);
                 if (message.awaitedUntilMs != null && $Object.hasOwnProperty.call(message, "awaitedUntilMs") && (typeof message.awaitedUntilMs === "object" ? message.awaitedUntilMs.low || message.awaitedUntilMs.high : message.awaitedUntilMs !== 0))
                     writer.uint32(/* id 13, wireType 0 =*/104).int64(message.awaitedUntilMs);
+                if (message.heardRestoreMs != null && $Object.hasOwnProperty.call(message, "heardRestoreMs") && (typeof message.heardRestoreMs === "object" ? message.heardRestoreMs.low || message.heardRestoreMs.high : message.heardRestoreMs !== 0))
+                    writer.uint32(/* id 40, wireType 0 =*/320).int64(message.heardRestoreMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2492,6 +2496,15 @@ export const skep = $root.skep = (() => {
                                 delete message.awaitedUntilMs;
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.heardRestoreMs = value;
+                            else
+                                delete message.heardRestoreMs;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2572,6 +2585,9 @@ export const skep = $root.skep = (() => {
                 if (message.awaitedUntilMs != null && $Object.hasOwnProperty.call(message, "awaitedUntilMs"))
                     if (!$util.isInteger(message.awaitedUntilMs) && !(message.awaitedUntilMs && $util.isInteger(message.awaitedUntilMs.low) && $util.isInteger(message.awaitedUntilMs.high)))
                         return "awaitedUntilMs: integer|Long expected";
+                if (message.heardRestoreMs != null && $Object.hasOwnProperty.call(message, "heardRestoreMs"))
+                    if (!$util.isInteger(message.heardRestoreMs) && !(message.heardRestoreMs && $util.isInteger(message.heardRestoreMs.low) && $util.isInteger(message.heardRestoreMs.high)))
+                        return "heardRestoreMs: integer|Long expected";
                 return null;
             };
 
@@ -5945,6 +5961,8 @@ export const skep = $root.skep = (() => {
 
             VolumeCheck.prototype.oneWriter = false;
 
+            VolumeCheck.prototype.advice = "";
+
             VolumeCheck.create = function(properties) {
                 return new VolumeCheck(properties);
             };
@@ -5964,6 +5982,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.identity);
                 if (message.oneWriter != null && $Object.hasOwnProperty.call(message, "oneWriter") && message.oneWriter !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.oneWriter);
+                if (message.advice != null && $Object.hasOwnProperty.call(message, "advice") && message.advice !== "")
+                    writer.uint32(/* id 40, wireType 2 =*/322).string(message.advice);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6033,6 +6053,15 @@ export const skep = $root.skep = (() => {
                                 delete message.oneWriter;
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.advice = value;
+                            else
+                                delete message.advice;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6069,6 +6098,9 @@ export const skep = $root.skep = (() => {
                 if (message.oneWriter != null && $Object.hasOwnProperty.call(message, "oneWriter"))
                     if (typeof message.oneWriter !== "boolean")
                         return "oneWriter: boolean expected";
+                if (message.advice != null && $Object.hasOwnProperty.call(message, "advice"))
+                    if (!$util.isString(message.advice))
+                        return "advice: string expected";
                 return null;
             };
 
@@ -7563,6 +7595,8 @@ export const skep = $root.skep = (() => {
 
             VolumeHome.prototype.series = "";
 
+            VolumeHome.prototype.isRestored = false;
+
             VolumeHome.create = function(properties) {
                 return new VolumeHome(properties);
             };
@@ -7598,6 +7632,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.staysBecause);
                 if (message.series != null && $Object.hasOwnProperty.call(message, "series") && message.series !== "")
                     writer.uint32(/* id 30, wireType 2 =*/242).string(message.series);
+                if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored") && message.isRestored !== false)
+                    writer.uint32(/* id 40, wireType 0 =*/320).bool(message.isRestored);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7733,6 +7769,15 @@ export const skep = $root.skep = (() => {
                                 delete message.series;
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isRestored = value;
+                            else
+                                delete message.isRestored;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7797,6 +7842,9 @@ export const skep = $root.skep = (() => {
                 if (message.series != null && $Object.hasOwnProperty.call(message, "series"))
                     if (!$util.isString(message.series))
                         return "series: string expected";
+                if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored"))
+                    if (typeof message.isRestored !== "boolean")
+                        return "isRestored: boolean expected";
                 return null;
             };
 
@@ -7962,6 +8010,654 @@ export const skep = $root.skep = (() => {
             return VolumePlace;
         })();
 
+        v1.VolumeCopy = (function() {
+
+            const VolumeCopy = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeCopy.prototype.id = "";
+
+            VolumeCopy.prototype.meta = null;
+
+            VolumeCopy.prototype.volume = "";
+
+            VolumeCopy.prototype.name = "";
+
+            VolumeCopy.prototype.role = "";
+
+            VolumeCopy.prototype.nodeId = "";
+
+            VolumeCopy.prototype.hostname = "";
+
+            VolumeCopy.prototype.engine = "";
+
+            VolumeCopy.prototype.identity = "";
+
+            VolumeCopy.prototype.transferId = "";
+
+            VolumeCopy.prototype.holder = null;
+
+            VolumeCopy.prototype.snapshot = "";
+
+            VolumeCopy.prototype.copiedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            VolumeCopy.prototype.size = null;
+
+            VolumeCopy.prototype.isTorn = false;
+
+            VolumeCopy.prototype.isDisputed = false;
+
+            VolumeCopy.prototype.isInUse = false;
+
+            VolumeCopy.prototype.fate = "";
+
+            VolumeCopy.create = function(properties) {
+                return new VolumeCopy(properties);
+            };
+
+            VolumeCopy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume") && message.volume !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.volume);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.name);
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.role);
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.nodeId);
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.hostname);
+                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine") && message.engine !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.engine);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.identity);
+                if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId") && message.transferId !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.transferId);
+                if (message.holder != null && $Object.hasOwnProperty.call(message, "holder"))
+                    $root.skep.v1.CopyHolder.encode(message.holder, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot") && message.snapshot !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.snapshot);
+                if (message.copiedMs != null && $Object.hasOwnProperty.call(message, "copiedMs") && (typeof message.copiedMs === "object" ? message.copiedMs.low || message.copiedMs.high : message.copiedMs !== 0))
+                    writer.uint32(/* id 13, wireType 0 =*/104).int64(message.copiedMs);
+                if (message.size != null && $Object.hasOwnProperty.call(message, "size"))
+                    $root.skep.v1.CopySize.encode(message.size, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.isTorn != null && $Object.hasOwnProperty.call(message, "isTorn") && message.isTorn !== false)
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.isTorn);
+                if (message.isDisputed != null && $Object.hasOwnProperty.call(message, "isDisputed") && message.isDisputed !== false)
+                    writer.uint32(/* id 16, wireType 0 =*/128).bool(message.isDisputed);
+                if (message.isInUse != null && $Object.hasOwnProperty.call(message, "isInUse") && message.isInUse !== false)
+                    writer.uint32(/* id 17, wireType 0 =*/136).bool(message.isInUse);
+                if (message.fate != null && $Object.hasOwnProperty.call(message, "fate") && message.fate !== "")
+                    writer.uint32(/* id 18, wireType 2 =*/146).string(message.fate);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeCopy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeCopy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.volume = value;
+                            else
+                                delete message.volume;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.engine = value;
+                            else
+                                delete message.engine;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.transferId = value;
+                            else
+                                delete message.transferId;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.holder = $root.skep.v1.CopyHolder.decode(reader, reader.size(), $undefined, _depth + 1, message.holder);
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.snapshot = value;
+                            else
+                                delete message.snapshot;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.copiedMs = value;
+                            else
+                                delete message.copiedMs;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            message.size = $root.skep.v1.CopySize.decode(reader, reader.size(), $undefined, _depth + 1, message.size);
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isTorn = value;
+                            else
+                                delete message.isTorn;
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isDisputed = value;
+                            else
+                                delete message.isDisputed;
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isInUse = value;
+                            else
+                                delete message.isInUse;
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.fate = value;
+                            else
+                                delete message.fate;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            VolumeCopy.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
+                    if (!$util.isString(message.volume))
+                        return "volume: string expected";
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
+                    if (!$util.isString(message.role))
+                        return "role: string expected";
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                    if (!$util.isString(message.nodeId))
+                        return "nodeId: string expected";
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
+                    if (!$util.isString(message.hostname))
+                        return "hostname: string expected";
+                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine"))
+                    if (!$util.isString(message.engine))
+                        return "engine: string expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId"))
+                    if (!$util.isString(message.transferId))
+                        return "transferId: string expected";
+                if (message.holder != null && $Object.hasOwnProperty.call(message, "holder")) {
+                    let error = $root.skep.v1.CopyHolder.verify(message.holder, _depth + 1);
+                    if (error)
+                        return "holder." + error;
+                }
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                    if (!$util.isString(message.snapshot))
+                        return "snapshot: string expected";
+                if (message.copiedMs != null && $Object.hasOwnProperty.call(message, "copiedMs"))
+                    if (!$util.isInteger(message.copiedMs) && !(message.copiedMs && $util.isInteger(message.copiedMs.low) && $util.isInteger(message.copiedMs.high)))
+                        return "copiedMs: integer|Long expected";
+                if (message.size != null && $Object.hasOwnProperty.call(message, "size")) {
+                    let error = $root.skep.v1.CopySize.verify(message.size, _depth + 1);
+                    if (error)
+                        return "size." + error;
+                }
+                if (message.isTorn != null && $Object.hasOwnProperty.call(message, "isTorn"))
+                    if (typeof message.isTorn !== "boolean")
+                        return "isTorn: boolean expected";
+                if (message.isDisputed != null && $Object.hasOwnProperty.call(message, "isDisputed"))
+                    if (typeof message.isDisputed !== "boolean")
+                        return "isDisputed: boolean expected";
+                if (message.isInUse != null && $Object.hasOwnProperty.call(message, "isInUse"))
+                    if (typeof message.isInUse !== "boolean")
+                        return "isInUse: boolean expected";
+                if (message.fate != null && $Object.hasOwnProperty.call(message, "fate"))
+                    if (!$util.isString(message.fate))
+                        return "fate: string expected";
+                return null;
+            };
+
+            VolumeCopy.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.VolumeCopy";
+            };
+
+            return VolumeCopy;
+        })();
+
+        v1.CopyHolder = (function() {
+
+            const CopyHolder = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CopyHolder.prototype.nodeId = "";
+
+            CopyHolder.prototype.identity = "";
+
+            CopyHolder.prototype.usedSinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            CopyHolder.create = function(properties) {
+                return new CopyHolder(properties);
+            };
+
+            CopyHolder.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.identity);
+                if (message.usedSinceMs != null && $Object.hasOwnProperty.call(message, "usedSinceMs") && (typeof message.usedSinceMs === "object" ? message.usedSinceMs.low || message.usedSinceMs.high : message.usedSinceMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.usedSinceMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CopyHolder.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CopyHolder();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.usedSinceMs = value;
+                            else
+                                delete message.usedSinceMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            CopyHolder.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                    if (!$util.isString(message.nodeId))
+                        return "nodeId: string expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                if (message.usedSinceMs != null && $Object.hasOwnProperty.call(message, "usedSinceMs"))
+                    if (!$util.isInteger(message.usedSinceMs) && !(message.usedSinceMs && $util.isInteger(message.usedSinceMs.low) && $util.isInteger(message.usedSinceMs.high)))
+                        return "usedSinceMs: integer|Long expected";
+                return null;
+            };
+
+            CopyHolder.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.CopyHolder";
+            };
+
+            return CopyHolder;
+        })();
+
+        v1.CopySize = (function() {
+
+            const CopySize = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CopySize.prototype.bytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            CopySize.prototype.files = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            CopySize.prototype.lastWriteMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            CopySize.create = function(properties) {
+                return new CopySize(properties);
+            };
+
+            CopySize.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.bytes);
+                if (message.files != null && $Object.hasOwnProperty.call(message, "files") && (typeof message.files === "object" ? message.files.low || message.files.high : message.files !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.files);
+                if (message.lastWriteMs != null && $Object.hasOwnProperty.call(message, "lastWriteMs") && (typeof message.lastWriteMs === "object" ? message.lastWriteMs.low || message.lastWriteMs.high : message.lastWriteMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.lastWriteMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CopySize.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CopySize();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.bytes = value;
+                            else
+                                delete message.bytes;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.files = value;
+                            else
+                                delete message.files;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lastWriteMs = value;
+                            else
+                                delete message.lastWriteMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            CopySize.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
+                    if (!$util.isInteger(message.bytes) && !(message.bytes && $util.isInteger(message.bytes.low) && $util.isInteger(message.bytes.high)))
+                        return "bytes: integer|Long expected";
+                if (message.files != null && $Object.hasOwnProperty.call(message, "files"))
+                    if (!$util.isInteger(message.files) && !(message.files && $util.isInteger(message.files.low) && $util.isInteger(message.files.high)))
+                        return "files: integer|Long expected";
+                if (message.lastWriteMs != null && $Object.hasOwnProperty.call(message, "lastWriteMs"))
+                    if (!$util.isInteger(message.lastWriteMs) && !(message.lastWriteMs && $util.isInteger(message.lastWriteMs.low) && $util.isInteger(message.lastWriteMs.high)))
+                        return "lastWriteMs: integer|Long expected";
+                return null;
+            };
+
+            CopySize.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.CopySize";
+            };
+
+            return CopySize;
+        })();
+
         v1.VolumeMove = (function() {
 
             const VolumeMove = function (properties) {
@@ -8007,6 +8703,8 @@ export const skep = $root.skep = (() => {
             VolumeMove.prototype.isSourceLost = false;
 
             VolumeMove.prototype.isCancelled = false;
+
+            VolumeMove.prototype.hasRecordedCopies = false;
 
             VolumeMove.create = function(properties) {
                 return new VolumeMove(properties);
@@ -8056,6 +8754,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 17, wireType 0 =*/136).bool(message.isSourceLost);
                 if (message.isCancelled != null && $Object.hasOwnProperty.call(message, "isCancelled") && message.isCancelled !== false)
                     writer.uint32(/* id 18, wireType 0 =*/144).bool(message.isCancelled);
+                if (message.hasRecordedCopies != null && $Object.hasOwnProperty.call(message, "hasRecordedCopies") && message.hasRecordedCopies !== false)
+                    writer.uint32(/* id 40, wireType 0 =*/320).bool(message.hasRecordedCopies);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8247,6 +8947,15 @@ export const skep = $root.skep = (() => {
                                 delete message.isCancelled;
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasRecordedCopies = value;
+                            else
+                                delete message.hasRecordedCopies;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -8333,6 +9042,9 @@ export const skep = $root.skep = (() => {
                 if (message.isCancelled != null && $Object.hasOwnProperty.call(message, "isCancelled"))
                     if (typeof message.isCancelled !== "boolean")
                         return "isCancelled: boolean expected";
+                if (message.hasRecordedCopies != null && $Object.hasOwnProperty.call(message, "hasRecordedCopies"))
+                    if (typeof message.hasRecordedCopies !== "boolean")
+                        return "hasRecordedCopies: boolean expected";
                 return null;
             };
 
@@ -8364,6 +9076,10 @@ export const skep = $root.skep = (() => {
 
             MovedVolume.prototype.oldCopy = null;
 
+            MovedVolume.prototype.copy = null;
+
+            MovedVolume.prototype.newIdentity = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -8394,6 +9110,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.MoveSnapshot.encode(message.snapshot, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.oldCopy != null && $Object.hasOwnProperty.call(message, "oldCopy"))
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.oldCopy);
+                if (message.copy != null && $Object.hasOwnProperty.call(message, "copy"))
+                    $root.skep.v1.ChosenCopy.encode(message.copy, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
+                if (message.newIdentity != null && $Object.hasOwnProperty.call(message, "newIdentity") && message.newIdentity !== "")
+                    writer.uint32(/* id 41, wireType 2 =*/330).string(message.newIdentity);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8467,6 +9187,21 @@ export const skep = $root.skep = (() => {
                             message._oldCopy = "oldCopy";
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.copy = $root.skep.v1.ChosenCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.copy);
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.newIdentity = value;
+                            else
+                                delete message.newIdentity;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -8511,6 +9246,14 @@ export const skep = $root.skep = (() => {
                     if (!$util.isString(message.oldCopy))
                         return "oldCopy: string expected";
                 }
+                if (message.copy != null && $Object.hasOwnProperty.call(message, "copy")) {
+                    let error = $root.skep.v1.ChosenCopy.verify(message.copy, _depth + 1);
+                    if (error)
+                        return "copy." + error;
+                }
+                if (message.newIdentity != null && $Object.hasOwnProperty.call(message, "newIdentity"))
+                    if (!$util.isString(message.newIdentity))
+                        return "newIdentity: string expected";
                 return null;
             };
 
@@ -8521,6 +9264,127 @@ export const skep = $root.skep = (() => {
             };
 
             return MovedVolume;
+        })();
+
+        v1.ChosenCopy = (function() {
+
+            const ChosenCopy = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ChosenCopy.prototype.name = "";
+
+            ChosenCopy.prototype.identity = "";
+
+            ChosenCopy.create = function(properties) {
+                return new ChosenCopy(properties);
+            };
+
+            ChosenCopy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.identity);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ChosenCopy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ChosenCopy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            ChosenCopy.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                    if (!$util.isString(message.identity))
+                        return "identity: string expected";
+                return null;
+            };
+
+            ChosenCopy.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.ChosenCopy";
+            };
+
+            return ChosenCopy;
         })();
 
         v1.MoveSnapshot = (function() {
@@ -12393,6 +13257,8 @@ export const skep = $root.skep = (() => {
 
             Cluster.prototype.localCa = null;
 
+            Cluster.prototype.restored = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -12455,6 +13321,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.LocalCa.encode(message.localCa, writer.uint32(/* id 41, wireType 2 =*/330).fork(), _depth + 1).ldelim();
                 if (message.httpAccessLog != null && $Object.hasOwnProperty.call(message, "httpAccessLog") && message.httpAccessLog !== false)
                     writer.uint32(/* id 45, wireType 0 =*/360).bool(message.httpAccessLog);
+                if (message.restored != null && $Object.hasOwnProperty.call(message, "restored"))
+                    $root.skep.v1.ClusterRestore.encode(message.restored, writer.uint32(/* id 48, wireType 2 =*/386).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12641,6 +13509,12 @@ export const skep = $root.skep = (() => {
                             message.localCa = $root.skep.v1.LocalCa.decode(reader, reader.size(), $undefined, _depth + 1, message.localCa);
                             continue;
                         }
+                    case 48: {
+                            if (wireType !== 2)
+                                break;
+                            message.restored = $root.skep.v1.ClusterRestore.decode(reader, reader.size(), $undefined, _depth + 1, message.restored);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -12755,6 +13629,11 @@ export const skep = $root.skep = (() => {
                     if (error)
                         return "localCa." + error;
                 }
+                if (message.restored != null && $Object.hasOwnProperty.call(message, "restored")) {
+                    let error = $root.skep.v1.ClusterRestore.verify(message.restored, _depth + 1);
+                    if (error)
+                        return "restored." + error;
+                }
                 return null;
             };
 
@@ -12765,6 +13644,127 @@ export const skep = $root.skep = (() => {
             };
 
             return Cluster;
+        })();
+
+        v1.ClusterRestore = (function() {
+
+            const ClusterRestore = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClusterRestore.prototype.backupMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            ClusterRestore.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            ClusterRestore.create = function(properties) {
+                return new ClusterRestore(properties);
+            };
+
+            ClusterRestore.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.backupMs != null && $Object.hasOwnProperty.call(message, "backupMs") && (typeof message.backupMs === "object" ? message.backupMs.low || message.backupMs.high : message.backupMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int64(message.backupMs);
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.atMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClusterRestore.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ClusterRestore();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.backupMs = value;
+                            else
+                                delete message.backupMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            ClusterRestore.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.backupMs != null && $Object.hasOwnProperty.call(message, "backupMs"))
+                    if (!$util.isInteger(message.backupMs) && !(message.backupMs && $util.isInteger(message.backupMs.low) && $util.isInteger(message.backupMs.high)))
+                        return "backupMs: integer|Long expected";
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
+                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
+                        return "atMs: integer|Long expected";
+                return null;
+            };
+
+            ClusterRestore.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.ClusterRestore";
+            };
+
+            return ClusterRestore;
         })();
 
         v1.Receiver = (function() {
@@ -14144,13 +15144,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.receiver = null;
 
+            StoreObject.prototype.volumeCopy = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14195,6 +15197,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.HostCertificate.encode(message.hostCertificate, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                 if (message.receiver != null && $Object.hasOwnProperty.call(message, "receiver"))
                     $root.skep.v1.Receiver.encode(message.receiver, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
+                if (message.volumeCopy != null && $Object.hasOwnProperty.call(message, "volumeCopy"))
+                    $root.skep.v1.VolumeCopy.encode(message.volumeCopy, writer.uint32(/* id 16, wireType 2 =*/130).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -14333,6 +15337,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.receiver = $root.skep.v1.Receiver.decode(reader, reader.size(), $undefined, _depth + 1, message.receiver);
                             message.object = "receiver";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.volumeCopy = $root.skep.v1.VolumeCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeCopy);
+                            message.object = "volumeCopy";
                             continue;
                         }
                     case 40: {
@@ -14515,6 +15526,16 @@ export const skep = $root.skep = (() => {
                         let error = $root.skep.v1.Receiver.verify(message.receiver, _depth + 1);
                         if (error)
                             return "receiver." + error;
+                    }
+                }
+                if (message.volumeCopy != null && $Object.hasOwnProperty.call(message, "volumeCopy")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.VolumeCopy.verify(message.volumeCopy, _depth + 1);
+                        if (error)
+                            return "volumeCopy." + error;
                     }
                 }
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
@@ -24567,6 +25588,8 @@ export const skep = $root.skep = (() => {
 
             Assignments.prototype.removedSpecs = $util.emptyArray;
 
+            Assignments.prototype.keepsUnknownTasks = false;
+
             Assignments.create = function(properties) {
                 return new Assignments(properties);
             };
@@ -24608,6 +25631,8 @@ export const skep = $root.skep = (() => {
                 if (message.removedSpecs != null && message.removedSpecs.length)
                     for (let i = 0; i < message.removedSpecs.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.removedSpecs[i]);
+                if (message.keepsUnknownTasks != null && $Object.hasOwnProperty.call(message, "keepsUnknownTasks") && message.keepsUnknownTasks !== false)
+                    writer.uint32(/* id 40, wireType 0 =*/320).bool(message.keepsUnknownTasks);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24732,6 +25757,15 @@ export const skep = $root.skep = (() => {
                             message.removedSpecs.push(reader.stringVerify());
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.keepsUnknownTasks = value;
+                            else
+                                delete message.keepsUnknownTasks;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24829,6 +25863,9 @@ export const skep = $root.skep = (() => {
                         if (!$util.isString(message.removedSpecs[i]))
                             return "removedSpecs: string[] expected";
                 }
+                if (message.keepsUnknownTasks != null && $Object.hasOwnProperty.call(message, "keepsUnknownTasks"))
+                    if (typeof message.keepsUnknownTasks !== "boolean")
+                        return "keepsUnknownTasks: boolean expected";
                 return null;
             };
 

@@ -15,10 +15,13 @@ export type {
   BackupRun,
   BackupSecrets,
   Canary,
+  ChosenCopy,
   ChosenMove,
   Cluster,
   Config,
   ContainerStatus,
+  CopyHolder,
+  CopySize,
   Deploy,
   Endpoint,
   FoundVolume,
@@ -63,6 +66,7 @@ export type {
   Volume,
   VolumeBackup,
   VolumeCheck,
+  VolumeCopy,
   VolumeHome,
   VolumeMove,
   VolumePlace,
@@ -95,7 +99,11 @@ export type MoveStep =
   | "undoing"
   | "failed"
   | "probed";
-export type MoveCause = "command" | "restore" | "drain" | "constraint" | "rebalance";
+export type MoveCause = "command" | "restore" | "drain" | "constraint" | "rebalance" | "use";
+
+/** An `other` copy has the volume's own name, but is not the one that the home's record means. */
+export type CopyRole = "old" | "incoming" | "other";
+export type CopyFate = "delete" | "set-aside";
 
 export const MIGRATION_STAGES = ["held", "prepared", "standby", "serving"] as const;
 export type MigrationStage = (typeof MIGRATION_STAGES)[number];

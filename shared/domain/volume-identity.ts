@@ -38,6 +38,10 @@ export function markedIdentity(taskId: string): string {
   return `${MARKED}${taskId}`;
 }
 
+export function isMarked(identity: string): boolean {
+  return identity.startsWith(MARKED);
+}
+
 export function createdIdentity(createdMs: number): string {
   return `created:${Math.floor(createdMs)}`;
 }
@@ -51,7 +55,7 @@ export function isSameVolume(expected: string, found: string): boolean {
   if (found.startsWith(EMPTY)) return [UNMARKED, found.replace(EMPTY, FILLED)].includes(expected);
   // A newer engine knows the time of a volume that was unmarked before.
   const both = [expected, found];
-  return both.includes(UNMARKED) && !both.some((one) => one.startsWith(MARKED));
+  return both.includes(UNMARKED) && !both.some(isMarked);
 }
 
 export type VolumeFault = "missing" | "replaced";
@@ -61,10 +65,19 @@ export function faultOf(check: VolumeCheck, found: string): VolumeFault | undefi
   return found === MISSING ? "missing" : "replaced";
 }
 
-/** Why a task does not start, and the ways out. */
-export function faultText(name: string, fault: string, hostname: string): string {
+/**
+ * Why a task does not start, and the ways out.
+ *
+ * @param advice whole sentences about other copies and backups, which come before an empty start
+ */
+export function faultText(name: string, fault: string, hostname: string, advice?: string): string {
   const forget = `\`skep volume forget ${shownName(name)}\``;
-  return fault === "missing"
-    ? `${titleOf(name)} is gone from ${hostname}. Bring it back, or start on an empty one with ${forget}`
-    : `${titleOf(name)} on ${hostname} is not the one that had the data. Bring that one back, or start on this one with ${forget}`;
+  const [what, last] =
+    fault === "missing"
+      ? [`is gone from ${hostname}`, "Bring it back, or start on an empty one"]
+      : [
+          `on ${hostname} is not the one that had the data`,
+          "Bring that one back, or start on this one",
+        ];
+  return [`${titleOf(name)} ${what}.`, advice, `${last} with ${forget}`].filter(Boolean).join(" ");
 }

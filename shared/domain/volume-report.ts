@@ -1,5 +1,7 @@
 /** What GET /skep/v1/volumes answers. */
+
 import type { BackupSummary } from "../volumes/backup-report.ts";
+import type { CopyReport } from "../volumes/copy-report.ts";
 
 export interface VolumeReport {
   /** A volume's name, or a folder's path. */
@@ -22,6 +24,10 @@ export interface VolumeReport {
   /** Why the volume does not follow its service to another node. */
   readonly StaysBecause?: string;
   readonly OldCopies?: readonly OldCopyReport[];
+  /** Those besides the current one. `skep volume ls` adds that, from GET /skep/v1/volume-copies. */
+  readonly Copies?: readonly CopyReport[];
+  /** Names a copy that can stand in for a lost volume, or one that a person must decide about. */
+  readonly Advice?: string;
   readonly Backup?: BackupSummary;
 }
 
@@ -30,8 +36,9 @@ export interface OldCopyReport {
   readonly Node: string;
   /** The copy's name on that node. Absent until the node has set the copy aside. */
   readonly Name?: string;
-  /** Absent until a task has run at the new home. */
+  /** Absent until a task has run at the new home, and if that lacks some of the copy's writes. */
   readonly KeptUntil?: string;
+  readonly IsUnique?: boolean;
 }
 
 export interface VolumePolicy {

@@ -14,10 +14,12 @@
  *
  * Every order is idempotent, because a node may get it again after its own restart or an election.
  * A node ends its work on an order that is changed or withdrawn, and drops a withdrawn order's
- * report. From `probe` to `adopt` or `abandon`, the target always has a row for the transfer, so it
- * may delete a staging area that no row names. Only `discard` deletes an old copy.
+ * report. A node deletes nothing without an order. Where nodes and managers know copies-topic.ts,
+ * only that topic's orders delete; otherwise `discard` and `abandon` do.
  */
+
 import { choice, conform, integer, object, refuse, string } from "../document.ts";
+import type { ChosenCopy } from "../domain/objects.ts";
 import { plainLine } from "../plain-text.ts";
 import type { Topic } from "../topic.ts";
 import type { RepositoryAccess } from "./repository.ts";
@@ -39,6 +41,8 @@ export interface SnapshotAccess {
 
 export type FillSource =
   | { readonly kind: "node" }
+  /** The target has the data already, so no filler runs. */
+  | ({ readonly kind: "copy" } & ChosenCopy)
   | { readonly kind: "snapshot"; readonly snapshot: SnapshotAccess };
 
 interface Pass {
@@ -69,14 +73,16 @@ interface SourceOrders {
 interface TargetOrders {
   /**
    * Reports `freeBytes`, and for a snapshot its `bytes`. It fails without the source's tool, and if
-   * the node has a volume of the name, unless `replaces` is true. It writes nothing.
+   * the node has a volume of the name, unless `replaces` is true. It fails too if a container that
+   * is no task runs with a volume that `adopt` would rename. It writes nothing.
    */
   readonly probe: { readonly from: FillSource; readonly replaces: boolean };
   /**
    * Makes the staging area equal to the source. A broken stream is tried again. A snapshot has one
-   * pass, which is the last. The order stands while the tasks stop.
+   * pass, which is the last. The order stands while the tasks stop. With `replaces`, each pass ends
+   * with the checks of `probe` on the volume's name.
    */
-  readonly fill: { readonly from: FillSource } & Pass;
+  readonly fill: { readonly from: FillSource; readonly replaces?: boolean } & Pass;
   /**
    * Makes the staging area the volume, durably, and reports its `identity`. It fails if the staging
    * area has had no last pass. If `replaces` is true, the node first sets its volume of the name
@@ -86,9 +92,14 @@ interface TargetOrders {
     readonly replaces: boolean;
     /** The labels that the services' mounts give a new volume. */
     readonly labels: Readonly<Record<string, string>>;
+    /** Takes the place of the staging area. */
+    readonly copy?: ChosenCopy;
   };
-  /** Deletes the staging area, or the volume that this transfer has adopted, and nothing else. */
-  readonly abandon: object;
+  /**
+   * Undoes `adopt`. It reports the `identity` of a replaced volume that has its name again. Then it
+   * deletes the staging area, unless `keeps` is true.
+   */
+  readonly abandon: { readonly keeps?: boolean };
 }
 
 /** Maps each action to its arguments. */

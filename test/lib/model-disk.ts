@@ -2,8 +2,11 @@
  * A model of a node's part in moves (shared/volumes/transfer-topic.ts). A volume's content is the
  * number of writes that it has got, so a lost write shows as a smaller number.
  */
+
 import { markedIdentity } from "../../shared/domain/volume-identity.ts";
 import type { Rows } from "../../shared/topic.ts";
+import type { CopyOrder, CopyReportRow, FoundCopy } from "../../shared/volumes/copies-topic.ts";
+import { oldCopyName, parseCopyName, stagingName } from "../../shared/volumes/copy-names.ts";
 import type {
   TransferAction,
   TransferOrder,
@@ -32,6 +35,8 @@ export class ModelDisk {
   /** By the id of the transfer. */
   readonly staged = new Map<string, { writes: number; isLast: boolean }>();
   readonly oldCopies = new Map<string, number>();
+  /** The volume of each transfer. */
+  readonly #volumeOf = new Map<string, string>();
   /** The node says that these fail, with this message. */
   readonly failing = new Map<TransferAction, string>();
   /** The node works on these for ever. */
@@ -63,8 +68,7 @@ export class ModelDisk {
 
   take(orders: Rows<TransferOrder>): void {
     this.#orders = orders;
-    const named = new Set([...orders.values()].map(({ transferId }) => transferId));
-    for (const id of this.staged.keys()) if (!named.has(id)) this.staged.delete(id);
+    for (const { transferId, volume } of orders.values()) this.#volumeOf.set(transferId, volume);
     for (const [key, { order }] of this.#reports) {
       if (JSON.stringify(orders.get(key)) !== order) this.#reports.delete(key);
     }
@@ -80,6 +84,32 @@ export class ModelDisk {
       this.#reports.set(key, { order: JSON.stringify(order), report });
     }
     return new Map([...this.#reports].map(([key, { report }]) => [key, report]));
+  }
+
+  /** Carries out the orders of the topic of copies, and returns all of its reports. */
+  answer(orders: Rows<CopyOrder>): Rows<CopyReportRow> {
+    const rows = new Map<string, CopyReportRow>();
+    for (const [key, order] of orders) {
+      const { role, transferId = "" } = ("name" in order && parseCopyName(order.name)) || {};
+      const copies = role === "old" ? this.oldCopies : this.staged;
+      const isThere = role ? copies.has(transferId) : this.volumes.has(order.name);
+      if (order.action === "delete")
+        role ? copies.delete(transferId) : this.volumes.delete(order.name);
+      const size = isThere && { size: { bytes: MODEL_BYTES, files: 1, lastWriteMs: 0 } };
+      rows.set(key, { kind: "answer", id: order.id, ...size });
+    }
+    const hold = (volume: string, copy: Partial<FoundCopy>): void => {
+      const copies = [...(rows.get(`has/${volume}`)?.copies ?? [])];
+      copies.push({ identity: "", isTorn: false, ...copy });
+      rows.set(`has/${volume}`, { kind: "holding", copies, hasUnknownTask: false });
+    };
+    for (const [name, identity] of this.volumes) hold(name, { name, role: "other", identity });
+    for (const [id, volume] of this.#volumeOf) {
+      if (this.oldCopies.has(id)) hold(volume, { name: oldCopyName(volume, id), role: "old" });
+      const isTorn = this.staged.get(id)?.isLast === false;
+      if (this.staged.has(id)) hold(volume, { name: stagingName(id), role: "incoming", isTorn });
+    }
+    return rows;
   }
 
   #do(order: TransferOrder): Result {
@@ -111,8 +141,9 @@ export class ModelDisk {
         this.oldCopies.delete(transferId);
         return DONE;
       case "abandon":
-        this.staged.delete(transferId);
+        if (isOurs) this.staged.set(transferId, { writes: this.contentOf(volume), isLast: true });
         if (isOurs) this.volumes.delete(volume);
+        if (!order.keeps) this.staged.delete(transferId);
         return DONE;
     }
   }
@@ -150,6 +181,6 @@ export class ModelDisk {
   }
 
   #oldCopyOf({ transferId, volume }: TransferOrder): { readonly oldCopy?: string } {
-    return this.oldCopies.has(transferId) ? { oldCopy: `${volume}.old-${transferId}` } : {};
+    return this.oldCopies.has(transferId) ? { oldCopy: oldCopyName(volume, transferId) } : {};
   }
 }

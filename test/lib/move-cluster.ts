@@ -9,6 +9,7 @@ import { FEATURES } from "../../manager/features.ts";
 import { newMeta } from "../../manager/store/new-meta.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
 import type { LeaderTopics } from "../../manager/topics/leader-topic.ts";
+import { VOLUME_COPIES } from "../../manager/volume-copies/feature.ts";
 import { beginMove } from "../../manager/volume-moves/begin.ts";
 import { VOLUME_MOVES } from "../../manager/volume-moves/feature.ts";
 import { jsonBytes, utf8Bytes } from "../../shared/domain/json-bytes.ts";
@@ -17,6 +18,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { type NodeId, newId, type SecretId } from "../../shared/ids.ts";
 import { seededRng } from "../../shared/rng.ts";
 import type { Rows } from "../../shared/topic.ts";
+import { COPIES } from "../../shared/volumes/copies-topic.ts";
 import type { MoveReport } from "../../shared/volumes/move-report.ts";
 import { TASK_NEEDS } from "../../shared/volumes/needs-topic.ts";
 import { TRANSFERS } from "../../shared/volumes/transfer-topic.ts";
@@ -86,10 +88,8 @@ export class MoveCluster extends VolumeCluster {
     };
     this.#topics = all;
     this.#views = new DutyViews();
-    VOLUME_MOVES.actingDuty?.(
-      { ...ports, topics: { open } as LeaderTopics, views: this.#views },
-      signal,
-    );
+    const acting = { ...ports, topics: { open } as LeaderTopics, views: this.#views };
+    for (const { actingDuty } of [VOLUME_MOVES, VOLUME_COPIES]) actingDuty?.(acting, signal);
   }
 
   disk(id: string): ModelDisk {
@@ -152,6 +152,7 @@ export class MoveCluster extends VolumeCluster {
       this.disk(id).take(orders);
       return this.disk(id).work();
     });
+    exchange(this.#topics.get(COPIES.name), (id, orders) => this.disk(id).answer(orders));
   }
 
   /** Clients reach only the containers on nodes that are up. */
@@ -179,7 +180,7 @@ export class MoveCluster extends VolumeCluster {
     subject: string,
     document: object = {},
   ): Promise<Answer> {
-    const tables = [VOLUME_MOVES.clusterActions ?? {}];
+    const tables = [VOLUME_MOVES, VOLUME_COPIES].map(({ clusterActions = {} }) => clusterActions);
     const act = parseAction(tables, { action, argumentsJson: jsonBytes(document) });
     const context = { ...this.#context(), subject, views: this.#views, features: FEATURES };
     return (await this.store.update((tx) => act(tx, context.now, context))).answer;
@@ -209,7 +210,7 @@ export class MoveCluster extends VolumeCluster {
       const target = nodeId === undefined ? undefined : tx.get("node", nodeId as NodeId);
       return beginMove(
         tx,
-        { name, target, cause: "restore", snapshots: new Map([[name, snapshot]]) },
+        { name, target, cause: "restore", given: new Map([[name, { snapshot }]]) },
         this.#context(),
       );
     });

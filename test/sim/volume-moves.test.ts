@@ -2,6 +2,7 @@
  * Moves two volumes and their three services again and again, by command and by drains, while agents
  * and leaders are killed, machines crash and links are cut in every step. The disks are a model.
  */
+
 import { expect } from "vitest";
 import { followNeeds } from "../../agent/task-needs/needs-loop.ts";
 import { EDGES } from "../../manager/volume-moves/steps.ts";
@@ -9,6 +10,7 @@ import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskId } from "../../shared/ids.ts";
+import { COPIES } from "../../shared/volumes/copies-topic.ts";
 import { TRANSFERS } from "../../shared/volumes/transfer-topic.ts";
 import { ModelDisk } from "../lib/model-disk.ts";
 import type { AgentHost } from "./agents.ts";
@@ -81,12 +83,19 @@ class Scenario {
       disk.restart();
       followNeeds({ topics, runtime: {}, clock }, new AbortController().signal);
       const topic = topics.follow(TRANSFERS, (orders) => disk.take(orders));
-      let told: readonly string[] = [];
+      let asked = new Map();
+      const copies = topics.follow(COPIES, (orders) => {
+        asked = orders;
+      });
+      const told = new Map<object, readonly string[]>();
+      const tell = (to, reports): void => {
+        for (const key of new Set([...(told.get(to) ?? []), ...reports.keys()]))
+          to.report(key, reports.get(key));
+        told.set(to, [...reports.keys()]);
+      };
       const work = (): void => {
-        const reports = disk.work();
-        for (const key of new Set([...told, ...reports.keys()]))
-          topic.report(key, reports.get(key));
-        told = [...reports.keys()];
+        tell(topic, disk.work());
+        tell(copies, disk.answer(asked));
         life.after(world.between(0, 2 * WORK_MS), work);
       };
       life.after(WORK_MS, work);

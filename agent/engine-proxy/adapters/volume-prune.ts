@@ -5,7 +5,7 @@ import { forward } from "../../http/forward-driver.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";
 import { anonymousVolumes } from "../anonymous-volumes.ts";
-import { loweredTarget, planVolumePrune } from "../lowering.ts";
+import { loweredTarget, planVolumePrune, sparingOldCopies } from "../lowering.ts";
 import type { Exchange } from "./exchange.ts";
 
 export async function pruneVolumes(
@@ -18,7 +18,7 @@ export async function pruneVolumes(
   const to = (path: string, parameters = ""): string =>
     loweredTarget(target.version, path, parameters, version);
   if (plan.kind === "engine") {
-    const lowered = to(target.path, plan.query ?? target.query);
+    const lowered = to(target.path, sparingOldCopies(plan.query ?? target.query));
     return forward(incoming, response, engine, lowered, { signal });
   }
   const usage = await engine.json({ method: "GET", target: to("/system/df"), signal });

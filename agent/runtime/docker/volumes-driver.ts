@@ -1,4 +1,5 @@
 /** Finds, makes and removes the engine's named volumes. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import { backoffMs } from "../../../shared/backoff.ts";
 import { isLocalDriver } from "../../../shared/domain/local-volumes.ts";
@@ -11,18 +12,21 @@ import {
   UNMARKED,
 } from "../../../shared/domain/volume-identity.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
+import { parseCopyName } from "../../../shared/volumes/copy-names.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type {
+  NamedVolume,
+  NewVolume,
   RuntimeVolume,
   RuntimeVolumes,
-  VolumeSettings,
   VolumeUser,
 } from "../runtime-volumes.ts";
 import type { ContainerFiles } from "./container-files-driver.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 
 interface EngineVolume {
+  readonly Name?: string;
   readonly Driver?: string;
   readonly Options?: Readonly<Record<string, string>> | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
@@ -50,6 +54,18 @@ const RETRY = { firstMs: 20, mostMs: 2_000 };
 const MAX_REMOVALS = 20;
 
 const pathOf = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
+
+/**
+ * Docker's prune spares each volume that has options. These bind the volume's folder onto itself,
+ * so the volume is still a plain folder, which `docker volume rm` deletes.
+ */
+function selfBinding(basePath: string, name: string): Readonly<Record<string, string>> {
+  return { type: "none", o: "bind", device: `${basePath}/${name}/_data` };
+}
+
+function isSelfBound({ Name = "", Options }: EngineVolume): boolean {
+  return Options?.["device"]?.endsWith(`/volumes/${Name}/_data`) === true && !!parseCopyName(Name);
+}
 
 export class EngineVolumes implements RuntimeVolumes {
   readonly root: string = hostRoot();
@@ -81,7 +97,21 @@ export class EngineVolumes implements RuntimeVolumes {
       { expected: [404] },
       signal,
     );
-    if (volume === undefined) return undefined;
+    return volume && (await this.#describe(volume, signal));
+  }
+
+  async list(signal: AbortSignal): Promise<readonly NamedVolume[]> {
+    type Listed = { readonly Volumes?: readonly EngineVolume[] | null };
+    const { Volumes } = await this.#client.call<Listed>("GET", "/volumes", {}, signal);
+    const all: NamedVolume[] = [];
+    for (const volume of Volumes ?? []) {
+      all.push({ name: volume.Name ?? "", ...(await this.#describe(volume, signal)) });
+    }
+    return all;
+  }
+
+  async #describe(given: EngineVolume, signal: AbortSignal): Promise<RuntimeVolume> {
+    const volume = isSelfBound(given) ? { ...given, Options: null } : given;
     return {
       identity: await this.#identityOf(volume, signal),
       hostPath: volume.Mountpoint ?? "",
@@ -99,10 +129,12 @@ export class EngineVolumes implements RuntimeVolumes {
     return isStable && Number.isFinite(createdMs) ? createdIdentity(createdMs) : UNMARKED;
   }
 
-  async create(name: string, settings: VolumeSettings, signal: AbortSignal): Promise<void> {
+  async create(name: string, settings: NewVolume, signal: AbortSignal): Promise<void> {
     if ((await this.find(name, signal)) !== undefined) return;
     // Only Podman has options for a plain folder. They give an empty volume its first owner.
-    const DriverOpts = (await this.#client.isPodman(signal)) ? settings.options : {};
+    let DriverOpts = settings.options;
+    if (!(await this.#client.isPodman(signal)))
+      DriverOpts = settings.survivesPrune ? selfBinding(await this.basePath(signal), name) : {};
     const body = { Name: name, Driver: "local", Labels: settings.labels, DriverOpts };
     await this.#client.call("POST", "/volumes/create", { body }, signal);
   }

@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { createdIdentity, MISSING, UNMARKED } from "../../../shared/domain/volume-identity.ts";
 import type { TaskId } from "../../../shared/ids.ts";
 import {
+  type NamedVolume,
   NO_SETTINGS,
   type RuntimeVolume,
   type RuntimeVolumes,
@@ -50,6 +51,15 @@ export class ProcessVolumes implements RuntimeVolumes {
     const identity = this.identity(name);
     if (identity === MISSING) return undefined;
     return { ...NO_SETTINGS, identity, hostPath: join(this.#folder, name) };
+  }
+
+  async list(): Promise<readonly NamedVolume[]> {
+    const all: NamedVolume[] = [];
+    for (const name of existsSync(this.#folder) ? await readdir(this.#folder) : []) {
+      const volume = await this.find(name);
+      if (volume !== undefined) all.push({ name, ...volume });
+    }
+    return all;
   }
 
   async create(name: string): Promise<void> {

@@ -5,13 +5,13 @@ import {
   STAGES_PATH,
   type StageChange,
 } from "../../../shared/migration/api.ts";
+import { confirm } from "../../confirm-driver.ts";
 import type { CliContext } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { joinLines } from "../../output.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
-import { confirm } from "./confirm-driver.ts";
 import { leavingOrder, type SwarmState, whyNotFinish } from "./finish.ts";
 import { saveSwarm } from "./save-driver.ts";
 import { statusOf } from "./status.ts";

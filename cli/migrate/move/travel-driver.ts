@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { MIGRATING_PATH, type MigratingService } from "../../../shared/migration/api.ts";
 import { plainLine } from "../../../shared/plain-text.ts";
+import { confirm } from "../../confirm-driver.ts";
 import type { CliContext } from "../../context.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../exit.ts";
 import { joinLines } from "../../output.ts";
@@ -9,7 +10,6 @@ import { connectNodes } from "../nodes-driver.ts";
 import { type Group, groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
 import { type Clusters, logOf, look, write } from "./clusters-driver.ts";
-import { confirm } from "./confirm-driver.ts";
 import { type ClusterName, TITLES } from "./facts.ts";
 import { drive, type GroupPorts, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";

@@ -5,6 +5,7 @@ import type { Feature } from "../../feature-level.ts";
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   node: [
     {"name":"the field NodeDescription.devices","level":3,"path":["description","devices"]},
+    {"name":"the field Node.heardRestoreMs","level":4,"path":["heardRestoreMs"]},
   ],
   service: [
     {"name":"the field Rebalance.chosen","level":3,"path":["rebalance","chosen"]},
@@ -18,6 +19,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   task: [
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},
     {"name":"the field Task.volumes","level":3,"path":["volumes"]},
+    {"name":"the field VolumeCheck.advice","level":4,"path":["volumes","advice"]},
   ],
   cluster: [
     {"name":"the field Cluster.waitsForVolumes","level":3,"path":["waitsForVolumes"]},
@@ -25,5 +27,14 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Cluster.httpAccessLog","level":3,"path":["httpAccessLog"]},
     {"name":"the field Cluster.acme","level":3,"path":["acme"]},
     {"name":"the field Cluster.localCa","level":3,"path":["localCa"]},
+    {"name":"the field Cluster.restored","level":4,"path":["restored"]},
+  ],
+  volumeHome: [
+    {"name":"the field VolumeHome.isRestored","level":4,"path":["isRestored"]},
+  ],
+  volumeMove: [
+    {"name":"the field MovedVolume.copy","level":4,"path":["volumes","copy"]},
+    {"name":"the field MovedVolume.newIdentity","level":4,"path":["volumes","newIdentity"]},
+    {"name":"the field VolumeMove.hasRecordedCopies","level":4,"path":["hasRecordedCopies"]},
   ],
 };

@@ -6,7 +6,7 @@ import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpe
 import type { DesiredState, TaskState } from "../task-state.ts";
 import type { Severity, ProblemKind } from "../../problems/problem.ts";
 import type { MessageFormat, News } from "../../notify/message.ts";
-import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
+import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
 
@@ -30,6 +30,8 @@ export interface Node {
   readonly specSince?: number;
   /** while disconnected: the deadline for its agent to return */
   readonly awaitedUntilMs?: Instant;
+  /** Cluster.restored.at_ms, once the managers have noted the node's copies of volumes. */
+  readonly heardRestoreMs?: Instant;
 }
 
 export function encodeNode(value: Node): skep.v1.Node.$Properties {
@@ -48,6 +50,7 @@ export function encodeNode(value: Node): skep.v1.Node.$Properties {
   if (value.attachments !== undefined) wire.attachments = value.attachments.map(encodeNetworkAttachment);
   if (value.specSince !== undefined) wire.specSince = value.specSince;
   if (value.awaitedUntilMs !== undefined) wire.awaitedUntilMs = value.awaitedUntilMs;
+  if (value.heardRestoreMs !== undefined) wire.heardRestoreMs = value.heardRestoreMs;
   return wire;
 }
 
@@ -67,6 +70,7 @@ export function decodeNode(wire: skep.v1.Node.$Properties): Node {
   if (wire.attachments?.length) value.attachments = decodeList(wire.attachments, decodeNetworkAttachment);
   if (wire.specSince !== undefined && wire.specSince !== null) value.specSince = wire.specSince;
   if (wire.awaitedUntilMs) value.awaitedUntilMs = wire.awaitedUntilMs;
+  if (wire.heardRestoreMs) value.heardRestoreMs = wire.heardRestoreMs;
   return value;
 }
 
@@ -337,6 +341,7 @@ export interface Cluster {
   readonly httpAccessLog?: boolean;
   readonly acme?: AcmeAccount;
   readonly localCa?: LocalCa;
+  readonly restored?: ClusterRestore;
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -361,6 +366,7 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.httpAccessLog !== undefined) wire.httpAccessLog = value.httpAccessLog;
   if (value.acme !== undefined) wire.acme = encodeAcmeAccount(value.acme);
   if (value.localCa !== undefined) wire.localCa = encodeLocalCa(value.localCa);
+  if (value.restored !== undefined) wire.restored = encodeClusterRestore(value.restored);
   return wire;
 }
 
@@ -386,6 +392,7 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   if (wire.httpAccessLog) value.httpAccessLog = wire.httpAccessLog;
   if (wire.acme) value.acme = decodeAcmeAccount(wire.acme);
   if (wire.localCa) value.localCa = decodeLocalCa(wire.localCa);
+  if (wire.restored) value.restored = decodeClusterRestore(wire.restored);
   return value;
 }
 
@@ -561,6 +568,8 @@ export interface VolumeHome {
   readonly staysBecause?: string;
   /** marks these data's backups; a move or a restore keeps it */
   readonly series?: string;
+  /** comes from a backup of the cluster, and may be outdated */
+  readonly isRestored?: boolean;
 }
 
 export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Properties {
@@ -578,6 +587,7 @@ export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Propert
   if (value.former !== undefined) wire.former = encodeVolumePlace(value.former);
   if (value.staysBecause !== undefined) wire.staysBecause = value.staysBecause;
   if (value.series !== undefined) wire.series = value.series;
+  if (value.isRestored !== undefined) wire.isRestored = value.isRestored;
   return wire;
 }
 
@@ -596,6 +606,7 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
   if (wire.former) value.former = decodeVolumePlace(wire.former);
   if (wire.staysBecause) value.staysBecause = wire.staysBecause;
   if (wire.series) value.series = wire.series;
+  if (wire.isRestored) value.isRestored = wire.isRestored;
   return value;
 }
 
@@ -690,6 +701,8 @@ export interface VolumeMove {
   /** a person restores while the old home is down, removed or absent */
   readonly isSourceLost: boolean;
   readonly isCancelled: boolean;
+  /** what it left on the nodes has VolumeCopy records */
+  readonly hasRecordedCopies?: boolean;
 }
 
 export function encodeVolumeMove(value: VolumeMove): skep.v1.VolumeMove.$Properties {
@@ -713,6 +726,7 @@ export function encodeVolumeMove(value: VolumeMove): skep.v1.VolumeMove.$Propert
   if (value.stoppedMs !== undefined) wire.stoppedMs = value.stoppedMs;
   if (value.startedMs !== undefined) wire.startedMs = value.startedMs;
   if (value.releasedMs !== undefined) wire.releasedMs = value.releasedMs;
+  if (value.hasRecordedCopies !== undefined) wire.hasRecordedCopies = value.hasRecordedCopies;
   return wire;
 }
 
@@ -737,6 +751,7 @@ export function decodeVolumeMove(wire: skep.v1.VolumeMove.$Properties): VolumeMo
   if (wire.stoppedMs) value.stoppedMs = wire.stoppedMs;
   if (wire.startedMs) value.startedMs = wire.startedMs;
   if (wire.releasedMs) value.releasedMs = wire.releasedMs;
+  if (wire.hasRecordedCopies) value.hasRecordedCopies = wire.hasRecordedCopies;
   return value;
 }
 
@@ -871,6 +886,88 @@ export function decodeReceiver(wire: skep.v1.Receiver.$Properties): Receiver {
   };
   if (wire.secret) value.secret = wire.secret;
   if (wire.caPem?.length) value.caPem = utf8Text(wire.caPem);
+  return value;
+}
+
+/** A copy of a volume besides the one that its tasks use. See manager/volume-copies. */
+export interface VolumeCopy {
+  readonly id: string;
+  readonly meta: Meta;
+  readonly volume: string;
+  /** on its node */
+  readonly name: string;
+  readonly role: CopyRole;
+  readonly nodeId: NodeId;
+  readonly hostname: string;
+  /** as in VolumeHome */
+  readonly engine: string;
+  /** empty unless the copy has the volume's name */
+  readonly identity: string;
+  /** the transfer that left the copy; empty: none */
+  readonly transferId: string;
+  /** another copy that got all of its writes */
+  readonly holder?: CopyHolder;
+  /** the backup from which an incoming copy was filled */
+  readonly snapshot?: string;
+  /** later writes are in this copy alone */
+  readonly copiedMs?: Instant;
+  /** as last measured */
+  readonly size?: CopySize;
+  /** an incoming copy whose last pass has not ended */
+  readonly isTorn: boolean;
+  /** it may be newer than the backup from which the cluster was restored */
+  readonly isDisputed: boolean;
+  /** a task that the restored managers don't know runs with it */
+  readonly isInUse: boolean;
+  /** what a person has decided */
+  readonly fate?: CopyFate;
+}
+
+export function encodeVolumeCopy(value: VolumeCopy): skep.v1.VolumeCopy.$Properties {
+  const wire: skep.v1.VolumeCopy.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    volume: value.volume,
+    name: value.name,
+    role: value.role,
+    nodeId: value.nodeId,
+    hostname: value.hostname,
+    engine: value.engine,
+    identity: value.identity,
+    transferId: value.transferId,
+    isTorn: value.isTorn,
+    isDisputed: value.isDisputed,
+    isInUse: value.isInUse,
+  };
+  if (value.holder !== undefined) wire.holder = encodeCopyHolder(value.holder);
+  if (value.snapshot !== undefined) wire.snapshot = value.snapshot;
+  if (value.copiedMs !== undefined) wire.copiedMs = value.copiedMs;
+  if (value.size !== undefined) wire.size = encodeCopySize(value.size);
+  if (value.fate !== undefined) wire.fate = value.fate;
+  return wire;
+}
+
+export function decodeVolumeCopy(wire: skep.v1.VolumeCopy.$Properties): VolumeCopy {
+  const value: Draft<VolumeCopy> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    volume: wire.volume ?? "",
+    name: wire.name ?? "",
+    role: (wire.role || "other") as CopyRole,
+    nodeId: (wire.nodeId ?? "") as NodeId,
+    hostname: wire.hostname ?? "",
+    engine: wire.engine ?? "",
+    identity: wire.identity ?? "",
+    transferId: wire.transferId ?? "",
+    isTorn: wire.isTorn ?? false,
+    isDisputed: wire.isDisputed ?? false,
+    isInUse: wire.isInUse ?? false,
+  };
+  if (wire.holder) value.holder = decodeCopyHolder(wire.holder);
+  if (wire.snapshot) value.snapshot = wire.snapshot;
+  if (wire.copiedMs) value.copiedMs = wire.copiedMs;
+  if (wire.size) value.size = decodeCopySize(wire.size);
+  if (wire.fate) value.fate = (wire.fate) as CopyFate;
   return value;
 }
 
@@ -1453,6 +1550,8 @@ export interface VolumeCheck {
   readonly identity: string;
   /** the service's earlier containers must have ended */
   readonly oneWriter: boolean;
+  /** where else the data are, while the home has a fault */
+  readonly advice?: string;
 }
 
 export function encodeVolumeCheck(value: VolumeCheck): skep.v1.VolumeCheck.$Properties {
@@ -1462,6 +1561,7 @@ export function encodeVolumeCheck(value: VolumeCheck): skep.v1.VolumeCheck.$Prop
     identity: value.identity,
     oneWriter: value.oneWriter,
   };
+  if (value.advice !== undefined) wire.advice = value.advice;
   return wire;
 }
 
@@ -1472,6 +1572,7 @@ export function decodeVolumeCheck(wire: skep.v1.VolumeCheck.$Properties): Volume
     identity: wire.identity ?? "",
     oneWriter: wire.oneWriter ?? false,
   };
+  if (wire.advice) value.advice = wire.advice;
   return value;
 }
 
@@ -1672,6 +1773,28 @@ export function decodeLocalCa(wire: skep.v1.LocalCa.$Properties): LocalCa {
   return value;
 }
 
+/** The last restore of the cluster from a backup. Its managers don't know what happened in between. */
+export interface ClusterRestore {
+  readonly backupMs: Instant;
+  readonly atMs: Instant;
+}
+
+export function encodeClusterRestore(value: ClusterRestore): skep.v1.ClusterRestore.$Properties {
+  const wire: skep.v1.ClusterRestore.$Properties = {
+    backupMs: value.backupMs,
+    atMs: value.atMs,
+  };
+  return wire;
+}
+
+export function decodeClusterRestore(wire: skep.v1.ClusterRestore.$Properties): ClusterRestore {
+  const value: Draft<ClusterRestore> = {
+    backupMs: wire.backupMs ?? 0,
+    atMs: wire.atMs ?? 0,
+  };
+  return value;
+}
+
 export interface VolumePlace {
   readonly nodeId: NodeId;
   readonly hostname: string;
@@ -1776,6 +1899,10 @@ export interface MovedVolume {
   readonly snapshot?: MoveSnapshot;
   /** What the old home calls the copy that it has set aside; empty if it had none. */
   readonly oldCopy?: string;
+  /** the target has the data already, in this copy */
+  readonly copy?: ChosenCopy;
+  /** at the new home */
+  readonly newIdentity?: string;
 }
 
 export function encodeMovedVolume(value: MovedVolume): skep.v1.MovedVolume.$Properties {
@@ -1786,6 +1913,8 @@ export function encodeMovedVolume(value: MovedVolume): skep.v1.MovedVolume.$Prop
   };
   if (value.snapshot !== undefined) wire.snapshot = encodeMoveSnapshot(value.snapshot);
   if (value.oldCopy !== undefined) wire.oldCopy = value.oldCopy;
+  if (value.copy !== undefined) wire.copy = encodeChosenCopy(value.copy);
+  if (value.newIdentity !== undefined) wire.newIdentity = value.newIdentity;
   return wire;
 }
 
@@ -1797,6 +1926,8 @@ export function decodeMovedVolume(wire: skep.v1.MovedVolume.$Properties): MovedV
   };
   if (wire.snapshot) value.snapshot = decodeMoveSnapshot(wire.snapshot);
   if (wire.oldCopy !== undefined && wire.oldCopy !== null) value.oldCopy = wire.oldCopy;
+  if (wire.copy) value.copy = decodeChosenCopy(wire.copy);
+  if (wire.newIdentity) value.newIdentity = wire.newIdentity;
   return value;
 }
 
@@ -2087,6 +2218,56 @@ export function decodeOutbox(wire: skep.v1.Outbox.$Properties): Outbox {
   if (wire.pending) value.pending = decodePendingMessage(wire.pending);
   if (wire.succeededMs) value.succeededMs = wire.succeededMs;
   if (wire.failed) value.failed = decodeFailedAttempt(wire.failed);
+  return value;
+}
+
+export interface CopyHolder {
+  readonly nodeId: NodeId;
+  readonly identity: string;
+  /** when a task first ran with these data there */
+  readonly usedSinceMs?: Instant;
+}
+
+export function encodeCopyHolder(value: CopyHolder): skep.v1.CopyHolder.$Properties {
+  const wire: skep.v1.CopyHolder.$Properties = {
+    nodeId: value.nodeId,
+    identity: value.identity,
+  };
+  if (value.usedSinceMs !== undefined) wire.usedSinceMs = value.usedSinceMs;
+  return wire;
+}
+
+export function decodeCopyHolder(wire: skep.v1.CopyHolder.$Properties): CopyHolder {
+  const value: Draft<CopyHolder> = {
+    nodeId: (wire.nodeId ?? "") as NodeId,
+    identity: wire.identity ?? "",
+  };
+  if (wire.usedSinceMs) value.usedSinceMs = wire.usedSinceMs;
+  return value;
+}
+
+export interface CopySize {
+  readonly bytes: number;
+  readonly files: number;
+  /** by the node's clock */
+  readonly lastWriteMs: Instant;
+}
+
+export function encodeCopySize(value: CopySize): skep.v1.CopySize.$Properties {
+  const wire: skep.v1.CopySize.$Properties = {
+    bytes: value.bytes,
+    files: value.files,
+    lastWriteMs: value.lastWriteMs,
+  };
+  return wire;
+}
+
+export function decodeCopySize(wire: skep.v1.CopySize.$Properties): CopySize {
+  const value: Draft<CopySize> = {
+    bytes: wire.bytes ?? 0,
+    files: wire.files ?? 0,
+    lastWriteMs: wire.lastWriteMs ?? 0,
+  };
   return value;
 }
 
@@ -2405,6 +2586,29 @@ export function decodeMoveSnapshot(wire: skep.v1.MoveSnapshot.$Properties): Move
     takenMs: wire.takenMs ?? 0,
     secrets: decodeBackupSecrets(wire.secrets ?? {}),
     bytes: wire.bytes ?? 0,
+  };
+  return value;
+}
+
+export interface ChosenCopy {
+  /** on the target */
+  readonly name: string;
+  /** empty: any */
+  readonly identity: string;
+}
+
+export function encodeChosenCopy(value: ChosenCopy): skep.v1.ChosenCopy.$Properties {
+  const wire: skep.v1.ChosenCopy.$Properties = {
+    name: value.name,
+    identity: value.identity,
+  };
+  return wire;
+}
+
+export function decodeChosenCopy(wire: skep.v1.ChosenCopy.$Properties): ChosenCopy {
+  const value: Draft<ChosenCopy> = {
+    name: wire.name ?? "",
+    identity: wire.identity ?? "",
   };
   return value;
 }

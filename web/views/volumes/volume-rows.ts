@@ -50,9 +50,10 @@ function stateOf({ State, Backup }: VolumeReport, hasNotes: boolean): VolumeRow[
   return { word: capitalized(State), tone: hasNotes && tone !== "critical" ? "warning" : tone };
 }
 
-function notesOf({ Warning, StaysBecause, Move, Backup }: VolumeReport): readonly string[] {
+function notesOf({ Warning, Advice, StaysBecause, Move, Backup }: VolumeReport): readonly string[] {
   return [
     Warning,
+    Advice,
     StaysBecause ?? (Move?.Error && `The volume did not get to ${Move.To}: ${Move.Error}`),
     Backup?.Error && `The last backup failed: ${Backup.Error}`,
     Backup?.Warning && `The last backup succeeded, but ${Backup.Warning}`,
@@ -88,4 +89,5 @@ export const CAUSES: Readonly<Record<MoveCause, string>> = {
   drain: "The node was drained",
   constraint: "A constraint has changed",
   rebalance: "Rebalancing",
+  use: "A user chose another copy",
 };

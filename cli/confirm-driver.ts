@@ -1,7 +1,7 @@
-/** Asks a person before anything stops. */
+/** Asks a person before anything stops or is deleted. */
 import { createInterface } from "node:readline/promises";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import type { CliContext } from "./context.ts";
+import { CliError, EXIT } from "./exit.ts";
 
 export async function confirm(context: CliContext, question: string): Promise<void> {
   const lines = createInterface({ input: process.stdin, terminal: false, signal: context.signal });

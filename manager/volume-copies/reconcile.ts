@@ -1,0 +1,153 @@
+/**
+ * Holds a node's list of its copies against the records.
+ *
+ * INVARIANT: a list never changes a home. It keeps tasks from starting only in a node's first list
+ * after a restore of the cluster, when the managers can't know better.
+ */
+import { hostnameOf } from "../../shared/domain/hostname.ts";
+import type { Node, VolumeCopy } from "../../shared/domain/objects.ts";
+import { isMarked } from "../../shared/domain/volume-identity.ts";
+import type { NodeId } from "../../shared/ids.ts";
+import type { Rows } from "../../shared/topic.ts";
+import {
+  type CopyReportRow,
+  type FoundCopy,
+  HOLDING,
+  type Holding,
+} from "../../shared/volumes/copies-topic.ts";
+import { parseCopyName } from "../../shared/volumes/copy-names.ts";
+import type { ReadTx } from "../store/types.ts";
+import { isHomesCopy, newCopy } from "../volumes/copies.ts";
+import { binds, isAt } from "../volumes/home.ts";
+import { isUnderWay, leavesCopyOn } from "../volumes/moving.ts";
+import { needsHome } from "../volumes/policy.ts";
+import { recordsOf, type VolumeRecords } from "../volumes/records.ts";
+import { VolumeView } from "../volumes/volume-view.ts";
+
+/** Bounds what one node can add to the store. */
+const MAX_RECORDS_PER_NODE = 500;
+
+export type Holdings = ReadonlyMap<string, Holding>;
+
+/** A new record has no id yet. */
+export interface CopyChange {
+  readonly kind: "create" | "update" | "remove";
+  readonly copy: VolumeCopy;
+}
+
+export function holdingsIn(rows: Rows<CopyReportRow>): Holdings {
+  return new Map(
+    [...rows].flatMap(([key, row]) =>
+      row.kind === "holding" ? [[key.slice(HOLDING.length), row] as const] : [],
+    ),
+  );
+}
+
+/** Returns the time of the cluster's restore, if the managers have not had the node's list since. */
+export function unheardRestore(tx: ReadTx, node: Node): number | undefined {
+  const atMs = [...tx.all("cluster")][0]?.restored?.atMs;
+  return atMs === node.heardRestoreMs ? undefined : atMs;
+}
+
+/** A list counts only if these objects have not changed since the leader asked for it. */
+export function basisOf(tx: ReadTx, nodeId: NodeId): readonly unknown[] {
+  const moves = [...tx.all("volumeMove")].filter(({ sourceId, targetId }) =>
+    [sourceId, targetId].includes(nodeId),
+  );
+  return [...moves, ...tx.by("volumeHome", "node", nodeId), ...tx.by("volumeCopy", "node", nodeId)];
+}
+
+/** True while a move may still rename the copy, or will record it with its origin. */
+function belongsToMove(
+  records: VolumeRecords,
+  volume: string,
+  nodeId: NodeId,
+  { name, role }: Pick<FoundCopy, "name" | "role">,
+): boolean {
+  return records.movesOf(volume).some((move) => {
+    if (isUnderWay(move)) return nodeId === move.sourceId || nodeId === move.targetId;
+    if (move.step === "failed" || move.hasRecordedCopies) return false;
+    if (move.step === "undoing") return nodeId === move.targetId;
+    if (role === "other") return leavesCopyOn(move, volume, nodeId);
+    return nodeId === move.sourceId && !!parseCopyName(name)?.transferId.startsWith(`${move.id}-`);
+  });
+}
+
+export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly CopyChange[] {
+  const records = recordsOf(tx);
+  const own = tx.by("volumeCopy", "node", node.id);
+  const mayDispute = disputeTest(tx, node);
+  const changes = own.flatMap((copy): CopyChange | never[] => {
+    const { volume, name, identity } = copy;
+    const holding = holdings.get(volume);
+    const found = holding?.copies.find((one) => one.name === name && one.identity === identity);
+    const isGone = found === undefined || isHomesCopy(records.homeOf(volume), copy, records.nodeOf);
+    // The answer to the order that carries out a fate ends that record.
+    if (isGone && copy.fate === undefined && !belongsToMove(records, volume, node.id, copy))
+      return { kind: "remove", copy };
+    const hasTask = holding?.hasUnknownTask === true && copy.role === "other";
+    if (found !== undefined && !isGone && mayDispute(volume, found, hasTask)) {
+      const { size: _, ...unmeasured } = copy;
+      return { kind: "update", copy: { ...unmeasured, isDisputed: true, isInUse: hasTask } };
+    }
+    const next = {
+      ...copy,
+      isTorn: found?.isTorn ?? copy.isTorn,
+      isInUse: copy.isInUse && hasTask,
+    };
+    const isSame = next.isTorn === copy.isTorn && next.isInUse === copy.isInUse;
+    return isSame ? [] : { kind: "update", copy: next };
+  });
+  const added = [...holdings].flatMap(([volume, holding]) =>
+    holding.copies.flatMap((found) => {
+      const hasTask = holding.hasUnknownTask && found.role === "other";
+      return recordFor(records, node, volume, found, hasTask, mayDispute) ?? [];
+    }),
+  );
+  const room = Math.max(0, MAX_RECORDS_PER_NODE - own.length);
+  const chosen = added.sort((a, b) => Number(b.isInUse) - Number(a.isInUse)).slice(0, room);
+  return [...changes, ...chosen.map((copy): CopyChange => ({ kind: "create", copy }))];
+}
+
+type DisputeTest = (volume: string, found: FoundCopy, hasTask: boolean) => boolean;
+
+/** Leaves out the volumes that have no home: those of replicas on each node, and other people's. */
+function recordFor(
+  records: VolumeRecords,
+  node: Node,
+  volume: string,
+  found: FoundCopy,
+  hasTask: boolean,
+  mayDispute: DisputeTest,
+): VolumeCopy | undefined {
+  const { nodeOf } = records;
+  const home = records.homeOf(volume);
+  const place = { nodeId: node.id, hostname: hostnameOf(node) };
+  if (isHomesCopy(home, { ...found, ...place }, nodeOf)) return undefined;
+  const known = records.recordedCopiesOf(volume);
+  const isThis = (copy: VolumeCopy): boolean =>
+    copy.name === found.name && copy.identity === found.identity && isAt(copy, node.id, nodeOf);
+  if (known.some(isThis) || belongsToMove(records, volume, node.id, found)) return undefined;
+  const isDisputed = mayDispute(volume, found, hasTask);
+  if (found.role === "other" && home === undefined && known.length === 0 && !isDisputed)
+    return undefined;
+  const transferId = found.role === "other" ? "" : (parseCopyName(found.name)?.transferId ?? "");
+  const isInUse = isDisputed && hasTask;
+  return newCopy({ id: "", volume, ...found, ...place, transferId, isDisputed, isInUse }, nodeOf);
+}
+
+/** A dispute ends again if the copy turns out to have no write after the backup (measured.ts). */
+function disputeTest(tx: ReadTx, node: Node): DisputeTest {
+  if (unheardRestore(tx, node) === undefined) return () => false;
+  let view: VolumeView | undefined;
+  return (volume, { role, identity }, hasTask) => {
+    if (role === "incoming") return false;
+    const home = tx.get("volumeHome", volume);
+    const isOpen = binds(home) ? home.isRestored === true : role === "old" || isMarked(identity);
+    if (!isOpen && !hasTask) return false;
+    view ??= VolumeView.of(tx);
+    const mounters = view.mountersOf(volume);
+    if (mounters.some(({ service, volume }) => !needsHome(service.spec, volume))) return hasTask;
+    return mounters.length === 0 || mounters.some(({ service }) => view?.waits(service.spec));
+  };
+}

@@ -1,0 +1,143 @@
+/**
+ * Tells a person where the data of a lost volume are: in a copy on some node, or else in a backup.
+ * A backup comes first only if it is newer than every copy.
+ */
+import { formatMinute } from "../../shared/age.ts";
+import type { Instant } from "../../shared/clock.ts";
+import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
+import { UNMARKED } from "../../shared/domain/volume-identity.ts";
+import { formatBytes } from "../../shared/size.ts";
+import { awaitsSetAside, canAnswer, copiesOf } from "./copies.ts";
+import { binds, isReachable } from "./home.ts";
+import { backupAdvice, lastBackupOf } from "./last-backup.ts";
+import type { VolumeRecords } from "./records.ts";
+
+export interface Advice {
+  /** Whole sentences. */
+  readonly text: string;
+  /** When an age in the text changes. */
+  readonly until?: Instant;
+  /** The first command of the text, if it loses no write that the managers know of. */
+  readonly safeCommand?: string;
+}
+
+export function isLost(records: VolumeRecords, home: VolumeHome): boolean {
+  return home.fault !== undefined || !isReachable(records.nodeOf(home.nodeId));
+}
+
+/** True for the home's own volume, on a machine that has joined again as a new node. */
+function isTheVolume(records: VolumeRecords, { volume, identity }: VolumeCopy): boolean {
+  return identity !== "" && identity !== UNMARKED && identity === records.homeOf(volume)?.identity;
+}
+
+/** The copy has every write of its volume up to this time. */
+function dataTimeOf(records: VolumeRecords, copy: VolumeCopy): Instant {
+  if (copy.isInUse || isTheVolume(records, copy)) return Number.MAX_SAFE_INTEGER;
+  const writtenMs = copy.size?.lastWriteMs ?? copy.copiedMs ?? copy.meta.createdMs;
+  return Math.max(writtenMs, copy.holder === undefined ? 0 : (copy.copiedMs ?? 0));
+}
+
+/** Newest first. */
+function copiesWithData(records: VolumeRecords, name: string): readonly VolumeCopy[] {
+  return copiesOf(records, name)
+    .filter(({ isTorn, fate, size, isInUse }) => {
+      return !isTorn && fate !== "delete" && (size?.files !== 0 || isInUse);
+    })
+    .sort((a, b) => dataTimeOf(records, b) - dataTimeOf(records, a));
+}
+
+function isUsable(records: VolumeRecords, copy: VolumeCopy): boolean {
+  return canAnswer(records.nodeOf(copy.nodeId)) && !awaitsSetAside(copy);
+}
+
+/** A node chooses its hostname, and people paste the command. */
+export function nodeWord({ hostname, nodeId }: Pick<VolumeCopy, "hostname" | "nodeId">): string {
+  return /^\w[\w.-]*$/.test(hostname) ? hostname : nodeId;
+}
+
+/** One command takes the copies of one node, so that a task gets its volumes together. */
+function onFirstNode(copies: readonly VolumeCopy[]): readonly VolumeCopy[] {
+  return copies.filter(({ nodeId }) => nodeId === copies[0]?.nodeId);
+}
+
+function useCommand(copies: readonly VolumeCopy[]): string {
+  const ids = copies.flatMap(({ role, id }) => (role === "other" ? [] : ["--copy", id]));
+  const names = copies.map(({ volume }) => volume);
+  return ["skep volume use", ...names, ...copies.slice(0, 1).map(nodeWord), ...ids].join(" ");
+}
+
+/** Like `host-2 has an old copy of data (1.20 GiB, last written 2026-03-01 04:00 UTC)`. */
+function whoHas(copies: readonly VolumeCopy[]): string {
+  const each = copies.map(({ role, volume, size, isInUse }) => {
+    const facts = isInUse
+      ? "a container still runs with it"
+      : size && `${formatBytes(size.bytes)}, last written ${formatMinute(size.lastWriteMs)}`;
+    return `${role === "old" ? "an old" : "a"} copy of ${volume}${facts ? ` (${facts})` : ""}`;
+  });
+  return `${copies[0]?.hostname} has ${each.join(" and ")}`;
+}
+
+/**
+ * For the volumes of one task. Returns undefined unless one of them is lost, and has a copy or a backup.
+ *
+ * @param now undefined for a text without ages, which stays true
+ */
+export function recoveryAdvice(
+  records: VolumeRecords,
+  homes: readonly VolumeHome[],
+  now?: Instant,
+): Advice | undefined {
+  const lost = homes.filter((home) => isLost(records, home));
+  const node = lost[0] && records.nodeOf(lost[0].nodeId);
+  const all = lost.map(({ id }) => copiesWithData(records, id));
+  const best = all.flatMap((copies) => copies.find((one) => isUsable(records, one)) ?? []);
+  const newest = best.filter((copy) => {
+    const last = lastBackupOf(records.homeOf(copy.volume), records.backupOf(copy.volume));
+    return last === undefined || last.takenMs <= dataTimeOf(records, copy);
+  });
+  const copies = onFirstNode(newest.length > 0 ? newest : best);
+  const isSafe = copies.length > 0 && copies.every((copy) => isTheVolume(records, copy));
+  const when =
+    node?.status.state === "down" && !isSafe ? "If the node is off for good" : "To use that";
+  const ofCopies = copies.length > 0 && `${whoHas(copies)}. ${when}: \`${useCommand(copies)}\`.`;
+  const ofBackups = backupAdvice(lost, records, node, now);
+  const away = onFirstNode(all.flatMap(([first]) => (first && !best.includes(first) ? first : [])));
+  const sentences = [
+    away.length > 0 && `${whoHas(away)}, but can't offer that now.`,
+    ...(newest.length > 0 ? [ofCopies, ofBackups?.text] : [ofBackups?.text, ofCopies]),
+  ].filter(Boolean);
+  if (sentences.length === 0) return undefined;
+  return {
+    text: sentences.join(" "),
+    ...(ofBackups?.until !== undefined && { until: ofBackups.until }),
+    ...(isSafe && { safeCommand: useCommand(copies) }),
+  };
+}
+
+/** Asks which data the volumes' tasks shall use, after a restore of the cluster. */
+export function disputeAdvice(
+  records: VolumeRecords,
+  names: readonly string[],
+): Advice | undefined {
+  const disputed = names.flatMap((name) => {
+    const own = records.recordedCopiesOf(name).filter(({ isDisputed }) => isDisputed);
+    const rank = (copy: VolumeCopy): number => Number(isUsable(records, copy));
+    const newer = (a: VolumeCopy, b: VolumeCopy): number =>
+      dataTimeOf(records, b) - dataTimeOf(records, a);
+    return own.sort((a, b) => rank(b) - rank(a) || newer(a, b)).slice(0, 1);
+  });
+  const copies = onFirstNode(disputed);
+  const [first] = copies;
+  if (first === undefined) return undefined;
+  const home = records.homeOf(first.volume);
+  const listed = copies.map(({ volume }) => volume).join(" ");
+  const hasOther =
+    binds(home) && home.nodeId !== first.nodeId && canAnswer(records.nodeOf(home.nodeId));
+  const otherwise = hasOther
+    ? `To go on with the data on ${home.hostname}: \`skep volume use ${listed} ${nodeWord(home)}\``
+    : `To start without it: \`skep volume forget ${listed}\``;
+  const cause = `${whoHas(copies)}, which is newer than the backup that the cluster was restored from.`;
+  if (!isUsable(records, first)) return { text: `${cause} That node is not ready. ${otherwise}.` };
+  const safeCommand = useCommand(copies);
+  return { text: `${cause} To go on with it: \`${safeCommand}\`. ${otherwise}.`, safeCommand };
+}
