@@ -12,6 +12,7 @@ import { CRON } from "./cron/feature.ts";
 import { DEVICES } from "./devices/feature.ts";
 import { labelsOf, type ManagerFeature } from "./feature.ts";
 import { HTTP } from "./http/feature.ts";
+import { IMAGE_VOLUMES } from "./image-volumes/feature.ts";
 import { MIGRATION } from "./migration/feature.ts";
 import { NOTIFY } from "./notify/feature.ts";
 import { ORCHESTRATOR_LABELS } from "./orchestrator/labels.ts";
@@ -55,6 +56,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   AUTOSCALE,
   PROBLEMS,
   MIGRATION,
+  IMAGE_VOLUMES,
   NOTIFY,
 ];
 

@@ -22,6 +22,7 @@ test.each([
       void json(request).then((got) => response.end(JSON.stringify({ got, Warnings: ["first"] })));
     },
     images: {
+      volumes: { look: async () => [] },
       names: {
         answer: () => expect.fail(),
         settle: async (write) => {

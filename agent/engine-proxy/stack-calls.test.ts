@@ -31,6 +31,7 @@ async function deploy(root: string, given: object, localNetworks: readonly objec
       response.end(JSON.stringify(lists[request.url] ?? result));
     },
     images: {
+      volumes: { look: async () => [] },
       names: {
         answer: () => expect.fail(),
         settle: async (write) => {

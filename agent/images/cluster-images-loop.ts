@@ -1,4 +1,5 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
+
 import type { Clock, Instant } from "../../shared/clock.ts";
 import type { ImageProgress } from "../../shared/domain/image-progress.ts";
 import { messageOf } from "../../shared/errors.ts";
@@ -14,6 +15,7 @@ import type { Images, KeptImage } from "./images-driver.ts";
 import { type ApiNode, hostOf, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
+import { ServiceVolumes } from "./service-volumes-driver.ts";
 import { sweepNodes } from "./sweep-loop.ts";
 
 export interface ClusterImagesOptions {
@@ -50,7 +52,8 @@ const UNUSED_LIFE_MS = 7 * 24 * 3_600_000;
 
 export class ClusterImages {
   /** Says which image a name means, to every client. */
-  readonly names: Pick<ServiceImages, "answer" | "settle">;
+  readonly names: Pick<ServiceImages, "answer" | "settle" | "credentialsFor">;
+  readonly volumes: ServiceVolumes;
   readonly #options: ClusterImagesOptions;
   readonly #nodes: Nodes;
   readonly #resolver: Resolver;
@@ -64,6 +67,7 @@ export class ClusterImages {
     const resolver = new Resolver({ ...options, nodes });
     this.#resolver = resolver;
     this.names = new ServiceImages({ ...options, nodes, resolver });
+    this.volumes = new ServiceVolumes({ ...options, declared: options.images.declared, nodes });
   }
 
   start(): void {
@@ -97,8 +101,8 @@ export class ClusterImages {
     }
   }
 
-  progress(): Promise<readonly ImageProgress[]> {
-    return this.#resolver.progress();
+  async progress(): Promise<readonly ImageProgress[]> {
+    return [...(await this.#resolver.progress()), ...this.volumes.progress];
   }
 
   async list(): Promise<readonly ListedImage[]> {

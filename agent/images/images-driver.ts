@@ -1,4 +1,5 @@
 /** The images that this node can give to others. */
+
 import { join } from "node:path";
 import type { Clock, Instant } from "../../shared/clock.ts";
 import { refuse } from "../../shared/document.ts";
@@ -34,6 +35,7 @@ import { type Amount, LayerProgress } from "../runtime/docker/pull-progress.ts";
 import { Arrivals } from "./arrivals-driver.ts";
 import { BroughtImages } from "./brought-driver.ts";
 import type { ClusterContent } from "./cluster-content-driver.ts";
+import { DeclaredVolumes } from "./declared-volumes-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";
 import { ownName } from "./image-names.ts";
 import type { NameReport } from "./name-report.ts";
@@ -98,6 +100,7 @@ interface Copy {
 const ARRIVAL_MS = 60 * 60_000;
 
 export class Images implements ClusterImageSource {
+  readonly declared: DeclaredVolumes = new DeclaredVolumes(this);
   readonly #options: ImagesOptions;
   readonly #store: ContentStore;
   readonly #registry: Registry;
@@ -150,6 +153,7 @@ export class Images implements ClusterImageSource {
       logger,
     });
     this.#origins.follow(engine);
+    this.declared.follow(engine, () => clock.now());
   }
 
   get pulls(): PullRecords | undefined {

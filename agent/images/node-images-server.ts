@@ -1,7 +1,7 @@
 /** Answers a manager's calls about the images of this node. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { refuse } from "../../shared/document.ts";
+import { conform, object, refuse, string } from "../../shared/document.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
 import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { parseDigest } from "../../shared/image-manifest.ts";
@@ -18,6 +18,8 @@ type Answer = (
   signal: AbortSignal,
 ) => Promise<unknown>;
 
+const VOLUMES_QUESTION = object({ pull: object({ credentials: string }) });
+
 /** Managers ask them through `nodes-driver.ts`. */
 const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ["GET /report", async (images, query, _, signal) => images.report(nameOf(query), signal)],
@@ -31,6 +33,13 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     "POST /publish",
     async (images, query, _, signal) =>
       images.publish(nameOf(query), query.get("id") || undefined, signal),
+  ],
+  [
+    "POST /volumes",
+    async (images, query, request, signal) => {
+      const { pull } = conform((await readDocument(request)).document, VOLUMES_QUESTION, "");
+      return images.declared.read(nameOf(query), pull && { credentials: "", ...pull }, signal);
+    },
   ],
   ["GET /progress", async (images, query) => images.progressOf(nameOf(query))],
   ["PUT /layer", async (images, query, request) => images.receive(nameOf(query), request)],

@@ -72,6 +72,21 @@ export class Nodes {
     return valueIn(await upstream.json({ method, target, headers, body: bytes, signal }));
   }
 
+  /** Returns what the engine of a task's node says of its container; undefined without a container. */
+  async inspect(taskId: string, signal: AbortSignal): Promise<unknown> {
+    const asksFor = { container: taskId, "task-ids": "1" };
+    const found = await openNodeStream(this.#options.life.apiSocket, asksFor, signal);
+    if (found === undefined) return undefined;
+    const node = new Upstream({ kind: "open", socket: found.socket }, `the node of task ${taskId}`);
+    try {
+      return valueIn(
+        await node.json({ method: "GET", target: `/containers/${taskId}/json`, signal }),
+      );
+    } finally {
+      found.socket.destroy();
+    }
+  }
+
   async read(
     node: NodeId,
     { kind, digest }: ContentPath,

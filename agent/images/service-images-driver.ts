@@ -159,13 +159,26 @@ export class ServiceImages {
     return { id: ID, image: "", platforms: [], ...imageOfSpec(Spec) };
   }
 
-  /** Asks as the nodes will pull. A service's credentials go only to the repository that it uses. */
+  /** Returns the login with which the nodes will pull the write's image; empty without one. */
+  async credentialsFor(write: ServiceWrite, image: string): Promise<string> {
+    return this.#credentials(write, nameOf(image), await this.#serviceOf(write));
+  }
+
+  /** Asks as the nodes will pull. */
   #askerFor(write: ServiceWrite, name: string, service: StoredService | undefined): AskRegistry {
-    const { credentials, ask } = write.registry;
+    return async (image) =>
+      write.registry.ask(image, await this.#credentials(write, name, service));
+  }
+
+  /** A service's credentials go only to the repository that it uses. */
+  async #credentials(
+    write: ServiceWrite,
+    name: string,
+    service: StoredService | undefined,
+  ): Promise<string> {
     const repository = parseImageReference(nameOf(service?.image ?? "")).name;
     const owner = repository === parseImageReference(name).name ? service : undefined;
-    return async (image) =>
-      ask(image, credentials || (await this.#storedCredentials(write, owner)));
+    return write.registry.credentials || this.#storedCredentials(write, owner);
   }
 
   /** @returns nothing if the client has sent its own, which will replace them */

@@ -175,8 +175,8 @@ export interface Runtime {
     resume: Resume,
     signal: AbortSignal,
   ): Promise<PausableTask | undefined>;
-  /** Also removes anonymous volumes. */
-  remove(taskId: TaskId, signal: AbortSignal): Promise<void>;
+  /** Also removes anonymous volumes, unless `keepsVolumes` is set. */
+  remove(taskId: TaskId, signal: AbortSignal, keepsVolumes?: boolean): Promise<void>;
   /** Leaves out other nodes that share the engine. */
   list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]>;
   /** See shared/domain/volume-identity.ts. Absent if the runtime keeps no volumes. */

@@ -63,6 +63,8 @@ interface StopRules {
   readonly signal: string;
   readonly graceMs: number;
   readonly hooks?: readonly ContainerHook[] | undefined;
+  /** The container's anonymous volumes must outlive it. */
+  readonly keepsVolumes?: boolean;
 }
 
 type SlottedStep = Exclude<EngineStep, { kind: "connect" | "release" }>;
@@ -433,7 +435,7 @@ export class TaskLoop {
         return await runtime.inspect(this.id, signal);
       },
       remove: async () => {
-        await runtime.remove(this.id, signal);
+        await runtime.remove(this.id, signal, this.#host.stopOf(this.id).keepsVolumes);
         return undefined;
       },
     };

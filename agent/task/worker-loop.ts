@@ -5,6 +5,7 @@
 
 import type { Clock, Instant } from "../../shared/clock.ts";
 import { deviceNeedsOf, ownDevicesOf } from "../../shared/devices/node-devices.ts";
+import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type Driver, type ServiceSpec } from "../../shared/domain/spec.ts";
@@ -126,6 +127,7 @@ export class TaskWorker {
           signal: container?.StopSignal ?? "",
           graceMs: grace / MS,
           hooks: container?.FromLabels?.PreStop,
+          keepsVolumes: this.#hasAdoptedVolume(id),
         };
       },
       onStatus: (id, status) => {
@@ -141,6 +143,13 @@ export class TaskWorker {
         this.#save({ kind: "gone", id });
       },
     };
+  }
+
+  /** True if the task's spec names a volume that was anonymous. An unknown task's spec may have. */
+  #hasAdoptedVolume(id: TaskId): boolean {
+    const { task, spec } = this.#host.attachable(id) ?? {};
+    if (task === undefined || spec === undefined) return true;
+    return localVolumesOf(spec, task.serviceId, task.slot).some(({ name }) => isEngineName(name));
   }
 
   /** Other services may share the volume. A task that is no longer assigned may be of any. */

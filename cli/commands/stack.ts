@@ -12,6 +12,7 @@ import { usageError } from "../units.ts";
 interface CommandOptions extends ProjectOptions, ImageOptions {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
+  readonly renewAnonVolumes?: boolean;
   /** Nanoseconds. */
   readonly timeout?: number;
   readonly strict?: boolean;
@@ -72,6 +73,10 @@ function withDeployOptions(command: Command): Command {
   return withProjectOptions(command)
     .option("--dry-run", "Print the project as a stack file, and change nothing")
     .option("--prune", "Remove services that the file no longer has")
+    .option(
+      "-V, --renew-anon-volumes",
+      "Start with empty anonymous volumes, also at an image's VOLUME",
+    )
     .option("--with-registry-auth", "Send the nodes the credentials of docker login")
     .addOption(parsed("--timeout <duration>", "How long the stack may take to run (default: 10m)"));
 }

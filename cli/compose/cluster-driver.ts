@@ -1,6 +1,7 @@
 /** Asks the cluster what the conversion of a project depends on. */
 
 import { GPU } from "../../shared/devices/node-devices.ts";
+import { type DescribedNode, nodeFrom } from "../../shared/domain/api-node.ts";
 import { isLocalDriver } from "../../shared/domain/local-volumes.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -13,7 +14,6 @@ import { CliError } from "../exit.ts";
 import { networkKeysOf, PREDEFINED } from "./convert/networks.ts";
 import { type ClusterFacts, fullName } from "./convert/scope.ts";
 import { existingVolumes, volumeNamesOf } from "./existing-volumes.ts";
-import { type DescribedNode, nodeFrom } from "./paths/cluster-facts.ts";
 import type { Project } from "./project/model.ts";
 import type { Remark } from "./remark.ts";
 

@@ -1,7 +1,13 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StackChange, StackResult, StackSpec } from "../../shared/domain/stack.ts";
+import { keepsImageVolumes } from "../../shared/domain/image-volumes.ts";
+import type {
+  StackChange,
+  StackDeploy,
+  StackResult,
+  StackSpec,
+} from "../../shared/domain/stack.ts";
 import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
 import { type CliContext, warn } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
@@ -28,6 +34,7 @@ import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 export interface DeployOptions extends ImageOptions {
   readonly prune?: boolean;
   readonly rerunsJobs?: boolean;
+  readonly renewAnonVolumes?: boolean;
   /** Refuses a file that would lose a field. */
   readonly strict?: boolean;
   /** How long a task may take to become healthy. Without one, a service keeps its time. */
@@ -50,6 +57,7 @@ export async function deployProject(
   const { prune: Prune = false, strict = false, isPlan } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running } = cluster;
+  const AnonymousVolumes = anonymousVolumesOf(cluster, options);
   const paths = await placePaths(context, {
     stack,
     folder,
@@ -77,6 +85,7 @@ export async function deployProject(
     Prune,
     RegistryAuth: logins,
     RerunJobs: options.rerunsJobs === true,
+    ...(AnonymousVolumes && { AnonymousVolumes }),
     ...(volumes.found && { FoundVolumes: volumes.found }),
   };
   const resolves = options.resolveImage === "never" ? "never" : "always";
@@ -84,6 +93,17 @@ export async function deployProject(
   const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
   report(context, resolved, warnings, false);
   return result;
+}
+
+/** An older leader would ignore the request without a word. skepd warns of what is not kept. */
+function anonymousVolumesOf(
+  { level }: ClusterFacts,
+  { renewAnonVolumes }: DeployOptions,
+): StackDeploy["AnonymousVolumes"] {
+  if (keepsImageVolumes(level)) return renewAnonVolumes ? "renew" : "keep";
+  if (!renewAnonVolumes) return undefined;
+  const message = "--renew-anon-volumes needs Skep 0.4.0 on all managers. Upgrade them first";
+  throw new CliError(EXIT.failed, message);
 }
 
 /** A device may be seconds old, so a strict deploy awaits the nodes' next reports before it refuses. */

@@ -8,6 +8,7 @@ import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { plainLine } from "../../shared/plain-text.ts";
 import { isSameSpec } from "../../shared/stacks/same-spec.ts";
 import { completeSpec, type ManagerFeature, overruleSpec, type ServiceWrite } from "../feature.ts";
+import { noteLastingVolumes } from "../image-volumes/removal.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
   changedService,
@@ -111,7 +112,7 @@ export function admitted(
 }
 
 export function removeService(tx: WriteTx, id: ServiceId): void {
-  find(tx, "service", id);
+  noteLastingVolumes(tx, find(tx, "service", id).spec);
   tx.remove("service", id);
 }
 

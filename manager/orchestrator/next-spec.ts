@@ -14,6 +14,7 @@ import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { scheduleOf } from "../cron/schedule.ts";
+import { withPresentVolumes } from "../image-volumes/lasting-mounts.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { canaryAfter, previousAfter } from "./canary.ts";
 import { historyAfter, historyOf, withVersion } from "./history.ts";
@@ -122,9 +123,10 @@ export function returnedService(
   now: Instant,
   message: string,
 ): ServiceWithRevision {
+  const spec = withPresentVolumes(to.spec, service.spec);
   const isKnown = historyOf(service).includes(to.specVersion);
   const fields = {
-    ...(service.canary === undefined && !isHeld(service) && previousAfter(service, to.spec)),
+    ...(service.canary === undefined && !isHeld(service) && previousAfter(service, spec)),
     ...(isKnown && { history: withVersion(service, service.specVersion + 1) }),
     // A job's tasks are not updated, so that would never end.
     ...(!isJob(modeOf(to.spec)) && {
@@ -132,7 +134,7 @@ export function returnedService(
     }),
   };
   const cause = `${ROLLBACK} to version ${to.specVersion}`;
-  const back = moved(service, to.spec, registryAuth, now, fields, cause);
+  const back = moved(service, spec, registryAuth, now, fields, cause);
   const hadCompleted = service.completed?.includes(to.specVersion) === true;
   return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
 }

@@ -1,5 +1,7 @@
 /** Plans replicated services: as many occupied slots as replicas. */
+
 import { wantedReplicas } from "../../shared/autoscale/range.ts";
+import { hasLastingMounts } from "../../shared/domain/image-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
@@ -19,7 +21,7 @@ export function planScale(plan: Plan, service: Service): void {
   const replicas = wantedReplicas(service);
   const { occupied } = plan.view;
   if (occupied < replicas) scaleUp(plan, service, Math.min(replicas - occupied, NEW_TASKS_A_WRITE));
-  if (occupied > replicas) scaleDown(plan, replicas);
+  if (occupied > replicas) scaleDown(plan, service, replicas);
 }
 
 function scaleUp(plan: Plan, service: Service, missing: number): void {
@@ -48,7 +50,7 @@ interface Candidate {
 /**
  * Takes from the nodes with most tasks first; there, tasks that don't run, then the highest slots.
  */
-function scaleDown(plan: Plan, replicas: number): void {
+function scaleDown(plan: Plan, { spec }: Service, replicas: number): void {
   const occupied = [...plan.view.slots.values()].filter((slot) => slot.occupied);
   const candidates = occupied.map((slot) => candidateOf(plan, slot));
   candidates.sort(
@@ -61,6 +63,9 @@ function scaleDown(plan: Plan, replicas: number): void {
     candidate.copy = copies.get(candidate.nodeId) ?? 0;
     copies.set(candidate.nodeId, candidate.copy + 1);
   }
+  // Only the first slot has the data of the image's VOLUME.
+  const first = hasLastingMounts(spec) && candidates.find(({ slot }) => slot.key === "1");
+  if (first) first.copy = -1;
   candidates.sort((a, b) => a.copy - b.copy);
   for (const { slot } of candidates.slice(replicas).slice(-MAX_REMOVALS)) {
     plan.act(...removals(slot.tasks));

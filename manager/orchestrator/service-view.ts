@@ -99,8 +99,11 @@ export class ServiceView {
 
   putTask(before: Task | undefined, after: Task): void {
     const key = this.slotKey(after);
-    if (before === undefined) tally(this.versions, after.specVersion, 1);
-    else if (this.slotKey(before) !== key) this.#drop(before);
+    if (before?.specVersion !== after.specVersion) {
+      tally(this.versions, after.specVersion, 1);
+      if (before !== undefined) tally(this.versions, before.specVersion, -1);
+    }
+    if (before !== undefined && this.slotKey(before) !== key) this.#drop(before);
     const slot = this.#slot(key);
     const at = slot.tasks.findIndex((task) => task.id === after.id);
     // A spread would leave room for 16 more in each slot.

@@ -1,10 +1,12 @@
 /** Gives a stack the networks, secrets, configs and services of one request. */
 
 import { conform, refuse } from "../../shared/document.ts";
+import { keepsImageVolumes } from "../../shared/domain/image-volumes.ts";
 import type { Service, StackFile } from "../../shared/domain/objects.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type { StackResult } from "../../shared/domain/stack.ts";
 import type { ServiceId } from "../../shared/ids.ts";
+import { withMounts } from "../../shared/migration/kept-mounts.ts";
 import { asUpdateOf, filesOf, networksOf, withFileIds } from "../../shared/stacks/spec-parts.ts";
 import type { ClusterAct } from "../api/action.ts";
 import { parseFile } from "../control/file-writes.ts";
@@ -12,9 +14,11 @@ import { parseNetworkSpec } from "../control/network-rules.ts";
 import { resolveNetworks } from "../control/service-references.ts";
 import { parseServiceSpec } from "../control/service-spec.ts";
 import { completeSpec, labelsOf, overruleSpec } from "../feature.ts";
+import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { isOneOffJob, modeOf } from "../orchestrator/policy.ts";
 import { FILE_KINDS } from "../secret-rollouts/versions.ts";
-import { nameKey } from "../store/schema.ts";
+import { checkManagersKnow, managersLevel } from "../store/managers-level.ts";
+import { KINDS, nameKey } from "../store/schema.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
@@ -31,6 +35,8 @@ import {
 } from "./service-writes.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
+
+const RENEWAL_LENGTH = 8;
 
 export function deployStack(document: unknown): ClusterAct {
   const deploy = parseDeploy(document);
@@ -51,9 +57,14 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
   );
-  const wanted = forEachObject(write, deploy, "service", (document, name) =>
-    wantedService(write, document, name, deploy.logins.get(name)),
+  if (deploy.anonymousVolumes === "renew") {
+    checkManagersKnow(tx, { name: "--renew-anon-volumes", level: KINDS.lastingVolume.level });
+  }
+  const given = forEachObject(write, deploy, "service", (document, name) =>
+    wantedService(write, deploy, document, name),
   ).flat();
+  const specs = given.map(({ spec }) => spec);
+  const wanted = given.map((one) => ({ ...one, spec: withBorrowedVolumes(one.spec, specs) }));
   const followers = membersOf(tx, "service", stack)
     .filter(isUnlisted)
     .flatMap((service) => follower(write, service, files));
@@ -71,11 +82,12 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
 
 /** Returns nothing for a service that names a refused object: that refusal says it all. */
 function wantedService(
-  { tx, stack, outcome, features }: StackWrite,
+  write: StackWrite,
+  deploy: Deploy,
   document: object,
   name: string,
-  login: Uint8Array | undefined,
 ): readonly WantedService[] {
+  const { tx, stack, outcome, features } = write;
   const stored = ownObject(tx, "service", stack, name);
   // The name stands in for the id of a missing file, so that the usual check refuses it by name.
   const named = withFileIds(
@@ -90,10 +102,19 @@ function wantedService(
   const overruled = overruleSpec(features, given, stored);
   // A file that repeats what its first deploy said needs no warning each time.
   if (overruled.spec !== given) outcome.warn("service", name, overruled.warnings);
-  const spec = resolveNetworks(tx, completeSpec(features, overruled.spec, stored?.spec));
-  if (stored === undefined) return [{ spec, stored, login }];
-  checkUpdate(stored.spec, spec);
-  return [{ spec: asUpdateOf(stored.spec, spec), stored, login: login ?? stored.registryAuth }];
+  const renews = deploy.anonymousVolumes === "renew";
+  // The features would carry the volumes over that a renewal leaves.
+  const before = stored && (renews ? withMounts(stored.spec, []) : stored.spec);
+  const complete = resolveNetworks(tx, completeSpec(features, overruled.spec, before));
+  if (stored !== undefined) checkUpdate(stored.spec, complete);
+  const spec = stored === undefined ? complete : asUpdateOf(stored.spec, complete);
+  const login = deploy.logins.get(name) ?? stored?.registryAuth;
+  if (deploy.anonymousVolumes === undefined || !keepsImageVolumes(managersLevel(tx)))
+    return [{ spec, stored, login }];
+  const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
+  const kept = keepVolumes(tx, { spec, stored, seen: deploy.seen.get(name) ?? {}, renewal });
+  outcome.warn("service", name, kept.notices);
+  return [{ spec: kept.spec, stored: kept.stored, login, isAdopted: kept.stored !== stored }];
 }
 
 function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {

@@ -1,6 +1,8 @@
 /** Parses the frame of a deploy. Each object in it gets the checks of its own route later. */
+
 import {
   boolean,
+  choice,
   conform,
   list,
   map,
@@ -8,10 +10,12 @@ import {
   refuse,
   show,
   string,
+  type TypeOf,
 } from "../../shared/document.ts";
+import { parseVolumePaths } from "../../shared/domain/image-volumes.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import type { FoundVolumes, StackObjectKind } from "../../shared/domain/stack.ts";
+import type { FoundVolumes, SeenVolumes, StackObjectKind } from "../../shared/domain/stack.ts";
 import { parseDocument } from "../control/parse-document.ts";
 import { NO_BYTES } from "../control/requests.ts";
 import { nameKey } from "../store/schema.ts";
@@ -24,6 +28,10 @@ const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,62}$/;
 const NAMED = object({ Name: string });
 const LABELLED = object({ Labels: map(string) });
 const OBJECTS = list(NAMED);
+const SEEN = object({
+  Paths: list(string),
+  Container: object({ TaskID: string, Volumes: map(string) }),
+});
 const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
   Prune: boolean,
@@ -31,6 +39,8 @@ const DEPLOY = object({
   Check: boolean,
   RerunJobs: boolean,
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
+  AnonymousVolumes: choice("keep", "renew"),
+  SeenVolumes: map(SEEN),
 });
 
 export interface Deploy {
@@ -39,6 +49,9 @@ export interface Deploy {
   readonly isCheck: boolean;
   readonly rerunsJobs: boolean;
   readonly found: FoundVolumes;
+  readonly anonymousVolumes: "keep" | "renew" | undefined;
+  /** By the service's name. */
+  readonly seen: ReadonlyMap<string, SeenVolumes>;
   /** The decoded logins, by the service's name. */
   readonly logins: ReadonlyMap<string, Uint8Array>;
 }
@@ -67,7 +80,28 @@ export function parseDeploy(document: unknown): Deploy {
   }
   const documents = { network: Networks, secret: Secrets, config: Configs, service: Services };
   const found = { NodeID: "", Names: [], ...given.FoundVolumes };
-  return { documents, prunes: Prune, isCheck: Check, rerunsJobs: RerunJobs, found, logins };
+  const seen = Object.entries(given.SeenVolumes ?? {});
+  return {
+    documents,
+    prunes: Prune,
+    isCheck: Check,
+    rerunsJobs: RerunJobs,
+    found,
+    logins,
+    anonymousVolumes: given.AnonymousVolumes || undefined,
+    seen: new Map(seen.map(([name, one]) => [name, parseSeen(name, one)])),
+  };
+}
+
+function parseSeen(service: string, { Paths, Container }: TypeOf<typeof SEEN>): SeenVolumes {
+  const { TaskID = "", Volumes = {} } = Container ?? {};
+  const wrong = [...(Paths ?? []), ...Object.keys(Volumes)].find(
+    (path) => parseVolumePaths([path])[0] !== path,
+  );
+  if (wrong !== undefined) {
+    refuse(`SeenVolumes[${show(service)}]`, `${show(wrong)}: expected a plain absolute path`);
+  }
+  return { ...(Paths && { Paths }), ...(Container && { Container: { TaskID, Volumes } }) };
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Brings back the services, secrets and configs of an earlier version, as a new version. */
+
 import { conform, object, uint64 } from "../../shared/document.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import type { Service, StackService, StackVersion } from "../../shared/domain/objects.ts";
@@ -14,6 +15,7 @@ import {
 } from "../../shared/stacks/spec-parts.ts";
 import type { ClusterAct, ClusterAction } from "../api/action.ts";
 import { resolveNetworks } from "../control/service-references.ts";
+import { withPresentVolumes } from "../image-volumes/lasting-mounts.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
@@ -101,7 +103,8 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
   const spec = withPresentObjects(tx, target.version, then.spec);
   if (stored === undefined) return { spec, stored, login: then.registryAuth };
   const scaled = target.scaled.has(nameOf(stored)) ? withReplicasOf(stored.spec, spec) : spec;
-  return { spec: withForceUpdateOf(stored.spec, scaled), stored, login: loginOf(stored, then) };
+  const withData = withPresentVolumes(scaled, stored.spec);
+  return { spec: withForceUpdateOf(stored.spec, withData), stored, login: loginOf(stored, then) };
 }
 
 /**

@@ -24,6 +24,8 @@ export interface WantedService {
   readonly spec: ServiceSpec;
   readonly stored: Service | undefined;
   readonly login: Uint8Array | undefined;
+  /** This deploy has given `stored` the anonymous volumes of its task, which is a change too. */
+  readonly isAdopted?: boolean;
 }
 
 export interface Reason {
@@ -46,8 +48,8 @@ export function removeServices(write: StackWrite, isUnwanted: (service: Service)
   }
 }
 
-export function isUnchanged({ spec, stored }: WantedService): boolean {
-  return stored !== undefined && keepUnchanged(stored.spec, spec) === stored.spec;
+export function isUnchanged({ spec, stored, isAdopted }: WantedService): boolean {
+  return stored !== undefined && !isAdopted && keepUnchanged(stored.spec, spec) === stored.spec;
 }
 
 /** Writes the services that differ. The caller reports on those that do not. */

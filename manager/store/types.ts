@@ -7,6 +7,7 @@ import type {
   Cluster,
   Config,
   HostCertificate,
+  LastingVolume,
   Network,
   Node,
   Receiver,
@@ -39,6 +40,7 @@ export interface Tables {
   readonly stackVersion: StackVersion;
   readonly hostCertificate: HostCertificate;
   readonly receiver: Receiver;
+  readonly lastingVolume: LastingVolume;
 }
 
 export type TableName = keyof Tables;
@@ -69,6 +71,7 @@ export interface Indexes {
   readonly stackVersion: "stack";
   readonly hostCertificate: never;
   readonly receiver: never;
+  readonly lastingVolume: never;
 }
 
 export interface ReadTx {

@@ -1,4 +1,4 @@
-/** Knows the services with `skep.volume=follow`. Without any, each question costs one comparison. */
+/** Knows the services whose volumes follow them. Without any, each question costs one comparison. */
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { tally } from "../../shared/tally.ts";

@@ -11,14 +11,23 @@
  *
  * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
  * service of an upgraded cluster relies on a start with an empty one.
+ *
+ * A service with lasting mounts (../image-volumes) has the policy `home` whatever the cluster says.
  */
 
 import { mostReplicas } from "../../shared/autoscale/range.ts";
+import {
+  firstNameOf,
+  hasLastingMounts,
+  isLasting,
+  isSingleReplica,
+} from "../../shared/domain/image-volumes.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { mountsOf } from "../../shared/migration/kept-mounts.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 
@@ -55,7 +64,11 @@ export function homedVolumesOf({ id, spec }: Described): readonly LocalVolume[] 
 /** @param byDefault `Cluster.waitsForVolumes` */
 export function waitsForHome(spec: ServiceSpec, byDefault: boolean): boolean {
   const label = labelOf(spec, VOLUME_LABEL);
-  return label === "home" || label === "follow" || (byDefault && label !== "anywhere");
+  return (
+    label === "home" ||
+    label === "follow" ||
+    ((byDefault || hasLastingMounts(spec)) && label !== "anywhere")
+  );
 }
 
 /** Like `waitsForHome`, but for one of the service's volumes or folders. */
@@ -65,7 +78,11 @@ export function waitsFor(spec: ServiceSpec, { folder }: LocalVolume, byDefault: 
 
 export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): boolean {
   const label = labelOf(spec, VOLUME_LABEL);
-  return label === "home" || label === "follow" || (byDefault && label !== "shared");
+  return (
+    label === "home" ||
+    label === "follow" ||
+    ((byDefault || hasLastingMounts(spec)) && label !== "shared")
+  );
 }
 
 /** Whether a slot's next task may start only when the last one has ended. */
@@ -76,9 +93,19 @@ export function hasOneWriter(service: Described, byDefault: boolean): boolean {
   );
 }
 
-/** True if the service asks that its volumes move with it, and they can: folders do not move. */
+/**
+ * True if the service's volumes move with it, and they can: folders do not move. Lasting mounts do
+ * that unasked, unless a volume that the user has named keeps the service on its node anyway.
+ */
 export function hasFollowingVolumes(service: Described): boolean {
-  if (labelOf(service.spec, VOLUME_LABEL) !== "follow") return false;
+  const { spec } = service;
+  const label = labelOf(spec, VOLUME_LABEL);
+  if (label === "home" || label === "anywhere") return false;
+  if (label !== "follow") {
+    if (!hasLastingMounts(spec) || !isSingleReplica(spec)) return false;
+    const lasting = mountsOf(spec).filter(isLasting).map(firstNameOf);
+    if (!homedVolumesOf(service).every(({ name }) => lasting.includes(name))) return false;
+  }
   const volumes = homedVolumesOf(service);
   return volumes.length > 0 && volumes.every(({ folder }) => folder === undefined);
 }

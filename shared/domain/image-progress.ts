@@ -5,8 +5,8 @@ export const IMAGE_PROGRESS_PATH = "/skep/v1/images/progress";
 export interface ImageProgress {
   /** As `taggedImage` writes it. */
   readonly Name: string;
-  /** The node's engine packs the image, or the node receives a copy. */
-  readonly Step: "packing" | "copying";
+  /** The node's engine packs the image, the node receives a copy, or it pulls the image to read it. */
+  readonly Step: "packing" | "copying" | "pulling";
   /** A host's name. */
   readonly Node: string;
   /** Both are 0 while they are unknown. */
@@ -22,6 +22,10 @@ export function megabytesOf(bytes: number, size: number): string {
 }
 
 export function describeProgress({ Name, Step, Node, Bytes, Size }: ImageProgress): string {
-  const what = Step === "packing" ? `Packing ${Name} on ${Node}` : `Copying ${Name} to ${Node}`;
+  const what = {
+    packing: `Packing ${Name} on ${Node}`,
+    copying: `Copying ${Name} to ${Node}`,
+    pulling: `Pulling ${Name} on ${Node}`,
+  }[Step];
   return Size > 0 ? `${what}: ${megabytesOf(Bytes, Size)}` : what;
 }

@@ -33,6 +33,7 @@ export type {
   JobRun,
   JobSchedule,
   KeptVolume,
+  LastingVolume,
   LocalCa,
   Meta,
   Migration,

@@ -26,6 +26,26 @@ export interface StackDeploy {
   /** Unchanged jobs without a schedule run again, as with `docker stack deploy`. */
   readonly RerunJobs?: boolean;
   readonly FoundVolumes?: FoundVolumes;
+  /**
+   * Single replicas keep the data in their image's `VOLUME`, as under Compose. With `renew`, all
+   * anonymous volumes start empty.
+   */
+  readonly AnonymousVolumes?: "keep" | "renew";
+  /** skepd adds this for `AnonymousVolumes`, by the service's name. */
+  readonly SeenVolumes?: Readonly<Record<string, SeenVolumes>>;
+}
+
+export interface SeenVolumes {
+  /** The paths of the image's `VOLUME`. Absent if no node could read the image. */
+  readonly Paths?: readonly string[];
+  /** Absent if the service has no container, or its node did not answer. */
+  readonly Container?: SeenContainer;
+}
+
+export interface SeenContainer {
+  readonly TaskID: string;
+  /** The names of its anonymous volumes, by path. */
+  readonly Volumes: Readonly<Record<string, string>>;
 }
 
 /** Volumes that have data on a node. Those without a home get that node as their home. */

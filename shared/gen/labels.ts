@@ -29,6 +29,7 @@ export const LABELS = {
   httpCanary: { name: "skep.http.canary" },
   httpRedirect: { name: "skep.http.redirect", otherWords: ["www","httpwww"] },
   httpTls: { name: "skep.http.tls", otherWords: ["cert","certificate","ssl","httpcert","httpcertificate","httpssl"] },
+  imageVolumes: { name: "skep.image-volumes", otherWords: ["anonymousvolumes","anonvolumes"] },
   ingressClientIp: { name: "skep.ingress.client-ip" },
   lbSticky: { name: "skep.lb.sticky" },
   paths: { name: "skep.paths" },

@@ -1,4 +1,5 @@
 /** Answers calls about images, and gives each service that is written its image. */
+
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
 import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -16,6 +17,7 @@ import {
   type ProxyParts,
   toManager,
 } from "./exchange.ts";
+import { specIn, volumeWarnings } from "./volume-warnings.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
 const REGISTRY_TIMEOUT_MS = 30_000;
@@ -107,7 +109,7 @@ export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): R
 
 /** Creates or updates a service, in the cluster or in a plan. */
 export async function writeService(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { incoming, response, target, query } = exchange;
+  const { incoming, response, target, query, signal } = exchange;
   const manager = parts.manager();
   const images = parts.images?.();
   if (images === undefined) return toManager(parts, exchange);
@@ -118,10 +120,22 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const registry = registryOf(parts, exchange);
   const settled = await images.names.settle({ document, query, userAgent, servicePath, registry });
   const body = settled.document ? Buffer.from(JSON.stringify(settled.document)) : bytes;
-  if (settled.warnings.length === 0) return toManager(parts, exchange, body);
+  // A rollback ignores the spec that its request has.
+  const spec = (query.get("rollback") !== "previous" && specIn(settled.document ?? document)) || {};
+  const paths = (await images.volumes.look(spec, signal)) ?? [];
+  if (settled.warnings.length === 0 && paths.length === 0) return toManager(parts, exchange, body);
   const { status, value } = await askManager(parts, manager, exchange, body);
-  const answer = Object(value) as { readonly Warnings?: readonly string[] | null };
-  const Warnings = [...(answer.Warnings ?? []), ...settled.warnings];
   announce(response, parts, undefined);
-  sendJson(response, status < 300 ? { ...answer, Warnings } : value, status);
+  if (status >= 300) return sendJson(response, value, status);
+  const answer = Object(value) as { readonly Warnings?: readonly string[] | null };
+  const unkept = await volumeWarnings(parts, servicePath, spec, paths, signal);
+  const own = [
+    ...settled.warnings,
+    ...unkept.map((text) => `${spec.Name ?? "the service"}: ${text}`),
+  ];
+  sendJson(
+    response,
+    own.length === 0 ? value : { ...answer, Warnings: [...(answer.Warnings ?? []), ...own] },
+    status,
+  );
 }

@@ -1,4 +1,5 @@
 /** Does for each object of a stack's deploy what skepd does on that object's own route. */
+
 import {
   boolean,
   conform,
@@ -9,15 +10,26 @@ import {
   string,
   type TypeOf,
 } from "../../../shared/document.ts";
-import { refusalText, type StackRemark, type StackResult } from "../../../shared/domain/stack.ts";
+import { discardsImageVolumes, isSingleReplica } from "../../../shared/domain/image-volumes.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  refusalText,
+  type SeenVolumes,
+  type StackRemark,
+  type StackResult,
+} from "../../../shared/domain/stack.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { Slots } from "../../../shared/node/slots.ts";
+import { imageOf } from "../../../shared/stacks/spec-parts.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { imageOfSpec } from "../../images/service-image.ts";
+import type { ServiceWrite } from "../../images/service-images-driver.ts";
 import { decodedName } from "../network-name.ts";
 import { announce, askManager, type Exchange, type ProxyParts } from "./exchange.ts";
 import { registryOf } from "./image-calls.ts";
 import { refuseTakenName } from "./network-owner.ts";
+import { specIn, volumeWarnings } from "./volume-warnings.ts";
 
 const IMAGES_AT_ONCE = 8;
 
@@ -27,6 +39,7 @@ const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Services: OBJECTS }),
   RegistryAuth: map(string),
   Check: boolean,
+  AnonymousVolumes: string,
 });
 type Deploy = TypeOf<typeof DEPLOY>;
 
@@ -34,6 +47,15 @@ interface Call extends Exchange {
   readonly parts: ProxyParts;
   /** The path of the plan that the deploy goes to, or else empty. */
   readonly root: string;
+}
+
+/** A service with the image that it gets. */
+interface Settled {
+  readonly name: string;
+  readonly document: object;
+  readonly spec: ServiceSpec;
+  readonly seen: SeenVolumes;
+  readonly warnings: readonly string[];
 }
 
 /** Deploys a stack, in the cluster or in a plan. */
@@ -46,9 +68,8 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   const refusals = await takenNames(call, given);
   // A check comes before the build, when the images may not exist yet.
   const isCheck = given.Check === true || refusals.length > 0;
-  const { deploy, warnings } = isCheck
-    ? { deploy: { ...given, Check: true }, warnings: [] }
-    : await settleImages(call, given);
+  const settled = isCheck ? [] : await settleServices(call, given);
+  const deploy = isCheck ? { ...given, Check: true } : withSettled(given, settled);
   const body = Buffer.from(JSON.stringify(deploy));
   const { status, value } = await askManager(parts, manager, exchange, body);
   announce(response, parts, undefined);
@@ -58,7 +79,21 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   if (given.Check !== true && Refusals.length > 0) {
     refuse("", refusalText(decodedName(stack), Refusals));
   }
-  sendJson(response, { ...result, Refusals, Warnings: [...result.Warnings, ...warnings] });
+  const Warnings = [...result.Warnings];
+  for (const { name: Name, spec, seen, warnings } of settled) {
+    const path = `${root}/services/${encodeURIComponent(Name)}`;
+    const unkept = await volumeWarnings(parts, path, spec, seen.Paths ?? [], exchange.signal);
+    for (const Message of [...warnings, ...unkept])
+      Warnings.push({ Kind: "service", Name, Message });
+  }
+  sendJson(response, { ...result, Refusals, Warnings });
+}
+
+function withSettled(deploy: Deploy, settled: readonly Settled[]): object {
+  if (settled.length === 0) return deploy;
+  const Spec = { ...deploy.Spec, Services: settled.map(({ document }) => document) };
+  const SeenVolumes = Object.fromEntries(settled.map(({ name, seen }) => [name, seen]));
+  return { ...deploy, Spec, ...(deploy.AnonymousVolumes && { SeenVolumes }) };
 }
 
 /** Maps the names of the swarm's services or networks to their ids. */
@@ -95,36 +130,52 @@ async function takenNames(call: Call, { Spec }: Deploy): Promise<readonly StackR
   return refusals;
 }
 
-async function settleImages(
-  call: Call,
-  deploy: Deploy,
-): Promise<{ readonly deploy: object; readonly warnings: readonly StackRemark[] }> {
+async function settleServices(call: Call, deploy: Deploy): Promise<readonly Settled[]> {
   const { parts, incoming, query, root, signal } = call;
   const images = parts.images?.();
   const services = deploy.Spec?.Services;
-  if (images === undefined || services === undefined) return { deploy, warnings: [] };
+  if (images === undefined || services === undefined) return [];
   const ids = await idsByName(call, "/services", services);
   const logins = new Map(Object.entries(deploy.RegistryAuth ?? {}));
   const names = services.map((service) => imageOfSpec(service)?.image);
   const slots = new Slots(IMAGES_AT_ONCE);
-  const settled = await Promise.all(
-    services.map(async (document, at) => {
-      const { Name = "" } = document;
+  return Promise.all(
+    services.map((document, at) => {
+      const { Name: name = "" } = document;
+      const serviceId = ids.get(name);
       const write = {
         document,
         query,
         userAgent: incoming.headers["user-agent"] ?? "",
-        servicePath: ids.has(Name) ? `${root}/services/${ids.get(Name)}` : undefined,
-        registry: { ...registryOf(parts, call), credentials: logins.get(Name) ?? "" },
+        servicePath: serviceId && `${root}/services/${serviceId}`,
+        registry: { ...registryOf(parts, call), credentials: logins.get(name) ?? "" },
         sharesAnswer: names.lastIndexOf(names[at]) > at,
       };
-      const result = await slots.run(signal, () => images.names.settle(write));
-      const warnings = result.warnings.map(
-        (Message): StackRemark => ({ Kind: "service", Name, Message }),
-      );
-      return { document: result.document ?? document, warnings };
+      const keeps = Boolean(deploy.AnonymousVolumes);
+      return slots.run(signal, () => settle(call, images, write, { name, serviceId, keeps }));
     }),
   );
-  const Spec = { ...deploy.Spec, Services: settled.map(({ document }) => document) };
-  return { deploy: { ...deploy, Spec }, warnings: settled.flatMap(({ warnings }) => warnings) };
+}
+
+async function settle(
+  { root, signal }: Call,
+  { names, volumes }: ClusterImages,
+  write: ServiceWrite & { readonly document: object },
+  { name, serviceId, keeps }: { name: string; serviceId: string | undefined; keeps: boolean },
+): Promise<Settled> {
+  const { document = write.document, warnings } = await names.settle(write);
+  const spec = specIn(document) ?? {};
+  const settled = { name, document, spec, warnings };
+  if (!keeps || !isSingleReplica(spec) || discardsImageVolumes(spec)) {
+    const Paths = await volumes.look(spec, signal);
+    return { ...settled, seen: { ...(Paths && { Paths }) } };
+  }
+  const credentials = (): Promise<string> => names.credentialsFor(write, imageOf(spec));
+  const seen = await volumes.survey({ spec, serviceId, root, credentials }, signal);
+  if (seen.Paths !== undefined) return { ...settled, seen };
+  const unread =
+    root === ""
+      ? "no node could read the image. If it has a VOLUME, that keeps its data from the next deploy on"
+      : "a plan pulls no image, so it can't tell whether a VOLUME of the image needs a volume";
+  return { ...settled, seen, warnings: [...warnings, unread] };
 }

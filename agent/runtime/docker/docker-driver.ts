@@ -352,12 +352,12 @@ export class DockerRuntime implements Runtime {
     this.#stopped.add(taskId);
   }
 
-  async remove(taskId: TaskId, signal: AbortSignal): Promise<void> {
+  async remove(taskId: TaskId, signal: AbortSignal, keepsVolumes = false): Promise<void> {
     const containerId = await this.#find(taskId, signal);
     if (containerId !== undefined) {
       const { clock } = this.#options;
       await this.#slots.run(signal, () =>
-        deleteContainer(this.#client, clock, containerId, signal),
+        deleteContainer(this.#client, clock, { containerId, keepsVolumes }, signal),
       );
     }
     this.#forget(taskId);

@@ -152,7 +152,8 @@ export class EngineVolumes implements RuntimeVolumes {
       );
       if (attempt === MAX_REMOVALS || !mounting.every(mayGo)) return false;
       for (const { Id } of mounting) {
-        const request = { query: { v: true }, expected: [404, 409] };
+        // Another anonymous volume of the container may be one that its service has adopted.
+        const request = { expected: [404, 409] };
         await this.#client.call("DELETE", `/containers/${Id}`, request, signal);
       }
       await pause(backoffMs(RETRY, attempt), undefined, { signal });

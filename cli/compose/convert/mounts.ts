@@ -1,6 +1,8 @@
 /** Converts volumes, binds and tmpfs. paths/ then decides where a bind's path must lie. */
-import { createHash } from "node:crypto";
+
+import { keepsImageVolumes } from "../../../shared/domain/image-volumes.ts";
 import type { Driver, Mount } from "../../../shared/domain/spec.ts";
+import { lastingName } from "../../../shared/node/lasting-name.ts";
 import type { VolumeUse } from "../project/model.ts";
 import { hasSeveralTasks } from "./lifecycle.ts";
 import {
@@ -91,7 +93,7 @@ function volumeOf(scope: ServiceScope, use: VolumeUse, at: number): Mount {
   const declared = use.source ? project.volumes?.[use.source] : undefined;
   const Source = use.source
     ? fullName(project, use.source, declared)
-    : lastingName(scope, use.target);
+    : anonymousName(scope, use.target);
   checkBoundFolder(scope, declared?.driver_opts?.["device"], at);
   if (declared?.external === true) return { Source, VolumeOptions: { ...defined(own) } };
   const VolumeOptions = defined<VolumeOptions>({
@@ -119,10 +121,13 @@ function checkBoundFolder(
 }
 
 /** A name would replace the running task, and its anonymous volume would end with it. */
-function keepsAnonymous({ stored, say }: ServiceScope, { target }: VolumeUse, at: number): boolean {
+function keepsAnonymous(scope: ServiceScope, { target }: VolumeUse, at: number): boolean {
+  const { stored, service, cluster, say } = scope;
   const mounts = stored?.TaskTemplate?.ContainerSpec?.Mounts ?? [];
   const keeps = mounts.some((one) => one.Target === target && one.Type === "volume" && !one.Source);
-  if (keeps) {
+  // The managers give a single replica's volume the name that it has.
+  const isAdopted = keepsImageVolumes(cluster.level) && !hasSeveralTasks(service);
+  if (keeps && !isAdopted) {
     const message = "the service runs with an anonymous volume, whose data ends with its task";
     say("notice", ["volumes", at], `${message}. Give the volume a name to keep new data`);
   }
@@ -130,10 +135,9 @@ function keepsAnonymous({ stored, say }: ServiceScope, { target }: VolumeUse, at
 }
 
 /** Compose hands an anonymous volume on to the next container. In a cluster that takes a name. */
-function lastingName({ project, name, service }: ServiceScope, target: string): string {
-  const place = createHash("sha256").update(target).digest("hex").slice(0, 8);
+function anonymousName({ project, name, service }: ServiceScope, target: string): string {
   const slot = service.deploy?.mode?.startsWith("global") === true ? "1" : "{{.Task.Slot}}";
-  return `${project.name}_${name}_${place}_${slot}`;
+  return lastingName(`${project.name}_${name}`, target, slot);
 }
 
 /** @param way the services whose `volumes_from` have led here */

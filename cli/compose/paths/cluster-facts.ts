@@ -1,30 +1,10 @@
 /** Reads the facts about nodes and tasks from the API's answers. */
 import { isBind } from "../../../shared/domain/api-access.ts";
-import type { ConstrainedNode } from "../../../shared/domain/constraint.ts";
 import { PATHS_LABEL } from "../../../shared/domain/folders.ts";
-import type { Labels, TaskSpec } from "../../../shared/domain/spec.ts";
+import type { TaskSpec } from "../../../shared/domain/spec.ts";
 import { BASE_LEVEL } from "../../../shared/feature-level.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import type { PastTask } from "./facts.ts";
-
-export type DescribedNode = ApiNode & {
-  readonly Description?: {
-    readonly Platform?: { readonly OS?: string; readonly Architecture?: string };
-    readonly Engine?: { readonly Labels?: Labels };
-  };
-};
-
-/** The result has only the fields that constraints read. */
-export function nodeFrom({ ID, Spec, Status, Description }: DescribedNode): ConstrainedNode {
-  const description = {
-    hostname: Description?.Hostname ?? ID,
-    os: Description?.Platform?.OS ?? "",
-    architecture: Description?.Platform?.Architecture ?? "",
-    engineLabels: Description?.Engine?.Labels ?? {},
-  };
-  const status = { addr: Status.Addr ?? "" };
-  return { id: ID, spec: Spec, role: Spec.Role, status, description } as ConstrainedNode;
-}
 
 export function managersKnowLabel(nodes: readonly ApiNode[]): boolean {
   return nodes

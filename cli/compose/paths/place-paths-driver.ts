@@ -4,15 +4,16 @@ import { existsSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { isBind, isInFolder, plainPath } from "../../../shared/domain/api-access.ts";
+import { nodeFrom } from "../../../shared/domain/api-node.ts";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import { lookAtPath } from "../../../shared/node/look-at-path.ts";
-import type { ApiService, ApiTask } from "../../commands/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../context.ts";
 import { type Bind, bindsOf, mountsOf } from "./binds.ts";
-import { type DescribedNode, managersKnowLabel, nodeFrom, tasksFrom } from "./cluster-facts.ts";
+import { managersKnowLabel, tasksFrom } from "./cluster-facts.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 
@@ -81,7 +82,7 @@ async function askCluster(
   };
   const [info, nodes, homes, services, tasks] = await Promise.all([
     api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
-    api.call<DescribedNode[]>("/nodes", { signal }),
+    api.call<ApiNode[]>("/nodes", { signal }),
     api.find<VolumeReport[]>("/skep/v1/volumes"),
     ofStack<ApiService>("/services"),
     ofStack<ApiTask>("/tasks"),

@@ -1,7 +1,8 @@
 /** A project in /app on the manager m1, beside the manager m2 and the worker w1. */
+
+import { nodeFrom } from "../../../shared/domain/api-node.ts";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
-import { nodeFrom } from "./cluster-facts.ts";
 import type { Facts, PastTask, ProjectFile } from "./facts.ts";
 import { planPaths } from "./plan-paths.ts";
 

@@ -971,6 +971,32 @@ export function decodeVolumeCopy(wire: skep.v1.VolumeCopy.$Properties): VolumeCo
   return value;
 }
 
+/** The volume that a removed service had at a path of its image's VOLUME, if that has another name than the usual one. See manager/image-volumes. */
+export interface LastingVolume {
+  /** the usual name */
+  readonly id: string;
+  readonly meta: Meta;
+  readonly name: string;
+}
+
+export function encodeLastingVolume(value: LastingVolume): skep.v1.LastingVolume.$Properties {
+  const wire: skep.v1.LastingVolume.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    name: value.name,
+  };
+  return wire;
+}
+
+export function decodeLastingVolume(wire: skep.v1.LastingVolume.$Properties): LastingVolume {
+  const value: Draft<LastingVolume> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    name: wire.name ?? "",
+  };
+  return value;
+}
+
 export interface ReadLogsRequest {
   /** includes old tasks; with `follow` also future ones */
   readonly serviceIds: readonly string[];

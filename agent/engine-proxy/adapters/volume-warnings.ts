@@ -1,0 +1,36 @@
+/** Warns a client of the data in an image's `VOLUME` that end with their task. */
+import { conform } from "../../../shared/document.ts";
+import { unkeptWarnings } from "../../../shared/domain/image-volumes.ts";
+import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { ClusterError } from "../../../shared/errors.ts";
+import type { ProxyParts } from "./exchange.ts";
+
+/** @returns undefined for a document that the manager will refuse, in its own words */
+export function specIn(document: unknown): ServiceSpec | undefined {
+  try {
+    return conform(document, SERVICE_SPEC, "");
+  } catch (error) {
+    if (error instanceof ClusterError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Call it after the write. The stored spec decides, because it may have mounts that the client's lacks.
+ * @param servicePath may be in a plan; undefined if the service has no other mounts than the given
+ * @param paths those of the image's `VOLUME`
+ */
+export async function volumeWarnings(
+  parts: ProxyParts,
+  servicePath: string | undefined,
+  given: ServiceSpec,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const warnings = unkeptWarnings(given, paths);
+  if (warnings.length === 0 || servicePath === undefined) return warnings;
+  // The write has succeeded, so a manager that is gone now must not fail it.
+  const asked = async () => parts.manager().json({ method: "GET", target: servicePath, signal });
+  const { value } = await asked().catch(() => ({ value: undefined }));
+  return unkeptWarnings(Object(value).Spec ?? given, paths);
+}

@@ -1,0 +1,79 @@
+/** Reads the paths of an image's `VOLUME` on this node. */
+import { parseJson } from "../../shared/document.ts";
+import { parseVolumePaths } from "../../shared/domain/image-volumes.ts";
+import type { Digest } from "../../shared/ids.ts";
+import { parseDigest, parseManifest } from "../../shared/image-manifest.ts";
+import type { ContentStore } from "../../shared/node/images/content-store.ts";
+import type { EngineClient } from "../engine/client-driver.ts";
+import { imagePath, parseImageReference } from "../engine/image-reference.ts";
+import { type ClusterImageSource, ImagePuller } from "../runtime/docker/pull-driver.ts";
+import { TaskRejected } from "../runtime/runtime.ts";
+
+/** Asks the engine to pull an image that it lacks. */
+export interface Pull {
+  /** The value of X-Registry-Auth; empty without a login. */
+  readonly credentials: string;
+}
+
+/** @param config the configuration of an image or of a container */
+export function volumesIn(config: unknown): readonly string[] {
+  return parseVolumePaths(Object.keys(Object(Object(config).Volumes)));
+}
+
+export class DeclaredVolumes {
+  readonly #images: ClusterImageSource & { readonly store: ContentStore };
+  #engine: { readonly client: EngineClient; readonly puller: ImagePuller } | undefined;
+
+  constructor(images: ClusterImageSource & { readonly store: ContentStore }) {
+    this.#images = images;
+  }
+
+  follow(client: EngineClient, now: () => number): void {
+    this.#engine = { client, puller: new ImagePuller(client, now, this.#images) };
+  }
+
+  /** @returns undefined if the node lacks the image */
+  async read(
+    image: string,
+    pull: Pull | undefined,
+    signal: AbortSignal,
+  ): Promise<readonly string[] | undefined> {
+    const digest = parseDigest(parseImageReference(image).digest ?? "");
+    const found =
+      (digest && (await this.#inStore(digest))) ?? (await this.#inEngine(image, signal));
+    if (found !== undefined || pull === undefined || this.#engine === undefined) return found;
+    const registryAuth = pull.credentials ? Buffer.from(pull.credentials, "base64") : undefined;
+    try {
+      const name = await this.#engine.puller.ensure({ image, registryAuth }, signal);
+      return await this.#inEngine(name, signal);
+    } catch (error) {
+      // The service's task reports why there is no such image.
+      if (error instanceof TaskRejected) return undefined;
+      throw error;
+    }
+  }
+
+  async #inEngine(image: string, signal: AbortSignal): Promise<readonly string[] | undefined> {
+    const found = await this.#engine?.client.call<{ readonly Config?: unknown } | undefined>(
+      "GET",
+      `${imagePath(image)}/json`,
+      { expected: [404, 400] },
+      signal,
+    );
+    return found && volumesIn(found.Config);
+  }
+
+  /** Of an index, the first platform that is here speaks for all. */
+  async #inStore(digest: Digest): Promise<readonly string[] | undefined> {
+    const { store } = this.#images;
+    const bytes = await store.read(digest);
+    if (bytes === undefined) return undefined;
+    const { manifests, config } = parseManifest(bytes);
+    for (const child of manifests.filter(({ platform }) => platform !== undefined)) {
+      const paths = await this.#inStore(child.digest);
+      if (paths !== undefined) return paths;
+    }
+    const document = config && (await store.read(config));
+    return document && volumesIn(Object(parseJson(document)).config);
+  }
+}

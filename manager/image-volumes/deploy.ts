@@ -1,0 +1,150 @@
+/** Gives a service of `skep up` or `skep stack deploy` its lasting mounts. */
+import { refuse } from "../../shared/document.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
+import {
+  covers,
+  DISCARD_ADVICE,
+  discardsImageVolumes,
+  firstNameOf,
+  IMAGE_VOLUMES_LABEL,
+  isEngineName,
+  isLasting,
+  isSingleReplica,
+  originOf,
+} from "../../shared/domain/image-volumes.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { SeenVolumes } from "../../shared/domain/stack.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { isUnnamed, mountsOf, targetOf, withMounts } from "../../shared/migration/kept-mounts.ts";
+import { lastingName } from "../../shared/node/lasting-name.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../volumes/policy.ts";
+import { adoptVolumes, specOfTask } from "./adopt.ts";
+import {
+  asLasting,
+  inFirstSlot,
+  isPlaceholder,
+  mountAt,
+  usualNameOf,
+  withLastingMount,
+  withLastingMounts,
+} from "./lasting-mounts.ts";
+
+export interface Keeping {
+  /** Has the lasting mounts of `stored`, unless they are renewed. */
+  readonly spec: ServiceSpec;
+  readonly stored: Service | undefined;
+  readonly seen: SeenVolumes;
+  /** Makes the names of the volumes new. Set for `--renew-anon-volumes`. */
+  readonly renewal: string | undefined;
+}
+
+export interface Kept {
+  readonly spec: ServiceSpec;
+  /** An adoption has written another version of it. */
+  readonly stored: Service | undefined;
+  readonly notices: readonly string[];
+}
+
+export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
+  const { stored: before, seen, renewal } = keeping;
+  const keeps = isSingleReplica(keeping.spec) && !discardsImageVolumes(keeping.spec);
+  const adopts = keeps && before !== undefined && renewal === undefined;
+  const stored =
+    adopts && seen.Container ? adoptVolumes(tx, before, keeping.spec, seen.Container) : before;
+  const given = stored === before ? keeping.spec : withLastingMounts(keeping.spec, stored?.spec);
+  const had = mountsOf(before?.spec ?? {});
+  const declared = seen.Paths ?? had.filter((one) => originOf(one) === "image").map(targetOf);
+  const unnamed = mountsOf(given).filter(isUnnamed).map(targetOf);
+  const open = [...new Set([...declared, ...unnamed])].filter((path) => !covers(given, path));
+  if (adopts) checkSeen(tx, before, open, seen);
+  const nameAt = (path: string): string => {
+    if (renewal !== undefined) return lastingName(given.Name ?? "", path, `${renewal}_1`);
+    const [usual, old] = [usualNameOf(given, path), mountAt(had.filter(isLasting), path)];
+    return old ? firstNameOf(old) : (tx.get("lastingVolume", usual)?.name ?? usual);
+  };
+  const named = mountsOf(given).map((mount) => {
+    // A mark would replace the task of a mount that an earlier release has made.
+    const isOld = had.some((one) => one.Source === mount.Source && !isLasting(one));
+    if (!isPlaceholder(given, mount) || (isOld && renewal === undefined)) return mount;
+    const name = nameAt(targetOf(mount));
+    if (!keeps && name === firstNameOf(mount)) return mount;
+    return asLasting(given, mount, inEachSlot(mount, name), "file");
+  });
+  let spec = withMounts(given, named);
+  if (keeps)
+    for (const path of open) spec = withLastingMount(spec, path, inFirstSlot(nameAt(path)));
+  else if (renewal !== undefined && before !== undefined && open.length > 0) spec = restarted(spec);
+  const added = mountsOf(spec).filter(
+    (mount) => isLasting(mount) && !mountAt(had.filter(isLasting), targetOf(mount)),
+  );
+  return { spec, stored, notices: keeps ? noticesOf(spec, added) : [] };
+}
+
+/** A file's anonymous volume lasts in every slot. An adopted one has no name for the others. */
+function inEachSlot({ Source = "" }: Mount, name: string): string {
+  if (isEngineName(name)) return inFirstSlot(name);
+  return Source.includes("{{") ? name.replace(/1$/, "{{.Task.Slot}}") : name;
+}
+
+/** New tasks get new anonymous volumes from their engines. */
+function restarted(spec: ServiceSpec): ServiceSpec {
+  const ForceUpdate = (spec.TaskTemplate?.ForceUpdate ?? 0) + 1;
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } };
+}
+
+/** A new volume must not take the place of one that a running task has, and nobody has seen. */
+function checkSeen(tx: ReadTx, { id }: Service, paths: readonly string[], seen: SeenVolumes): void {
+  const running = tx
+    .by("task", "service", id)
+    .filter((task) => isWanted(task) && task.status.state === "running");
+  const [task] = running;
+  if (task === undefined || running.some((one) => one.id === seen.Container?.TaskID)) return;
+  const path = paths.find((one) => !covers(specOfTask(tx, task) ?? {}, one));
+  const node = tx.get("node", task.nodeId);
+  if (path === undefined || node === undefined) return;
+  refuse(
+    "",
+    `${hostnameOf(node)} has not said which volume the running task has at ${path}, so its data ` +
+      "would be lost. Deploy again when that node answers. To start without the data, add " +
+      `--renew-anon-volumes or the label ${IMAGE_VOLUMES_LABEL.name}=discard`,
+    "UNAVAILABLE",
+  );
+}
+
+function noticesOf(spec: ServiceSpec, added: readonly Mount[]): readonly string[] {
+  if (added.length === 0) return [];
+  const service = { id: "ID" as Service["id"], spec };
+  const effects = [
+    waitsForHome(spec, false) && "waits for its node if that is down",
+    hasFollowingVolumes(service) && "takes the data along when the node is drained",
+    hasOneWriter(service, false) && "updates stop-first",
+  ].filter((effect) => effect !== false);
+  const list = new Intl.ListFormat("en").format(effects);
+  const places = added.map((mount) => {
+    const what = originOf(mount) === "image" ? "the image's VOLUME" : "the anonymous volume at";
+    return `${what} ${targetOf(mount)} keeps its data across deploys, in the volume ${firstNameOf(mount)}`;
+  });
+  const sentences = [
+    places.join("; "),
+    ...(effects.length > 0 ? [`The service now ${list}`] : []),
+    ...(added.some((mount) => originOf(mount) === "image") ? [DISCARD_ADVICE] : []),
+  ];
+  return [sentences.join(". ")];
+}
+
+/** `volumes_from` names a lender's anonymous volume by its usual name, which it may not have. */
+export function withBorrowedVolumes(spec: ServiceSpec, all: readonly ServiceSpec[]): ServiceSpec {
+  const lent = (mount: Mount): Mount | undefined =>
+    all.flatMap((lender) =>
+      mountsOf(lender).filter(
+        (one) => isLasting(one) && mount.Source === usualNameOf(lender, targetOf(one)),
+      ),
+    )[0];
+  const mounts = mountsOf(spec).map((mount) => {
+    const volume = mount.Type === "volume" && !isLasting(mount) ? lent(mount) : undefined;
+    return volume === undefined ? mount : { ...mount, Source: firstNameOf(volume) };
+  });
+  return withMounts(spec, mounts);
+}

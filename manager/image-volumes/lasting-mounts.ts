@@ -1,0 +1,116 @@
+/** Carries a service's lasting mounts over to its next spec, whoever writes that. */
+import {
+  covers,
+  discardsImageVolumes,
+  firstNameOf,
+  isEngineName,
+  isLasting,
+  isSingleReplica,
+  LASTING_LABEL,
+  type Origin,
+  originOf,
+} from "../../shared/domain/image-volumes.ts";
+import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import {
+  isKept,
+  isUnnamed,
+  mountsOf,
+  targetOf,
+  withMounts,
+} from "../../shared/migration/kept-mounts.ts";
+import { lastingName } from "../../shared/node/lasting-name.ts";
+import { imageOf } from "../../shared/stacks/spec-parts.ts";
+
+export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
+  return mounts.find((mount) => targetOf(mount) === path);
+}
+
+/** The name that a single replica's volume has unless it was adopted or renewed. */
+export function usualNameOf({ Name = "" }: ServiceSpec, path: string): string {
+  return lastingName(Name, path, "1");
+}
+
+/** True for the mount into which `skep up` turns an anonymous volume of its file. */
+export function isPlaceholder(spec: ServiceSpec, mount: Mount): boolean {
+  const isUsual = firstNameOf(mount) === usualNameOf(spec, mount.Target ?? "");
+  return mount.Type === "volume" && !isLasting(mount) && isUsual;
+}
+
+/** Other slots get an empty name, which is a new anonymous volume. So scaling replaces no task. */
+export function inFirstSlot(name: string): string {
+  return `{{if eq .Task.Slot "1"}}${name}{{end}}`;
+}
+
+export function asLasting(spec: ServiceSpec, mount: Mount, Source: string, origin: Origin): Mount {
+  const stack = spec.Labels?.[STACK_LABEL];
+  const Labels = {
+    ...(stack && { [STACK_LABEL]: stack }),
+    ...mount.VolumeOptions?.Labels,
+    [LASTING_LABEL]: origin,
+  };
+  return { ...mount, Source, VolumeOptions: { ...mount.VolumeOptions, Labels } };
+}
+
+/** Gives the path a lasting mount, in place of the spec's unnamed one if it has that. */
+export function withLastingMount(spec: ServiceSpec, path: string, Source: string): ServiceSpec {
+  const mounts = mountsOf(spec);
+  const unnamed = mountAt(mounts, path);
+  const mount = unnamed
+    ? asLasting(spec, unnamed, Source, "file")
+    : asLasting(spec, { Type: "volume", Target: path }, Source, "image");
+  return withMounts(
+    spec,
+    unnamed ? mounts.with(mounts.indexOf(unnamed), mount) : [...mounts, mount],
+  );
+}
+
+/**
+ * A file does not know the lasting mounts, so its next deploy would start the task on an empty
+ * volume. They stay until the spec mounts something else at their paths, or has the label.
+ */
+export function withLastingMounts(spec: ServiceSpec, stored: ServiceSpec | undefined): ServiceSpec {
+  const had = mountsOf(stored ?? {}).filter((mount) => isLasting(mount) || isKept(mount));
+  if (had.length === 0) return spec;
+  const given = mountsOf(spec).map((mount) => {
+    const isAnonymous = isUnnamed(mount) || isPlaceholder(spec, mount);
+    const old = isAnonymous ? mountAt(had, targetOf(mount)) : undefined;
+    if (old === undefined || isDiscarded(spec, old)) return mount;
+    const VolumeOptions = { ...mount.VolumeOptions, Labels: old.VolumeOptions?.Labels ?? {} };
+    return { ...mount, Source: old.Source ?? "", VolumeOptions };
+  });
+  const missing = had.filter((old) => {
+    const path = targetOf(old);
+    return originOf(old) === "image" && !mountAt(given, path) && !covers(spec, path);
+  });
+  const mounts = [...given, ...missing].filter((mount) => !isDiscarded(spec, mount));
+  return withMounts(
+    spec,
+    mounts.map((mount) => unshared(spec, mount)),
+  );
+}
+
+function isDiscarded(spec: ServiceSpec, mount: Mount): boolean {
+  return originOf(mount) === "image" && discardsImageVolumes(spec);
+}
+
+/** The volume of a replica that ran in another slot has its plain name, which suits every slot. */
+function unshared(spec: ServiceSpec, mount: Mount): Mount {
+  const { Source = "" } = mount;
+  const isShared = isLasting(mount) && isEngineName(Source) && !isSingleReplica(spec);
+  return isShared ? { ...mount, Source: inFirstSlot(Source) } : mount;
+}
+
+/**
+ * Returns the spec that a rollback brings back. One from before the lasting mounts gets those whose
+ * paths its image is known to have: a mount at any other path would hide that image's files.
+ */
+export function withPresentVolumes(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
+  const isSameImage = imageOf(earlier) === imageOf(present);
+  const needed = mountsOf(present).filter((mount) => {
+    if (!isLasting(mount) || covers(earlier, targetOf(mount))) return false;
+    const wasUnnamed = mountAt(mountsOf(earlier), targetOf(mount)) !== undefined;
+    return isSameImage || wasUnnamed || isEngineName(firstNameOf(mount));
+  });
+  return withLastingMounts(earlier, withMounts(present, needed));
+}
