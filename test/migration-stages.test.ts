@@ -4,7 +4,9 @@ import { serviceRow } from "../manager/dispatcher/network-wire.ts";
 import { holdService } from "../manager/migration/hold-service.ts";
 import { changeStages } from "../manager/migration/stages.ts";
 import { TAKES_PORTS_LABEL } from "../shared/migration/stage.ts";
+import { MoveCluster } from "./lib/move-cluster.ts";
 import { member, OrderCluster } from "./lib/order-cluster.ts";
+import { mounting } from "./lib/volume-cluster.ts";
 
 const ID = "a".repeat(25);
 const DATA = { ContainerSpec: { Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] } };
@@ -94,4 +96,59 @@ test("stages follow in order, and none follows once the engines leave", async ()
   await expect(stage(undefined)).rejects.toThrow("may yet go back");
   await stage({ stage: "serving", heading: "out" });
   await expect(stage({ stage: "held" })).rejects.toThrow("the engines are leaving");
+});
+
+test("a deploy that does not know a folder's home keeps it", async () => {
+  const Mounts = [{ Type: "bind", Source: "/srv/pg", Target: "/data" }];
+  const db = (Labels) =>
+    member("db", 1, "serve", { Labels, TaskTemplate: { ContainerSpec: { Mounts } } });
+  const Labels = { "skep.paths": '{"/srv/pg":{"Node":"c"}}' };
+  const { cluster, service } = await holding(db(Labels));
+  await cluster.send(db({}));
+  expect(service().spec.Labels).toMatchObject(Labels);
+  await cluster.send(db({ "skep.paths": "{}" }));
+  expect(service().spec.Labels["skep.paths"]).toBe("{}");
+});
+
+test("a volume that the command has found is its first task's place", async () => {
+  const { stage, tasks } = await holding(DB);
+  const find = (NodeID) => stage({ heading: "skep" }, { Found: [{ Name: "data", NodeID }] });
+  await expect(find("z")).rejects.toThrow("expected the id of a node");
+  await find("c");
+  await stage({ stage: "serving" });
+  expect(tasks()).toMatchObject([{ nodeId: "c" }]);
+});
+
+/** The service db has arrived in Skep, and runs on a. */
+async function arrived() {
+  const cluster = await MoveCluster.withServices({ db: mounting(["data"]) });
+  const id = await cluster.store.update((tx) => {
+    const [db] = tx.all("service");
+    const migration = { swarmId: "theirs", swarmDigest: "d", stage: "serving", places: [] };
+    tx.update("service", { ...db, migration });
+    return db.id;
+  });
+  const stage = (Migration, more = {}) =>
+    cluster.store.update((tx) => changeStages([{ ID: id, Migration, ...more }])(tx));
+  return { cluster, stage };
+}
+
+test("no volume moves or is restored while the Swarm may run its service", async () => {
+  const { cluster, stage } = await arrived();
+  for (const migration of [{ heading: "swarm" }, { stage: "held" }]) {
+    await stage(migration);
+    await expect(cluster.move("data", "host-b")).rejects.toThrow("the Docker Swarm may run db");
+    await expect(cluster.restore("data")).rejects.toThrow("the Docker Swarm may run db");
+  }
+});
+
+test("the way back does not begin during a volume's move, or on a look from before it", async () => {
+  const { cluster, stage } = await arrived();
+  const back = (NodeID) => stage({ heading: "swarm" }, { Seen: [{ Name: "data", NodeID }] });
+  await cluster.move("data", "host-b");
+  await expect(back("a")).rejects.toThrow("volume data is on its way to host-b");
+  await cluster.runTo("keeping");
+  await cluster.run(5);
+  await expect(back("a")).rejects.toThrow("out of sequence");
+  await back("b");
 });

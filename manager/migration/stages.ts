@@ -70,9 +70,10 @@ export function changeStages(document: unknown): ClusterAct {
       const service = changed(stored, asked);
       // From this entry on, no move of the service's volumes begins.
       const isOnItsWay = asked?.heading === "skep" || asked?.heading === "swarm";
-      if (isOnItsWay && stored.migration?.heading === undefined) {
+      if (isOnItsWay && stored.migration?.heading !== asked.heading) {
         view ??= VolumeView.of(tx);
-        checkVolumesRest(tx, view, stored, homesOf(Seen));
+        if (stored.migration?.heading === undefined)
+          checkVolumesRest(tx, view, stored, homesOf(Seen));
         adoptVolumes(tx, view, homesOf(Found));
       }
       tx.update("service", HasEnded ? { ...service, spentVersion: service.specVersion } : service);

@@ -75,14 +75,14 @@ export function hostnamesOf(nodes: readonly NodeFacts[]): string {
   return nodes.map(({ hostname }) => hostname).join(" and ");
 }
 
-/** Returns the node of the slot's newest task that has run. */
+/** Returns the node of the slot's newest task that had a container. */
 export function lastNodeOf(
   facts: Facts,
   tasks: readonly ApiTask[],
   slot: number,
 ): NodeFacts | undefined {
   const [last] = tasks
-    .filter(({ Slot, Status }) => Slot === slot && ["complete", "failed"].includes(Status.State))
+    .filter(({ Slot, Status }) => Slot === slot && Status.ContainerStatus?.ContainerID)
     .sort((a, b) => Date.parse(b.Status.Timestamp ?? "") - Date.parse(a.Status.Timestamp ?? ""));
   return nodeOf(facts, last?.NodeID);
 }

@@ -78,16 +78,20 @@ function isInSwarm({ migration }: Pick<Member, "migration">): boolean {
   return migration.stage === "held" && migration.heading === undefined;
 }
 
-/** Says why the way back would be refused now. With `isForced`, one that is on its way turns round. */
+/** Says why the way back would be refused now. Nothing has been written then. */
 export function refusalOfBack(facts: Facts, isForced: boolean): string | undefined {
   const moved = facts.members.filter(
     (member) => member.migration.heading === undefined && !isInSwarm(member),
   );
-  const restarting = moved.filter((member) => wayBack(facts, member) === "restart");
+  // A node that does not answer keeps no group from turning round.
+  const trouble = troubleOfNodes(facts);
+  const restarting = facts.members.filter(
+    (member) => member.migration.stage === "serving" && wayBack(facts, member) === "restart",
+  );
   const obstacle =
-    (moved.length === 0 ? undefined : troubleOfNodes(facts)) ??
+    (moved.length === 0 ? undefined : trouble) ??
     firstOf(moved, (member) => moveUnderWay(facts, member)) ??
-    firstOf(restarting, (member) => wayBackOf(facts, member).obstacle);
+    firstOf(trouble ? [] : restarting, (member) => wayBackOf(facts, member).obstacle);
   if (obstacle !== undefined || isForced) return obstacle;
   const losses = [
     ...facts.members.flatMap((member) => otherSpecInSwarm(facts, member) ?? []),
@@ -117,6 +121,7 @@ export function planBack(facts: Facts, member: Member): Migration {
 
 /** A new spec may have brought data, and the Swarm may have got tasks for an idle service. */
 function wayBack(facts: Facts, member: Member): Way {
+  if (member.migration.heading !== undefined) return wayOf(member);
   if (wayOf(member) === "idle") return isJob(member) || isIdle(member) ? "idle" : "restart";
   return lossesOfBack(facts, member).length > 0 || hasData(facts, member)
     ? "restart"

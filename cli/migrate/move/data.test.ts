@@ -1,0 +1,223 @@
+/** Which data and which spec the side that takes over gets. Skep's homes are given by hand. */
+import { describe, expect, test } from "vitest";
+import { drive, moveGroup } from "./group-loop.ts";
+import { FakeClusters, spec } from "./testing.ts";
+import { homesFor, refusalOfMove } from "./to-skep.ts";
+import { planBack, refusalOfBack } from "./to-swarm.ts";
+
+const TIMEOUT_MS = 120_000;
+const volume = (Source, Target = "/data") => ({ Type: "volume", Source, Target });
+const DB = spec("db", { Mounts: [volume("data")] });
+
+const home = (Name, Node, more = {}) => ({
+  Name,
+  NodeID: `skep-${Node}`,
+  Node,
+  State: "ready",
+  Services: ["db"],
+  ...more,
+});
+
+/** The first task of each service runs on b. */
+function inSwarm(...specs) {
+  return new FakeClusters(specs.map((one) => ({ spec: one, choice: "restart" })));
+}
+
+async function inSkep(...specs) {
+  const world = inSwarm(...specs);
+  expect(await drive(world.ports, "skep", TIMEOUT_MS)).toBeUndefined();
+  world.tick(10);
+  return world;
+}
+
+/** @param disks the volumes of each host */
+function factsOf(world, volumes, disks) {
+  const facts = world.look();
+  const nodes = facts.nodes.map((node) => ({
+    ...node,
+    engineVolumes: (disks[node.hostname] ?? []).map((one) => (one.Name ? one : { Name: one })),
+  }));
+  return { ...facts, nodes, volumes };
+}
+
+function scaled(side, Replicas) {
+  side.spec = { ...side.spec, Mode: { Replicated: { Replicas } } };
+}
+
+function hostsBack(facts) {
+  return planBack(facts, facts.members[0]).places.map(({ nodeId }) => nodeId.slice(-1));
+}
+
+describe("the way back", () => {
+  test("takes the place of a slot without a task from its home", async () => {
+    const world = await inSkep(DB);
+    world.member("db").skep.tasks = [];
+    const facts = factsOf(world, [home("data", "c")], { b: ["data"], c: ["data"] });
+    expect([refusalOfBack(facts, false), hostsBack(facts)]).toEqual([undefined, ["c"]]);
+  });
+
+  test("finds each slot's own volume after a scale-down", async () => {
+    const world = await inSkep(spec("db", { replicas: 3, Mounts: [volume("s{{.Task.Slot}}")] }));
+    scaled(world.member("db").skep, 1);
+    world.tick(10);
+    const homes = [home("s1", "b"), home("s2", "a"), home("s3", "c")];
+    const facts = factsOf(world, homes, { a: ["s2"], b: ["s1"], c: ["s3"] });
+    expect(refusalOfBack(facts, false)).toContain("Replicas (3 in the Swarm, 1 in Skep)");
+    expect([refusalOfBack(facts, true), hostsBack(facts)]).toEqual([undefined, ["b", "a", "c"]]);
+  });
+
+  test("goes to the home of a volume that only the Swarm's spec still mounts", async () => {
+    const world = await inSkep(DB);
+    world.member("db").skep.spec = spec("db");
+    const facts = factsOf(world, [home("data", "c", { Services: [] })], { c: ["data"] });
+    expect(refusalOfBack(facts, false)).toContain("older spec: Mounts");
+    expect(hostsBack(facts)).toEqual(["c"]);
+  });
+
+  test("goes to the only node that has a volume without a home", async () => {
+    const world = await inSkep(DB);
+    world.member("db").skep.tasks = [];
+    expect(hostsBack(factsOf(world, [], { c: ["data"] }))).toEqual(["c"]);
+    const both = factsOf(world, [], { a: ["data"], c: ["data"] });
+    expect(refusalOfBack(both, true)).toContain("a and c each have one");
+  });
+
+  const another = { Name: "data", Labels: { "skep.created-for": "2" } };
+  const moving = { State: "moving to a (copying)", Move: { To: "a", Step: "copying" } };
+  test.each([
+    ["is moving to a", moving, { c: ["data"] }],
+    ["is gone from c", {}, { b: ["data"] }],
+    ["is not the one that had the data", { Identity: "task:1" }, { c: [another] }],
+    ["(node removed)", { NodeID: "gone", State: "node removed" }, {}],
+  ])("is refused, also with --force, if the volume %s", async (reason, more, disks) => {
+    const world = await inSkep(DB);
+    world.member("db").skep.tasks = [];
+    expect(refusalOfBack(factsOf(world, [home("data", "c", more)], disks), true)).toContain(reason);
+  });
+
+  test("is refused if a slot's volumes are on two nodes", async () => {
+    const world = await inSkep(spec("db", { Mounts: [volume("data"), volume("wal", "/wal")] }));
+    world.member("db").skep.tasks = [];
+    const facts = factsOf(world, [home("data", "a"), home("wal", "c")], {
+      a: ["data"],
+      c: ["wal"],
+    });
+    expect(refusalOfBack(facts, true)).toContain("needs volume data on a and volume wal on c");
+  });
+
+  test.each([
+    ["availability in the Swarm is drain", ({ nodes }) => (nodes[1].spec.Availability = "drain")],
+    [
+      "constraint node.hostname==a",
+      ({ members: [{ swarm }] }) => {
+        const Placement = { Constraints: ["node.hostname==a"] };
+        swarm.spec = { ...swarm.spec, TaskTemplate: { ...swarm.spec.TaskTemplate, Placement } };
+      },
+    ],
+  ])("stops nothing if the home is closed by the %s", async (reason, change) => {
+    const world = await inSkep(DB);
+    change(world);
+    world.writesLeft = 0;
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toContain(reason);
+  });
+
+  test("replaces a task that somebody has started in the Swarm on another node", async () => {
+    const world = await inSkep(DB);
+    const { swarm } = world.member("db");
+    swarm.spec = DB;
+    world.tick(10);
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS)).toContain("runs db.1 again on c");
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toBeUndefined();
+    expect(swarm.tasks).toMatchObject([{ NodeID: "swarm-b", Status: { State: "running" } }]);
+  });
+});
+
+describe("a move", () => {
+  test.each([
+    ["Skep last had its data on c", [home("data", "c")], { b: ["data"], c: ["data"] }],
+    [
+      "is not the one that had the data",
+      [home("data", "b", { Identity: "task:1" })],
+      { b: ["data"] },
+    ],
+  ])("is refused, also with --force, if %s", (reason, homes, disks) => {
+    expect(refusalOfMove(factsOf(inSwarm(DB), homes, disks), true)).toContain(reason);
+  });
+
+  test("goes on once the outdated home is forgotten", () => {
+    const forgotten = home("data", "", { NodeID: "", State: "no home yet" });
+    const facts = factsOf(inSwarm(DB), [forgotten], { b: ["data"], c: ["data"] });
+    expect(refusalOfMove(facts)).toBeUndefined();
+  });
+
+  test("needs --force if two services have volumes of one name on two nodes", () => {
+    const Placement = { Constraints: ["node.id==swarm-c"] };
+    const other = { ...DB, Name: "other", TaskTemplate: { ...DB.TaskTemplate, Placement } };
+    const facts = factsOf(inSwarm(DB, other), [], { b: ["data"], c: ["data"] });
+    expect(refusalOfMove(facts)).toContain("(db on b, other on c)");
+    expect(refusalOfMove(facts, true)).toBeUndefined();
+  });
+
+  test("finds the volumes of a service without tasks, unless several nodes have one", () => {
+    const world = inSwarm(spec("db", { replicas: 0, Mounts: [volume("s{{.Task.Slot}}")] }));
+    expect(homesFor(factsOf(world, [], { a: ["s2"], c: ["s1"] }), world.member("db"))).toEqual([
+      { Name: "s1", NodeID: "skep-c" },
+      { Name: "s2", NodeID: "skep-a" },
+    ]);
+    expect(refusalOfMove(factsOf(world, [], { a: ["s1"], c: ["s1"] }))).toContain("db on a and c");
+  });
+
+  test("does not run the spec that a forced way back has left in Skep", async () => {
+    const world = await inSkep(DB);
+    const ContainerSpec = { ...DB.TaskTemplate.ContainerSpec, Image: "app:2" };
+    world.member("db").skep.spec = { ...DB, TaskTemplate: { ContainerSpec } };
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toBeUndefined();
+    const named = expect.stringContaining("Image (app in the Swarm, app:2 in Skep)");
+    expect(await moveGroup(world.ports, TIMEOUT_MS)).toEqual({ kind: "refused", reason: named });
+    expect(await moveGroup(world.ports, TIMEOUT_MS, true)).toEqual({ kind: "moved" });
+    expect(refusalOfBack(world.look(), false)).toEqual(named);
+  });
+});
+
+describe("a deploy in Skep", () => {
+  const secret = (SecretID, Name = "key") => ({ SecretID, SecretName: "key", File: { Name } });
+  const Mounts = [volume("data"), volume("wal", "/wal")];
+  const withContainer = (container, more = {}) =>
+    spec("db", {
+      TaskTemplate: {
+        ContainerSpec: { Image: "app", Mounts, Secrets: [secret("1")], ...container },
+      },
+      ...more,
+    });
+
+  test.each([
+    ["sorts the mounts", withContainer({ Mounts: Mounts.toReversed() })],
+    ["pins the image", withContainer({ Image: "app:latest@sha256:1" })],
+    ["spells a secret's path", withContainer({ Secrets: [secret("1", "/run/secrets/key")] })],
+    ["adds its own labels", withContainer({}, { Labels: { "skep.start.timeout": "10m" } })],
+  ])("is no change if it only %s", async (_what, next) => {
+    const world = await inSkep(withContainer({}));
+    world.member("db").skep.spec = next;
+    expect(refusalOfBack(world.look(), false)).toBeUndefined();
+  });
+
+  test.each([
+    ["Env", withContainer({ Env: ["A=1"] })],
+    ["Labels", withContainer({}, { Labels: { "skep.backup": "@daily" } })],
+    ["the data of its secrets", withContainer({ Secrets: [secret("2")] })],
+  ])("is named if it changes %s", async (what, next) => {
+    const world = await inSkep(withContainer({}));
+    world.member("db").skep.spec = next;
+    expect(refusalOfBack(world.look(), false)).toContain(`older spec: ${what}`);
+  });
+
+  test("is named if the node has another image under the Swarm's name", async () => {
+    const world = await inSkep(DB);
+    const [, node] = world.nodes;
+    for (const container of node.containers) container.ImageID = "newer";
+    node.images = { app: "old layers", newer: "new layers" };
+    expect(refusalOfBack(world.look(), false)).toContain(
+      "on b, app is not the image that Skep runs",
+    );
+  });
+});
