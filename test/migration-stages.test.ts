@@ -23,7 +23,7 @@ async function holding(Spec) {
     await cluster.store.update((tx) => action(tx, cluster.clock.now(), context));
     await cluster.run(10);
   };
-  const hold = (spec) => act(holdService({ Spec: spec, SwarmID: "theirs", SwarmDigest: "d" }));
+  const hold = (spec, more = {}) => act(holdService({ Spec: spec, SwarmID: "theirs", SwarmDigest: "d", ...more }));
   await hold(Spec);
   return {
     cluster,
@@ -108,6 +108,17 @@ test("a deploy that does not know a folder's home keeps it", async () => {
   expect(service().spec.Labels).toMatchObject(Labels);
   await cluster.send(db({ "skep.paths": "{}" }));
   expect(service().spec.Labels["skep.paths"]).toBe("{}");
+});
+
+test("an import keeps a volume that was anonymous, and a move drops one that the Swarm has lost", async () => {
+  const VolumeOptions = { Labels: { "skep.migrate.kept": "image" } };
+  const Mounts = [{ Type: "volume", Source: "old", Target: "/data", VolumeOptions }];
+  const TaskTemplate = { ContainerSpec: { Mounts } };
+  const { hold, service } = await holding(member("db", 1, "serve", { TaskTemplate }));
+  await hold(member("db", 2));
+  expect(service().spec.TaskTemplate.ContainerSpec.Mounts).toEqual(Mounts);
+  await hold(member("db", 2), { IsWhole: true });
+  expect(service().spec.TaskTemplate.ContainerSpec.Mounts).toBeUndefined();
 });
 
 test("a volume that the command has found is its first task's place", async () => {

@@ -1,5 +1,5 @@
 /** Creates a service that starts no task, or replaces the spec of one that is still held. */
-import { anything, conform, object, refuse, show, string } from "../../shared/document.ts";
+import { anything, boolean, conform, object, refuse, show, string } from "../../shared/document.ts";
 import type { Migration, Service } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import { HELD_REASON } from "../../shared/migration/stage.ts";
@@ -12,10 +12,10 @@ import { completeSpec, labelsOf, type ManagerFeature } from "../feature.ts";
 import { isSame } from "../is-same.ts";
 import { nameKey } from "../store/schema.ts";
 
-const HELD = object({ Spec: anything, SwarmID: string, SwarmDigest: string, RegistryAuth: string });
+const HELD = object({ Spec: anything, SwarmID: string, SwarmDigest: string, RegistryAuth: string, IsWhole: boolean });
 
 export function holdService(document: unknown): ClusterAct {
-  const { Spec, SwarmID, SwarmDigest, RegistryAuth = "" } = conform(document, HELD, "");
+  const { Spec, SwarmID, SwarmDigest, RegistryAuth = "", IsWhole } = conform(document, HELD, "");
   const swarmId = parseWord(SwarmID, "SwarmID");
   const swarmDigest = parseWord(SwarmDigest, "SwarmDigest");
   if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(RegistryAuth)) {
@@ -30,7 +30,8 @@ export function holdService(document: unknown): ClusterAct {
     // The stored keys come first, because `isSame` sees their order.
     const migration: Migration = { ...earlier, swarmId, swarmDigest, stage: "held", places };
     const hold: ManagerFeature = { admit: (_tx, { service }) => held(service, migration) };
-    const write = { ...context, features: [...context.features, hold] };
+    const features = IsWhole ? context.features.map(withoutStoredSpec) : context.features;
+    const write = { ...context, features: [...features, hold] };
     const asked = {
       kind: "service",
       specJson: NO_BYTES,
@@ -41,7 +42,7 @@ export function holdService(document: unknown): ClusterAct {
       return createService(tx, context.newId() as ServiceId, spec, asked, write);
     }
     requireHeld(stored);
-    const wanted = resolveNetworks(tx, completeSpec(context.features, spec, stored.spec));
+    const wanted = resolveNetworks(tx, completeSpec(features, spec, stored.spec));
     const login = registryAuth.length > 0 ? registryAuth : (stored.registryAuth ?? NO_BYTES);
     const isUnchanged =
       isSame([wanted, migration], [stored.spec, stored.migration]) &&
@@ -60,6 +61,10 @@ export function holdService(document: unknown): ClusterAct {
     };
     return updateService(tx, request, spec, write).filter((one) => !one.endsWith(HELD_REASON));
   };
+}
+
+function withoutStoredSpec(feature: ManagerFeature): ManagerFeature {
+  return { ...feature, complete: (spec) => feature.complete?.(spec, undefined) ?? spec };
 }
 
 function parseWord(text: string | undefined, field: string): string {

@@ -23,6 +23,8 @@ export interface HeldService {
   readonly SwarmDigest: string;
   /** As in the header X-Registry-Auth. Without it, the service keeps its login. */
   readonly RegistryAuth?: string;
+  /** The spec names all volumes and homes that the service has, so none of the stored spec's stay. */
+  readonly IsWhole?: boolean;
 }
 
 export interface MigratingService {

@@ -80,11 +80,10 @@ export function withData(given: ServiceSpec, places: readonly MigrationPlace[]):
   const Node = onlyNodeOf(places);
   const folders = foldersOf(spec);
   if (folders.length === 0 || places.length === 0) return spec;
-  // Without the label, the managers would keep the notes of an earlier move.
-  if (Node === undefined && spec.Labels?.[PATHS_LABEL.name] === undefined) return spec;
-  const notes = Node === undefined ? [] : folders.map((path) => [path, { Node }]);
-  const text = JSON.stringify(Object.fromEntries(notes));
-  return { ...spec, Labels: { ...spec.Labels, [PATHS_LABEL.name]: text } };
+  const { [PATHS_LABEL.name]: _earlier, ...Labels } = spec.Labels ?? {};
+  if (Node === undefined) return { ...spec, Labels };
+  const notes = JSON.stringify(Object.fromEntries(folders.map((path) => [path, { Node }])));
+  return { ...spec, Labels: { ...Labels, [PATHS_LABEL.name]: notes } };
 }
 
 /** The paths of the bind mounts that may hold the service's data. */

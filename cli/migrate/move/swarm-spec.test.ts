@@ -80,5 +80,5 @@ test("the node becomes the home of the folders that the service writes", () => {
       nodes.map((nodeId, at) => ({ slot: at + 1, nodeId, volumes: [] })),
     ).Labels;
   expect(labelsOn("a")).toEqual({ "skep.paths": '{"/srv/pg":{"Node":"a"}}' });
-  expect(labelsOn("a", "b")).toBeUndefined();
+  expect(labelsOn("a", "b")).toEqual({});
 });

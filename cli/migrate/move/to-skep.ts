@@ -117,7 +117,7 @@ function begin(facts: Facts, isForced: boolean): Step | undefined {
     const Spec = withData(skep.spec, way === "restart" ? places : []);
     if (migration.stage !== "held" || way === "idle" || isSameSpec(Spec, skep.spec)) return [];
     const service = { Spec, SwarmID: migration.swarmId, SwarmDigest: migration.swarmDigest };
-    return [{ kind: "hold", service }];
+    return [{ kind: "hold", service: { ...service, IsWhole: true } }];
   });
   return (
     failing(refusalOfMove(facts, isForced)) ??
