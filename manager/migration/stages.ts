@@ -72,8 +72,7 @@ export function changeStages(document: unknown): ClusterAct {
       const isOnItsWay = asked?.heading === "skep" || asked?.heading === "swarm";
       if (isOnItsWay && stored.migration?.heading !== asked.heading) {
         view ??= VolumeView.of(tx);
-        if (stored.migration?.heading === undefined)
-          checkVolumesRest(tx, view, stored, homesOf(Seen));
+        if (stored.migration?.heading === undefined) checkVolumesRest(view, stored, homesOf(Seen));
         adoptVolumes(tx, view, homesOf(Found));
       }
       tx.update("service", HasEnded ? { ...service, spentVersion: service.specVersion } : service);

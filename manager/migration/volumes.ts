@@ -1,49 +1,24 @@
-/** Keeps a migration and the moves of volumes apart: each refuses to begin while the other runs. */
+/** What the beginning of a service's way asks of its volumes, and does to their homes. */
 import { refuse, show } from "../../shared/document.ts";
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import type { Service } from "../../shared/domain/objects.ts";
+import type { Node, Service } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import type { FoundHome, SeenHome } from "../../shared/migration/api.ts";
-import { mountsOf } from "../../shared/migration/kept-mounts.ts";
-import { mayRunInSwarm } from "../../shared/migration/stage.ts";
-import type { ReadTx, WriteTx } from "../store/types.ts";
+import { volumesOfSlots } from "../../shared/migration/swarm-volumes.ts";
+import { isVolumeName } from "../../shared/volumes/copy-names.ts";
+import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "../volumes/claim.ts";
 import { currentHome } from "../volumes/current-home.ts";
 import { binds, homeAt, writeHome } from "../volumes/home.ts";
 import { hasOutdatedCopy, isUnderWay } from "../volumes/moving.ts";
 import type { VolumeView } from "../volumes/volume-view.ts";
 
-/** As the engines allow. */
-const VOLUME_NAME = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
-
-/** A held service has no tasks that would tell the volumes of its slots. */
-function volumesOf({ id, spec, migration }: Service): readonly string[] {
-  const hasSlots = mountsOf(spec).some(({ Source = "" }) => Source.includes(".Slot"));
-  const slots = Math.max(spec.Mode?.Replicated?.Replicas ?? 0, migration?.places.length ?? 0);
-  const length = hasSlots ? Math.max(1, slots) : 1;
-  return Array.from({ length }, (_, index) => localVolumesOf(spec, id, index + 1))
-    .flat()
-    .map(({ name }) => name);
-}
-
-/** Says why Skep must leave the volume as it is. It can't stop a task of the Swarm. */
-export function migrationObstacle(view: VolumeView, name: string): string | undefined {
-  for (const service of view.services()) {
-    if (!mayRunInSwarm(service) || !volumesOf(service).includes(name)) continue;
-    const { Name } = service.spec;
-    return `the Docker Swarm may run ${Name} with ${name}; complete \`skep migrate move ${Name}\` first`;
-  }
-  return undefined;
-}
-
 /** Refuses to begin the service's way unless its volumes rest where the command has seen them. */
 export function checkVolumesRest(
-  tx: ReadTx,
   view: VolumeView,
   service: Service,
   seen: readonly SeenHome[],
 ): void {
-  for (const name of new Set([...volumesOf(service), ...seen.map(({ Name }) => Name)])) {
+  for (const name of new Set([...volumesOfSlots(service), ...seen.map(({ Name }) => Name)])) {
     const move = view.movesOf(name).find(isUnderWay);
     if (move !== undefined) {
       const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
@@ -51,7 +26,10 @@ export function checkVolumesRest(
       refuse("", message, "FAILED_PRECONDITION");
     }
     // The Swarm could start a task on that copy. The command tries again.
-    if ([...tx.all("node")].some(({ id }) => hasOutdatedCopy(view, name, id))) {
+    const doomed = view.recordedCopiesOf(name).filter(({ role, fate }) => role === "other" && fate);
+    const isBusy = ({ id }: Node): boolean =>
+      hasOutdatedCopy(view, name, id) || doomed.some(({ nodeId }) => nodeId === id);
+    if ([...view.nodes()].some(isBusy)) {
       refuse("", `a node has yet to put away its outdated copy of volume ${name}`, "UNAVAILABLE");
     }
   }
@@ -65,7 +43,7 @@ export function checkVolumesRest(
 /** Gives a home to each volume that has none, on the node where the command has found it. */
 export function adoptVolumes(tx: WriteTx, view: VolumeView, found: readonly FoundHome[]): void {
   for (const { Name, NodeID } of found) {
-    if (!VOLUME_NAME.test(Name)) refuse("Found", `${show(Name)}: expected the name of a volume`);
+    if (!isVolumeName(Name)) refuse("Found", `${show(Name)}: expected the name of a volume`);
     const node = tx.get("node", NodeID as NodeId);
     if (node === undefined) refuse("Found", `${show(NodeID)}: expected the id of a node`);
     const stored = tx.get("volumeHome", Name);

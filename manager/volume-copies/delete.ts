@@ -5,6 +5,7 @@ import type { VolumeCopy } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isOnNode } from "../../shared/domain/task-state.ts";
 import { releasesWith } from "../../shared/feature-level.ts";
+import { migrationObstacle } from "../../shared/migration/swarm-volumes.ts";
 import type { DeletionReport } from "../../shared/volumes/copy-report.ts";
 import type { ClusterAction, ClusterActionContext } from "../api/action.ts";
 import { KINDS } from "../store/schema.ts";
@@ -45,6 +46,8 @@ function requireAtRest(view: VolumeView, name: string, copies: readonly VolumeCo
 function requireNoTask(view: VolumeView, copy: VolumeCopy): void {
   const { volume, hostname } = copy;
   if (copy.role !== "other") return;
+  const obstacle = migrationObstacle(view.services(), volume);
+  if (obstacle !== undefined) blocked(obstacle);
   if (copy.isInUse) blocked(`a container on ${hostname} runs with volume ${volume}; stop it first`);
   const task = view
     .usesOf(volume)

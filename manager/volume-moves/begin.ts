@@ -14,8 +14,8 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { EXTERNAL, faultText } from "../../shared/domain/volume-identity.ts";
 import type { NodeId } from "../../shared/ids.ts";
+import { migrationObstacle } from "../../shared/migration/swarm-volumes.ts";
 import { isVolumeName } from "../../shared/volumes/copy-names.ts";
-import { migrationObstacle } from "../migration/volumes.ts";
 import { SchedulerView } from "../scheduler/scheduler-view.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -189,7 +189,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     const home = homes[at];
     const isThere = binds(home) ? isAt(home, move.sourceId, view.nodeOf) : move.sourceId === "";
     if (!isThere) return `the home of ${name} has changed`;
-    const obstacle = migrationObstacle(view, name) ?? sharingObstacle(view, name);
+    const obstacle = migrationObstacle(view.services(), name) ?? sharingObstacle(view, name);
     if (obstacle !== undefined) return obstacle;
     if (home === undefined || hasOtherData(volume)) continue;
     const dispute = disputeAdvice(view, [name]);

@@ -9,6 +9,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { isSameVolume, markedIdentity } from "../../shared/domain/volume-identity.ts";
 import { levelOf } from "../../shared/feature-level.ts";
+import { migrationObstacle } from "../../shared/migration/swarm-volumes.ts";
 import { oldCopyName } from "../../shared/volumes/copy-names.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -136,7 +137,8 @@ export function settleDisputes(tx: WriteTx, name: string): void {
   for (const copy of tx.by("volumeCopy", "volume", name)) {
     if (!copy.isDisputed) continue;
     // Under the volume's own name, a later task could take the losing copy for the volume.
-    const fate = copy.role === "other" && { fate: copy.fate ?? "set-aside" };
+    const mayRename = copy.role === "other" && !migrationObstacle(tx.all("service"), name);
+    const fate = mayRename && { fate: copy.fate ?? "set-aside" };
     tx.update("volumeCopy", { ...copy, isDisputed: false, ...fate });
   }
 }

@@ -14,12 +14,6 @@ export function isHeldForMigration({ migration }: Migrating): boolean {
   return migration?.stage === "held" || migration?.stage === "prepared";
 }
 
-/** False once the service has arrived in Skep, and until it begins to go back. */
-export function mayRunInSwarm({ migration }: Migrating): boolean {
-  if (migration === undefined || migration.heading === "out") return false;
-  return migration.stage !== "serving" || migration.heading !== undefined;
-}
-
 export function leavesPortsToSwarm({ migration }: Migrating): boolean {
   return migration !== undefined && migration.stage !== "serving";
 }

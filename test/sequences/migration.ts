@@ -173,16 +173,28 @@ export const MIGRATION: Sequences = {
       await ok(migrate(stage, "move"));
       await write(2);
 
+      const free = ["--constraint-rm", "node.hostname==host-2", "--detach"];
       await scale(stage, "dockerOk", 0);
+      await manager.dockerOk("service", "update", ...free, "s_db");
+      // The Swarm still has ended containers with the volume on host-2.
+      await stage.host(3).engine("container", "prune", "--force");
+      await stage.host(3).engine("volume", "rm", "s_data");
+      await ok(stage.skep("volume", "move", "s_data", "host-3"));
+      assert.match(await refused(migrate(stage, "back", "--force")), /Swarm's constraint/);
       await eventually("the volume is removed", SOON_MS, () =>
-        stage.host(2).engine("volume", "rm", "s_data"),
+        stage.host(3).engine("volume", "rm", "s_data"),
       );
-      assert.match(await refused(migrate(stage, "back", "--force")), /is gone from host-2/);
-      await stage.host(2).engine("volume", "create", "s_data");
+      assert.match(await refused(migrate(stage, "back", "--force")), /is gone from host-3/);
+      await stage.host(3).engine("volume", "create", "s_data");
       assert.match(
         await refused(migrate(stage, "back", "--force")),
         /not the one that had the data/,
       );
+      await eventually("the old copy is current again", SOON_MS, () =>
+        ok(stage.skep("volume", "use", "s_data", "host-2")),
+      );
+      await ok(migrate(stage, "back", "--force"));
+      await write(2);
     },
   },
 };

@@ -30,6 +30,11 @@ test("removes a volume whose last container somebody else is removing", async ()
   expect(await (await volumesOf(lists)).remove("data", signal)).toBe(true);
 });
 
+test("removes a volume that only an ended task of a Docker Swarm mounts", async () => {
+  const lists = [[container("exited", { "com.docker.swarm.task.id": "t1" })]];
+  expect(await (await volumesOf(lists)).remove("data", signal)).toBe(true);
+});
+
 test.each([
   ["a running task", container("running", TASK)],
   ["a stopped container of `docker run`", container("exited", {})],

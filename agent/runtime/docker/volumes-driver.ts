@@ -42,6 +42,8 @@ interface ListedContainer {
   readonly Mounts?: readonly { Name?: string; Source?: string; RW?: boolean }[] | null;
 }
 
+/** A Docker Swarm keeps the ended containers of a service that has moved to Skep. */
+const SWARM_TASK_LABEL = "com.docker.swarm.task.id";
 /** Before Docker 23, `CreatedAt` changes with each new file at the top of the volume. */
 const STABLE_TIME_SINCE = "1.42";
 /** In every other state, such as paused or restarting, a container may still write. */
@@ -144,8 +146,10 @@ export class EngineVolumes implements RuntimeVolumes {
    * request, and frees the volumes only after the container has left its list. So this tries again.
    */
   async remove(name: string, signal: AbortSignal): Promise<boolean> {
-    const mayGo = ({ Labels, State = "" }: ListedContainer): boolean =>
-      State === "removing" || (Labels?.[TASK_LABEL] !== undefined && ENDED.includes(State));
+    const mayGo = ({ Labels, State = "" }: ListedContainer): boolean => {
+      const taskId = Labels?.[TASK_LABEL] ?? Labels?.[SWARM_TASK_LABEL];
+      return State === "removing" || (taskId !== undefined && ENDED.includes(State));
+    };
     for (let attempt = 1; !(await this.#removeUnused(name, signal)); attempt++) {
       const mounting = (await this.#containers(signal)).filter(({ Mounts }) =>
         Mounts?.some(({ Name }) => Name === name),

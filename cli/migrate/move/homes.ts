@@ -91,18 +91,20 @@ export function lastNodeOf(
 export function faultOfHome(facts: Facts, name: string): string | undefined {
   const home = homeOf(facts, name);
   if (home === undefined) return undefined;
-  const { State, Node, NodeID, Identity: identity = "" } = home;
+  const { State, Node, NodeID, Identity: identity = "", Copies } = home;
   const node = nodeOf(facts, NodeID);
+  const advice = Copies && "`skep volume ls` lists its other copies.";
   if (!SOUND.includes(State)) {
-    if (State === "missing" || State === "replaced") return faultText(name, State, Node);
-    const forget = `\`skep volume forget ${shownName(name)}\``;
-    return `${titleOf(name)} has its home on ${Node} (${State}). Fix that, or go on without its data after ${forget}`;
+    if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
+    const forget = `To go on without its data: \`skep volume forget ${shownName(name)}\``;
+    const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
+    return [fact, advice, forget].filter(Boolean).join(" ");
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
   const volume = volumeOn(node, name);
   const check = { name, mustExist: true, identity, oneWriter: false };
   const fault = faultOf(check, volume === undefined ? MISSING : identityOf(volume));
-  return fault && faultText(name, fault, Node);
+  return fault && faultText(name, fault, Node, advice);
 }
 
 function identityOf({ Labels, CreatedAt = "" }: EngineVolume): string {
@@ -121,9 +123,16 @@ function namesOf(member: Member): readonly string[] {
   return [...new Set(names)];
 }
 
-export function moveUnderWay(facts: Facts, member: Member): string | undefined {
+/** Names a volume whose home is about to change, or that a restored cluster is in doubt about. */
+export function unsettledVolume(facts: Facts, member: Member): string | undefined {
   return firstOf(namesOf(member), (name) => {
     const report = reportOf(facts, name);
+    if (report?.State === "disputed") {
+      const forget = `\`skep volume forget ${name}\``;
+      return member.migration.stage === "held"
+        ? `the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: ${forget}`
+        : report.Advice;
+    }
     if (report?.Move === undefined || report.Move.Error !== undefined) return undefined;
     const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
     return `volume ${name} is ${report.State}: ${remedy}`;

@@ -4,7 +4,7 @@ import type { FoundHome } from "../../../shared/migration/api.ts";
 import { foundHomes, type Mover, whyNotTakeData } from "./data-to-skep.ts";
 import { digestAtMove } from "./differences.ts";
 import { type Facts, type Member, namesOf, wantedTasks, wayOf } from "./facts.ts";
-import { moveUnderWay, seenHomes } from "./homes.ts";
+import { seenHomes, unsettledVolume } from "./homes.ts";
 import {
   isSamePlaces,
   keepVolumes,
@@ -90,7 +90,7 @@ export function refusalOfMove(facts: Facts, isForced = false): string | undefine
     troubleOfNodes(facts) ??
     firstOf(facts.members, changeInSwarm) ??
     firstOf(facts.members, whyOutOfStep) ??
-    firstOf(facts.members, (member) => moveUnderWay(facts, member)) ??
+    firstOf(facts.members, (member) => unsettledVolume(facts, member)) ??
     firstOf(movers, ({ member }) => whyNotMove(facts, forgetPlaces(member))) ??
     firstOf(isForced ? [] : facts.members, (member) => otherSpecInSkep(facts, member)) ??
     whyNotTakeData(facts, movers, isForced)

@@ -4,7 +4,7 @@ import type { Way } from "../swarm/choice.ts";
 import { hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
 import { lossesOfBack } from "./differences.ts";
 import { type Facts, type Member, namesOf, wayOf } from "./facts.ts";
-import { moveUnderWay, seenHomes } from "./homes.ts";
+import { seenHomes, unsettledVolume } from "./homes.ts";
 import { keepVolumes, releaseVolumes } from "./places.ts";
 import { isIdle, isJob, otherSpecInSwarm, troubleOfNodes } from "./refusals.ts";
 import {
@@ -90,7 +90,7 @@ export function refusalOfBack(facts: Facts, isForced: boolean): string | undefin
   );
   const obstacle =
     (moved.length === 0 ? undefined : trouble) ??
-    firstOf(moved, (member) => moveUnderWay(facts, member)) ??
+    firstOf(moved, (member) => unsettledVolume(facts, member)) ??
     firstOf(trouble ? [] : restarting, (member) => wayBackOf(facts, member).obstacle);
   if (obstacle !== undefined || isForced) return obstacle;
   const losses = [
