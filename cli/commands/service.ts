@@ -294,7 +294,15 @@ export async function act(
   body: object = {},
 ): Promise<void> {
   const { ID, Spec } = await getService(context, name);
-  await context.api().call(`/skep/v1/services/${ID}/${action}`, { method: "POST", body });
+  // An older manager answers with no body.
+  const answer = await context
+    .api()
+    .call<{ Warnings?: string[] } | undefined>(`/skep/v1/services/${ID}/${action}`, {
+      method: "POST",
+      query: { warnings: 1 },
+      body,
+    });
+  for (const warning of answer?.Warnings ?? []) warn(context, warning);
   context.write(`${Spec.Name}\n`);
   await settle(context, ID, options);
 }

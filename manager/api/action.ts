@@ -16,8 +16,11 @@ export interface ActionContext {
   readonly views: ViewReader;
 }
 
+// biome-ignore lint/suspicious/noConfusingVoidType: most actions return nothing
+type Warnings = readonly string[] | void;
+
 /** Runs an action on the stored service. It throws a ClusterError to refuse the action. */
-export type ServiceAct = (tx: WriteTx, service: Service, context: ActionContext) => void;
+export type ServiceAct = (tx: WriteTx, service: Service, context: ActionContext) => Warnings;
 /** Parses the arguments of an action on one service. */
 export type ServiceAction = (document: unknown) => ServiceAct;
 
@@ -44,7 +47,7 @@ export type ClusterAction = (document: unknown) => ClusterAct;
 /** Makes an action whose arguments have this shape. */
 export function serviceAction<Arguments>(
   shape: Shape<Arguments>,
-  act: (tx: WriteTx, service: Service, context: ActionContext, given: Arguments) => void,
+  act: (tx: WriteTx, service: Service, context: ActionContext, given: Arguments) => Warnings,
 ): ServiceAction {
   return (document) => {
     const given = conform(document, shape, "");

@@ -22,6 +22,7 @@ import type {
   ReachTaskRequest,
   RemoveRequest,
   ServiceActionRequest,
+  ServiceActionResult,
   UpdateRequest,
   UpdateResult,
   UsageRequest,
@@ -82,8 +83,8 @@ export class Control {
     );
   }
 
-  async actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<void> {
-    await this.#lead(controlService.actOnService, request, signal, (bounded) =>
+  actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<ServiceActionResult> {
+    return this.#lead(controlService.actOnService, request, signal, (bounded) =>
       this.writes.actOnService(request, bounded),
     );
   }

@@ -34,6 +34,8 @@ export type LiveUsageRequest = DecodedRequest<skep.v1.LiveUsageQuery.$Properties
 
 export type ServiceActionRequest = DecodedRequest<skep.v1.ServiceActionRequest.$Properties>;
 
+export type ServiceActionResult = DecodedRequest<skep.v1.ServiceActionResponse.$Properties>;
+
 export interface ClusterActionRequest {
   readonly action: string;
   readonly argumentsJson: Uint8Array;

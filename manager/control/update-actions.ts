@@ -47,7 +47,12 @@ export function resumeUpdate(tx: WriteTx, service: Service, { now }: ActionConte
   tx.update("service", withStatus(rest, next, service.hold?.reason ?? "resumed by a user", now));
 }
 
-export function abortUpdate(tx: WriteTx, service: Service, context: ActionContext): void {
+/** @returns warnings for the client */
+export function abortUpdate(
+  tx: WriteTx,
+  service: Service,
+  context: ActionContext,
+): readonly string[] {
   const { now, client, features, views } = context;
   const state = stateOf(service);
   const isUnderWay = state === "updating" || state === "paused";
@@ -58,20 +63,20 @@ export function abortUpdate(tx: WriteTx, service: Service, context: ActionContex
   // After a scaling or new secrets, the previous spec is one of this update too.
   const isOther = before !== specVersion && before !== previousSpecVersion;
   if (isOther && tx.get("specRevision", specRevisionId(id, before)) !== undefined) {
-    returnToVersion(tx, service, context, { To: before });
-    return;
+    return returnToVersion(tx, service, context, { To: before });
   }
-  checkService(tx, service.previousSpec, service, features, now, views);
+  const warnings = checkService(tx, service.previousSpec, service, features, now, views);
   writeSpec(tx, rolledBackService(service, service.previousRegistryAuth, now), client);
+  return warnings;
 }
 
-/** Keeps the number of replicas, which says nothing about the version. */
+/** Keeps the number of replicas, which says nothing about the version. Returns warnings. */
 export function returnToVersion(
   tx: WriteTx,
   service: Service,
   { now, client, features, views }: ActionContext,
   { To: version }: { readonly To?: number },
-): void {
+): readonly string[] {
   const known = historyOf(service).flatMap(
     (one) => tx.get("specRevision", specRevisionId(service.id, one)) ?? [],
   );
@@ -83,10 +88,11 @@ export function returnToVersion(
     refuse("", `${name} has version ${version} already. ${next}`);
   if (to === undefined) refuse("", `${name} has no version ${version}. ${next}`);
   const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
-  checkService(tx, spec, service, features, now, views);
+  const warnings = checkService(tx, spec, service, features, now, views);
   const message = `manually requested rollback to version ${version}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);
+  return warnings;
 }
 
 /** A new spec has no status until the orchestrator has seen it. */

@@ -44,6 +44,7 @@ import {
   NO_BYTES,
   type RemoveRequest,
   type ServiceActionRequest,
+  type ServiceActionResult,
   type UpdateRequest,
   type UpdateResult,
 } from "./requests.ts";
@@ -216,14 +217,16 @@ export class LeaderWrites {
     }
   }
 
-  async actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<object> {
+  async actOnService(
+    request: ServiceActionRequest,
+    signal: AbortSignal,
+  ): Promise<ServiceActionResult> {
     const ofFeatures = this.#ports.features.map(({ serviceActions = {} }) => serviceActions);
     const act = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
     const context = { ...this.#context(), client: request.client };
     const id = request.serviceId as ServiceId;
     const write = this.#limited(id, (tx) => act(tx, find(tx, "service", id), context));
-    await this.#ports.store.update(write, signal);
-    return {};
+    return { warnings: [...((await this.#ports.store.update(write, signal)) ?? [])] };
   }
 
   async actOnCluster(

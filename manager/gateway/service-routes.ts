@@ -138,8 +138,8 @@ const actOnService: Handler = async (request, ports) => {
   const action = request.params["action"] ?? "";
   const client = request.header(CLIENT_HEADER) ?? "";
   const asked = { serviceId: service.id, action, argumentsJson: request.body, client };
-  await ports.control.actOnService(asked, request.signal);
-  return empty(204);
+  const { warnings } = await ports.control.actOnService(asked, request.signal);
+  return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(204);
 };
 
 const serviceHistory: Handler = (request, ports) =>
@@ -240,7 +240,8 @@ export const SERVICE_ROUTES: readonly Route[] = [
     plan: true,
     about:
       "Acts on a service (`skep service restart`, `rollback --to`, `skep update`, `skep cron " +
-      "run`, `pause`, `resume`, `skep rebalance`). The answer to an unknown action lists all.",
+      "run`, `pause`, `resume`, `skep rebalance`). The answer to an unknown action lists all. " +
+      "With `warnings=1` the answer has `Warnings`.",
   },
   {
     method: "GET",

@@ -6295,6 +6295,8 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
+            warnings: string[];
+
             static create(properties: skep.v1.ServiceActionResponse.$Shape): skep.v1.ServiceActionResponse & skep.v1.ServiceActionResponse.$Shape;
             static create(properties?: skep.v1.ServiceActionResponse.$Properties): skep.v1.ServiceActionResponse;
 
@@ -6310,6 +6312,8 @@ export namespace skep {
         namespace ServiceActionResponse {
 
             interface $Properties {
+
+                warnings?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }
