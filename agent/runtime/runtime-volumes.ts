@@ -32,6 +32,12 @@ export interface VolumeUser {
   readonly mayWrite: boolean;
 }
 
+export interface MountedVolume {
+  /** The path in the task. */
+  readonly target: string;
+  readonly hostPath: string;
+}
+
 export interface RuntimeVolumes {
   /** Precedes each path of the host. It is empty unless skepd runs in a container. */
   readonly root: string;
@@ -50,4 +56,6 @@ export interface RuntimeVolumes {
    */
   remove(name: string, signal: AbortSignal): Promise<boolean>;
   users(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]>;
+  /** The volumes that a task may write, also those of its image. Absent where tasks have no image. */
+  mountedBy?(taskId: string, signal: AbortSignal): Promise<readonly MountedVolume[]>;
 }

@@ -6,8 +6,10 @@ import {
   type BackupOrder,
   type BackupReport,
   type ListOrder,
+  MAX_LISTED_DROPS,
   MAX_SNAPSHOTS,
 } from "../../shared/volumes/backups-topic.ts";
+import { openDrops } from "../../shared/volumes/size-drop.ts";
 import type { CapabilityNode } from "../capability/capability.ts";
 import { carryOutOrders, type Work } from "../session/orders-loop.ts";
 import { backUp } from "./back-up-driver.ts";
@@ -38,16 +40,19 @@ export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promi
 
 async function list(
   host: ResticHost,
-  { access, prefix = "" }: ListOrder,
+  { access, prefix = "", acceptedSnapshot }: ListOrder,
   signal: AbortSignal,
 ): Promise<BackupReport> {
   try {
     const { finished } = await (await Restic.open(host, access)).list(signal);
     const matching = finished.filter(({ id }) => id.startsWith(prefix));
-    const snapshots = matching.slice(-MAX_SNAPSHOTS).map(({ original, ...snapshot }) => snapshot);
+    const snapshots = matching
+      .slice(-MAX_SNAPSHOTS)
+      .map(({ id, takenMs, bytes, series }) => ({ id, takenMs, bytes, series }));
+    const drops = openDrops(finished, acceptedSnapshot).slice(-MAX_LISTED_DROPS);
     const older = matching.length - snapshots.length;
     const message = `${older} older snapshots are not listed; \`restic snapshots\` lists all`;
-    return { state: "done", snapshots, ...(older > 0 && { message }) };
+    return { state: "done", snapshots, drops, ...(older > 0 && { message }) };
   } catch (error) {
     if (!(error instanceof ResticError) || error.trouble !== "no repository") throw error;
     return { state: "done", message: error.message };

@@ -16,10 +16,11 @@ test("a listing has only Skep's finished snapshots, oldest first", () => {
     time: `2026-01-01T0${hour}:00:00.123456789+01:00`,
     tags: tags?.split(",") ?? null,
   });
+  const measures = { files: 2, dumps: { "a:b/dump-*": 7 }, isSound: true };
   const { finished, unfinished } = parseListing(
     JSON.stringify([
-      snapshot("a", 5, finishedTags("one", 10)),
-      snapshot("b", 2, finishedTags("two", 0)),
+      snapshot("a", 5, finishedTags({ series: "one", bytes: 10, ...measures })),
+      snapshot("b", 2, finishedTags({ series: "two", bytes: 0 })),
       snapshot("c", 6, UNFINISHED_TAG),
       snapshot("d", 7, undefined),
     ]),
@@ -28,6 +29,7 @@ test("a listing has only Skep's finished snapshots, oldest first", () => {
     ["b", "two", 0],
     ["a", "one", 10],
   ]);
+  expect(finished).toMatchObject([{ isSound: false }, measures]);
   expect(unfinished).toEqual(["c".repeat(64)]);
 });
 
@@ -43,6 +45,18 @@ test.each([
     "wrong password",
   ],
   ["unable to create lock in backend: repository is already locked exclusively by PID 7", "locked"],
+  [
+    "Fatal: unable to open config file: service.Objects.Get: storage: object doesn't exist",
+    "no repository",
+  ],
+  [
+    "Fatal: unable to open config file: blob.GetProperties: HEAD https://a/c/config\n---\nRESPONSE 404: 404",
+    "no repository",
+  ],
+  [
+    "Fatal: unable to open config file: blob.GetProperties: HEAD https://a/c/config\n---\nRESPONSE 403: 403",
+    "other",
+  ],
   ["Fatal: unable to open config file: Stat: Access Denied.", "other"],
   ["Fatal: unable to open config file: Stat: dial tcp 10.0.0.1:40400: connection refused", "other"],
   [

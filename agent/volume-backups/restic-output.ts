@@ -1,23 +1,36 @@
 /** Reads what restic 0.14 to 0.19 prints, and names the tags that Skep gives its snapshots. */
-import { isSeries, isSnapshotId, type Snapshot } from "../../shared/volumes/backups-topic.ts";
+import { isSeries, isSnapshotId } from "../../shared/volumes/backups-topic.ts";
+import type { ListedFile } from "../../shared/volumes/dumps.ts";
+import type { MeasuredSnapshot } from "../../shared/volumes/size-drop.ts";
 
 /** A snapshot has this tag until Skep knows that it is whole. No restore uses such a snapshot. */
 export const UNFINISHED_TAG = "skep-unfinished";
 const SERIES_TAG = "skep-series=";
 /** restic before 0.17 does not store a snapshot's size. */
 const BYTES_TAG = "skep-bytes=";
+const FILES_TAG = "skep-files=";
+const DUMP_TAG = /^skep-dump=(\d{1,15}):(.+)$/;
+const SOUND_TAG = "skep-sound";
 
 export function seriesTag(series: string): string {
   return `${SERIES_TAG}${series}`;
 }
 
-export function finishedTags(series: string, bytes: number): string {
-  return `${seriesTag(series)},${BYTES_TAG}${bytes}`;
+export function finishedTags(snapshot: Omit<MeasuredSnapshot, "id" | "takenMs">): string {
+  const { series, bytes, files, dumps = {}, isSound } = snapshot;
+  return [
+    seriesTag(series),
+    `${BYTES_TAG}${bytes}`,
+    ...(files === undefined ? [] : [`${FILES_TAG}${files}`]),
+    // A dump's path has neither a comma nor white space.
+    ...Object.entries(dumps).map(([dump, size]) => `skep-dump=${size}:${dump}`),
+    ...(isSound ? [SOUND_TAG] : []),
+  ].join(",");
 }
 
 export interface Listing {
   /** Oldest first. `original` is the id that the snapshot had before it got its tags. */
-  readonly finished: readonly (Snapshot & { readonly original: string })[];
+  readonly finished: readonly (MeasuredSnapshot & { readonly original: string })[];
   readonly unfinished: readonly string[];
 }
 
@@ -37,12 +50,36 @@ export function parseListing(json: string): Listing {
     const [series = "", bytes] = [value(SERIES_TAG), Number(value(BYTES_TAG))];
     const takenMs = Date.parse(time);
     const isValid = isSnapshotId(id) && isSeries(series) && Number.isSafeInteger(bytes);
-    return isValid && bytes >= 0 && takenMs >= 0 ? [{ id, takenMs, bytes, series, original }] : [];
+    if (!(isValid && bytes >= 0 && takenMs >= 0)) return [];
+    return [{ id, takenMs, bytes, series, original, ...measuresIn(tags ?? [], value(FILES_TAG)) }];
   });
   return {
     finished: finished.sort((a, b) => a.takenMs - b.takenMs),
     unfinished: all.filter(({ tags }) => tags?.includes(UNFINISHED_TAG)).map(({ id }) => id),
   };
+}
+
+function measuresIn(
+  tags: readonly string[],
+  files: string | undefined,
+): Pick<MeasuredSnapshot, "files" | "dumps" | "isSound"> {
+  const dumps = tags.flatMap((tag) => {
+    const [, size, dump] = DUMP_TAG.exec(tag) ?? [];
+    return dump === undefined ? [] : [[dump, Number(size)]];
+  });
+  return {
+    ...(files !== undefined && { files: Number(files) }),
+    dumps: Object.fromEntries(dumps),
+    isSound: tags.includes(SOUND_TAG),
+  };
+}
+
+/** Reads a line of `ls --json`. A snapshot has the volume's folder at its top. */
+export function parseListedFile(line: string): ListedFile | undefined {
+  if (!line.startsWith("{")) return undefined;
+  const { type, path = "", size = 0, mtime } = JSON.parse(line);
+  if (type !== "file") return undefined;
+  return { path: path.replace(/^\/[^/]*\//, ""), bytes: size, changedMs: Date.parse(mtime) };
 }
 
 /** A line of `--json`. */
@@ -105,8 +142,10 @@ export function troubleIn(complaints: readonly string[]): Trouble {
   if (text.includes("wrong password or no key found")) return "wrong password";
   if (text.includes("repository is already locked")) return "locked";
   const isMissing =
-    /repository does not exist|unable to open config file.*(no such file|(file|key|bucket|blob|container|>) does not exist|not ?found|\b404\b)/i;
-  return isMissing.test(text) ? "no repository" : "other";
+    /repository does not exist|unable to open config file.*(no such file|(file|key|bucket|blob|container|object|>) does( not|n't) exist|not ?found|\b404\b)/i;
+  // Azure's client prints the server's answer on later lines.
+  const isMissingOnAzure = /unable to open config file.*^RESPONSE 404\b/ms;
+  return isMissing.test(text) || isMissingOnAzure.test(text) ? "no repository" : "other";
 }
 
 const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {

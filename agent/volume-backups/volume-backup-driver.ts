@@ -1,18 +1,23 @@
 /** The steps of one volume's backup in its repository. */
 import { realpath } from "node:fs/promises";
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { isAtOrIn, parseFolderName, titleOf } from "../../shared/domain/folders.ts";
+import type { SizeDrop } from "../../shared/domain/objects.ts";
 import { isSameVolume, MISSING } from "../../shared/domain/volume-identity.ts";
 import { followLinks, hostRoot } from "../../shared/node/host-root.ts";
 import type { KeepRule, Snapshot, VolumeToBackUp } from "../../shared/volumes/backups-topic.ts";
+import { DumpSizes, listedFor } from "../../shared/volumes/dumps.ts";
+import type { MeasuredSnapshot } from "../../shared/volumes/size-drop.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { folderIdOf } from "../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../volumes/volume-store-driver.ts";
+import { judgeSnapshot, repositoryFault, type Verdict } from "./decisions.ts";
 import { FEW_RETRIES, Restic, ResticError, type ResticHost, SHORT_CALL } from "./restic-driver.ts";
 import {
   finishedTags,
   isIncompleteNote,
   isVanishedFile,
+  parseListedFile,
   parseMessage,
   type ResticMessage,
   seriesTag,
@@ -43,7 +48,9 @@ export class VolumeBackup {
   /** restic reads only the files that differ from this snapshot. */
   #parent: string | undefined;
   #lastPass: ResticMessage = {};
+  #history: readonly MeasuredSnapshot[] = [];
   #unfinished: readonly string[] = [];
+  #appliesRule = false;
 
   private constructor(host: BackupHost, volume: VolumeToBackUp, restic: Restic, path: string) {
     this.#host = host;
@@ -52,7 +59,7 @@ export class VolumeBackup {
     this.path = path;
   }
 
-  /** Checks the volume, the tools and the password. Makes the repository if there is none. */
+  /** Checks the volume, the tools and the password. Makes the repository for a first backup. */
   static async open(
     host: BackupHost,
     volume: VolumeToBackUp,
@@ -76,14 +83,17 @@ export class VolumeBackup {
 
   async #openRepository(signal: AbortSignal): Promise<void> {
     const restic = this.#restic;
+    let history: readonly MeasuredSnapshot[] | undefined;
     try {
-      const { finished } = await restic.list(signal);
-      this.#parent = finished.findLast(({ series }) => series === this.#volume.series)?.id;
+      history = (await restic.list(signal)).finished;
     } catch (error) {
       if (!(error instanceof ResticError) || error.trouble !== "no repository") throw error;
-      await restic.run(["init"], SHORT_CALL, signal);
-      return;
     }
+    const fault = repositoryFault(this.#volume, history);
+    if (fault !== undefined) throw refusal(fault);
+    if (history === undefined) return restic.run(["init"], SHORT_CALL, signal);
+    this.#history = history;
+    this.#parent = history.findLast(({ series }) => series === this.#volume.series)?.id;
     await restic.unlock(this.#volume.deadHosts, signal);
   }
 
@@ -117,17 +127,23 @@ export class VolumeBackup {
   }
 
   /** Makes the last pass's snapshot one that a restore may use. */
-  async finish(signal: AbortSignal): Promise<Snapshot> {
+  async finish(signal: AbortSignal): Promise<{ snapshot: Snapshot; drop: SizeDrop | undefined }> {
     const { snapshot_id: made, total_bytes_processed: bytes = 0 } = this.#lastPass;
+    const { total_files_processed: files = 0 } = this.#lastPass;
     if (made === undefined) throw new ResticError("restic named no snapshot");
     const { name, series } = this.#volume;
     const path = await findFolder(this.#host, this.#volume, signal);
     if (path !== this.path || (await folderIdOf(path)) !== this.#folderId) {
       throw refusal(`${titleOf(name)} was replaced during its backup`);
     }
+    const sizes = { series, bytes, files, dumps: await this.#measureDumps(made, signal) };
+    // The tags give the snapshot another id, and only the list has its time.
+    const judge = (id: string, takenMs: number): Verdict =>
+      judgeSnapshot(this.#volume, this.#history, { id, takenMs, ...sizes });
+    const isSound = judge(made, Infinity).drop === undefined;
     // restic writes a copy with the tags, and then removes the snapshot. A storage that refuses
     // the removal makes old versions fail, so the list decides.
-    const args = ["tag", "--no-lock", "--set", finishedTags(series, bytes), made];
+    const args = ["tag", "--no-lock", "--set", finishedTags({ ...sizes, isSound }), made];
     let failure: unknown = new ResticError("restic did not tag the new snapshot");
     await this.#restic.run(args, SHORT_CALL, signal).catch((error: unknown) => {
       failure = error;
@@ -136,16 +152,35 @@ export class VolumeBackup {
     this.#unfinished = unfinished;
     const found = finished.find(({ original }) => original.startsWith(made));
     if (found === undefined) throw failure;
-    return { id: found.id, takenMs: found.takenMs, bytes, series };
+    const { drop, appliesRule, warning } = judge(found.id, found.takenMs);
+    this.#appliesRule = appliesRule;
+    if (warning !== undefined) this.warnings.push(warning);
+    return { snapshot: { id: found.id, takenMs: found.takenMs, bytes, series }, drop };
+  }
+
+  /** Reads the snapshot and not the volume, where the task may have replaced a folder with a link. */
+  async #measureDumps(snapshot: string, signal: AbortSignal): Promise<Record<string, number>> {
+    const { dumps = [] } = this.#volume;
+    if (dumps.length === 0) return {};
+    const sizes = new DumpSizes(dumps);
+    const onLine = (line: string): boolean => {
+      const file = parseListedFile(line);
+      if (file !== undefined) sizes.add(file);
+      return true;
+    };
+    const paths = dumps.map((dump) => join("/", basename(this.path), listedFor(dump)));
+    const args = ["ls", "--json", "--no-lock", "--recursive", snapshot, ...paths];
+    await this.#restic.run(args, { ...SHORT_CALL, onLine }, signal);
+    return sizes.sizes();
   }
 
   /** Removes the series' snapshots that the rule does not keep, and all unfinished ones. */
   async prune(keep: KeepRule, signal: AbortSignal): Promise<void> {
     const rule = Object.entries(keep).flatMap(([unit, count]) => [`--keep-${unit}`, `${count}`]);
     const byRule = ["--group-by", "", "--tag", seriesTag(this.#volume.series), ...rule];
-    // A volume that has lost its files must not push out the snapshots that have them.
-    const isEmpty = this.#lastPass.total_files_processed === 0;
-    const choices = [isEmpty ? [] : byRule, this.#unfinished].filter(({ length }) => length > 0);
+    const choices = [this.#appliesRule ? byRule : [], this.#unfinished].filter(
+      ({ length }) => length > 0,
+    );
     for (const choice of choices) {
       const isLast = choice === choices.at(-1);
       const prune = isLast ? ["--prune", "--cleanup-cache"] : [];

@@ -23,6 +23,17 @@ test("does not take the backup of a new, empty volume unasked", () => {
   expect(choose(snapshots, "latest")).toBe("c");
 });
 
+test("asks which snapshot is meant while the newest is in a drop", () => {
+  const [Before, small] = [snapshot("a", "one"), snapshot("c", "one", 20)];
+  const Drops = [{ ID: small.ID, Before, Message: "it has 20 B" }];
+  const list = { Query: "", Snapshots: [Before, snapshot("b", "one", 20), small], Drops };
+  expect(() => chooseSnapshot("data", list, undefined, 0)).toThrow(
+    /shrunk: it has 20 B; choose one:\n {2}--snapshot aaaaaaaa .*\n {2}--snapshot cccccccc .*20 B$/,
+  );
+  expect(chooseSnapshot("data", list, "latest", 0)).toBe(small);
+  expect(chooseSnapshot("data", { ...list, Snapshots: [small] }, "cccc", 0)).toBe(small);
+});
+
 test("refuses an id that matches no snapshot, or several", () => {
   expect(() => choose([], "abcd")).toThrow("data has no snapshot abcd");
   expect(() => choose([snapshot("a", "one"), snapshot("b", "one")], "abcd")).toThrow("several");

@@ -1,4 +1,5 @@
 /** Chooses the snapshot of a restore. */
+import { escapedLine } from "../../shared/plain-text.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { SnapshotList, SnapshotReport } from "../../shared/volumes/backup-report.ts";
 import { shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
@@ -7,13 +8,14 @@ import { formatAgo } from "../units.ts";
 
 /**
  * A service that has started without its data backs up its new, empty volume, and that snapshot is
- * then the newest. So the user must choose whenever the repository has several series.
+ * then the newest. So the user must choose whenever the repository has several series, and
+ * whenever the newest snapshot is far smaller than an earlier one.
  *
  * @param list has only the snapshots whose id begins with `wanted`, if that is an id
  */
 export function chooseSnapshot(
   volume: string,
-  { Snapshots = [], Warning }: SnapshotList,
+  { Snapshots = [], Drops = [], Warning }: SnapshotList,
   wanted: string | undefined,
   now: number,
 ): SnapshotReport {
@@ -27,13 +29,19 @@ export function chooseSnapshot(
   if (wanted === "latest") return newest;
   const isId = wanted !== undefined;
   const choices = new Map(Snapshots.map((one) => [isId ? one.ID : one.Series, one]));
-  if (choices.size === 1) return newest;
-  const lines = [...choices.values()].map(
+  const drops = isId ? [] : Drops;
+  if (choices.size === 1 && drops.length === 0) return newest;
+  const offered = [...drops.map(({ Before }) => Before), ...choices.values()];
+  const lines = [...new Map(offered.map((one) => [one.ID, one])).values()].map(
     ({ ID, Time, Bytes }) =>
       `\n  --snapshot ${isId ? ID : shortSnapshotId(ID)}   ${formatAgo(Time, now)}, ${formatBytes(Bytes)}`,
   );
-  const problem = isId
+  const several = isId
     ? `several snapshots of ${volume} begin with ${wanted}`
     : `the repository has the backups of ${choices.size} volumes that were named ${volume}. These are the newest of each`;
+  const problem = [
+    ...drops.map(({ Message }) => `the backups of ${volume} have shrunk: ${escapedLine(Message)}`),
+    ...(choices.size > 1 ? [several] : []),
+  ].join("; ");
   throw new CliError(EXIT.failed, `${problem}; choose one:${lines.join("")}`);
 }

@@ -38,7 +38,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     .option("--node <node>", "The node that reads the repository. Default: the home, or a manager");
   withSecrets(withOutput(snapshots)).action(
     async (name: string, options: RepositoryOptions & OutputOptions) => {
-      const { Snapshots = [], Warning } = await listSnapshots(context, name, options);
+      const { Snapshots = [], Drops = [], Warning } = await listSnapshots(context, name, options);
       const rows = Snapshots.map(({ ID, Time, Bytes, Series, IsOfPresentData }) => ({
         ID: shortSnapshotId(ID),
         Time: `${Time.slice(0, 19)}Z`,
@@ -49,6 +49,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
       const isOneSeries = new Set(Snapshots.map(({ Series }) => Series)).size <= 1;
       const columns = isOneSeries ? COLUMNS : { ...COLUMNS, Series: "SERIES" };
       context.write(renderRows(rows, columns, Snapshots, options));
+      for (const { Message } of Drops) warn(context, Message);
       if (Warning !== undefined) warn(context, Warning);
     },
   );

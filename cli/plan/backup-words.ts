@@ -2,17 +2,22 @@
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
 import { formatBytes } from "../../shared/size.ts";
 import type { BackupSummary } from "../../shared/volumes/backup-report.ts";
+import { dropWarning, stopWarning } from "../../shared/volumes/backup-words.ts";
 import { formatAgo } from "../units.ts";
 
 /** Like `5 hours ago (1.20 GiB)`. */
-export function lastBackupText({ Last, IsRunning }: BackupSummary, now: number): string {
+export function lastBackupText(backup: BackupSummary, now: number): string {
+  const { Last, IsRunning, Drop, Stopped } = backup;
   const last = Last ? `${formatAgo(Last.Time, now)} (${formatBytes(Last.Bytes)})` : "none yet";
-  return IsRunning ? `${last}, running` : last;
+  const notes = [Drop && "later ones shrank", Stopped && "stopped", IsRunning && "running"];
+  return [last, ...notes].filter(Boolean).join(", ");
 }
 
 export function backupWarnings({ Name, Backup }: VolumeReport): readonly string[] {
-  const { Error: error, Warning, Restore } = Backup ?? {};
+  const { Error: error, Warning, Restore, Drop, Stopped } = Backup ?? {};
   return [
+    Stopped && stopWarning(Name, Stopped, Backup?.Last !== undefined),
+    Drop && dropWarning(Name, Drop),
     error && `the last backup of ${Name} did not succeed: ${error}`,
     Warning && `the last backup of ${Name} succeeded, but ${Warning}`,
     Restore && `if the data of ${Name} are lost for good: \`${Restore}\``,

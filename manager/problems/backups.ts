@@ -1,13 +1,93 @@
-/** Finds volumes whose backups fail or don't run. */
+/** Finds volumes whose backups fail, don't run or have shrunk. */
 import type { VolumeBackup } from "../../shared/domain/objects.ts";
 import { groupBy } from "../../shared/group-by.ts";
+import { acceptCommand } from "../../shared/volumes/backup-words.ts";
+import { dropText } from "../../shared/volumes/size-drop.ts";
 import { overdueMs } from "../volume-backups/due.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import { gistOf, hashOf, minuteOf, namesOf, printedIn, reasonText, shellWord } from "./wording.ts";
+import {
+  gistOf,
+  hashOf,
+  minuteOf,
+  namesOf,
+  printedIn,
+  reasonText,
+  sentence,
+  shellWord,
+} from "./wording.ts";
 
 const OVERDUE_MS = 3_600_000;
 
-export function backupFindings({ tx, now }: Scene): readonly Finding[] {
+export function backupFindings(scene: Scene): readonly Finding[] {
+  const records = [...scene.tx.all("volumeBackup")];
+  return [
+    ...failureFindings(scene),
+    ...records.flatMap((record) => dropFinding(scene, record) ?? []),
+    ...records.flatMap((record) => lapseFinding(scene, record) ?? []),
+  ];
+}
+
+function aboutVolume(
+  { tx }: Scene,
+  key: string,
+  name: string,
+): Pick<Finding, "key" | "aliases" | "kind" | "severity" | "evidence" | "services" | "nodes"> {
+  const home = tx.get("volumeHome", name);
+  const node = home && tx.get("node", home.nodeId);
+  return {
+    key: `${key} ${name}`,
+    aliases: [`${key} ${name}`],
+    kind: "failed-backup",
+    severity: "warning",
+    evidence: {},
+    services: [],
+    nodes: node === undefined ? [] : [nodeSubject(node)],
+  };
+}
+
+function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
+  const { id, drop, schedule, lapse, last } = record;
+  if (drop === undefined || (schedule === "" && lapse === undefined)) return undefined;
+  const what = drop.dump === undefined ? dropText(drop) : `its dump ${dropText(drop)}`;
+  return {
+    ...aboutVolume(scene, "backup-drop", id),
+    title: `The backup of ${namesOf([id])} is far smaller than before`,
+    cause: sentence(what),
+    startedMs: last?.endedMs ?? scene.now,
+    consequences: [
+      { text: `The last backup before the drop is from ${minuteOf(drop.beforeMs)}` },
+      { text: "No old snapshot is removed until the size recovers, or you accept it" },
+    ],
+    next: {
+      text: `Check the data. If they are lost, run \`skep volume restore ${shellWord(id)}\`. If the smaller size is right, accept it.`,
+      command: acceptCommand("size", shellWord(id)),
+    },
+  };
+}
+
+function lapseFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
+  const { id, lapse, last } = record;
+  if (lapse === undefined) return undefined;
+  return {
+    ...aboutVolume(scene, "backup-lapse", id),
+    title: `Volume ${namesOf([id])} is ${last === undefined ? "not" : "no longer"} backed up`,
+    cause: `No backup runs, because ${reasonText(lapse.reason)}`,
+    startedMs: lapse.sinceMs,
+    consequences: [lastBackupOf(record)],
+    next: {
+      text: "Change the service so that the volume is backed up. If it needs no backups, say so.",
+      command: acceptCommand("stop", shellWord(id)),
+    },
+  };
+}
+
+function lastBackupOf({ id, last, drop }: VolumeBackup): { readonly text: string } {
+  if (last === undefined) return { text: `${id} has no backup` };
+  const takenMs = drop?.beforeMs ?? last.takenMs;
+  return { text: `The last good backup of ${id} is from ${minuteOf(takenMs)}` };
+}
+
+function failureFindings({ tx, now }: Scene): readonly Finding[] {
   const failing = [...tx.all("volumeBackup")].filter((record) => {
     if (record.schedule === "") return false;
     if ((record.outcome?.failures ?? 0) > 0) return true;
@@ -36,12 +116,7 @@ export function backupFindings({ tx, now }: Scene): readonly Finding[] {
           : `The last try failed: ${reasonText(error)}`,
       startedMs: error === "" ? now - overdueMs(first, now) : (first.outcome?.endedMs ?? now),
       evidence: printedIn(error),
-      consequences: records.map(({ id, last }) => ({
-        text:
-          last === undefined
-            ? `${id} has no backup`
-            : `The last good backup of ${id} is from ${minuteOf(last.takenMs)}`,
-      })),
+      consequences: records.map(lastBackupOf),
       next: {
         text: "Mend the cause, then try again.",
         command: `skep volume backup ${shellWord(first.id)}`,

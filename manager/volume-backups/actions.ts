@@ -1,22 +1,32 @@
 /** What the leader does for `skep volume backup` and `skep volume snapshots`. */
-import { boolean, conform, object, refuse, show, string } from "../../shared/document.ts";
+import { boolean, choice, conform, object, refuse, show, string } from "../../shared/document.ts";
 import { titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
+import type { SizeDrop } from "../../shared/domain/objects.ts";
 import type {
   BackupProgress,
   BackupStart,
+  DropReport,
   SnapshotList,
 } from "../../shared/volumes/backup-report.ts";
 import { BACKUP_LABEL_NAME } from "../../shared/volumes/backup-secrets.ts";
+import { dropWarning } from "../../shared/volumes/backup-words.ts";
+import { dropText, openDrops } from "../../shared/volumes/size-drop.ts";
 import type { ClusterAction } from "../api/action.ts";
+import { checkManagersKnow } from "../store/managers-level.ts";
 import type { ReadTx } from "../store/types.ts";
 import { accessOf } from "../volumes/repository-access.ts";
-import { type BackupJob, jobsOf, nodeOf, obstacleOf, orderOf, requireLevel } from "./jobs.ts";
+import { warningOf } from "./event.ts";
+import { type BackupJob, findJob, nodeOf, obstacleOf, orderOf, requireLevel } from "./jobs.ts";
+import { isNotLocal, NOT_LOCAL } from "./lapse.ts";
+import { leftOutMounts } from "./left-out.ts";
 import { BACKUPS_VIEW } from "./listings.ts";
+import { GUARDS_LEVEL } from "./place.ts";
 import { homeNamed, readerOf, SECRETS, secretsOf } from "./request.ts";
 import { endRun, startRun } from "./runs.ts";
 
-const BACK_UP = object({ Name: string, Cancel: boolean });
+const BACK_UP = object({ Name: string, Cancel: boolean, NewRepository: boolean });
+const ACCEPT = object({ Name: string, Change: choice("size", "stop") });
 const FOLLOW = object({ Name: string, Run: string });
 const LIST = object({
   Name: string,
@@ -27,8 +37,12 @@ const LIST = object({
 });
 
 function jobOf(tx: ReadTx, name: string): BackupJob {
-  const job = jobsOf(tx).find(({ homes }) => homes.some(({ id }) => id === name));
+  const job = findJob(tx, name);
   if (job !== undefined) return job;
+  const reason = isNotLocal(tx, name) ? NOT_LOCAL : tx.get("volumeBackup", name)?.lapse?.reason;
+  if (reason !== undefined) {
+    refuse("", `cannot back up ${titleOf(name)}, because ${reason}`, "FAILED_PRECONDITION");
+  }
   if (tx.get("volumeHome", name)?.used !== true) {
     refuse(
       "",
@@ -42,7 +56,7 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
 
 /** Starts a backup unless one is under way, and answers with the run's id. */
 export const backUpVolume: ClusterAction = (document) => {
-  const { Name, Cancel } = conform(document, BACK_UP, "");
+  const { Name, Cancel, NewRepository } = conform(document, BACK_UP, "");
   return (tx, now, { newId }) => {
     const name = homeNamed(tx, Name);
     const job = jobOf(tx, name);
@@ -63,15 +77,43 @@ export const backUpVolume: ClusterAction = (document) => {
     // A faulty secret refuses the request instead of failing the run.
     orderOf(tx, job);
     const id = newId();
-    startRun(tx, job, { id, nodeId: node.id, startedMs: now, isManual: true });
+    const allowed = NewRepository === true && { makesRepository: true };
+    startRun(tx, job, { id, nodeId: node.id, startedMs: now, isManual: true, ...allowed });
     return { answer: { Run: id, WasUnderWay: false } satisfies BackupStart };
+  };
+};
+
+/** The operator says that a drop in size, or the end of a volume's backups, is intended. */
+export const acceptChange: ClusterAction = (document) => {
+  const { Name, Change } = conform(document, ACCEPT, "");
+  if (Change === undefined) refuse("Change", "expected size or stop");
+  return (tx) => {
+    const name = homeNamed(tx, Name);
+    const { drop, lapse, ...record } =
+      tx.get("volumeBackup", name) ??
+      refuse("", `${titleOf(name)} has no backups; \`skep volume ls\` lists them`, "NOT_FOUND");
+    checkManagersKnow(tx, { name: "accepting a change of backups", level: GUARDS_LEVEL });
+    if (Change === "size") {
+      const problem = `the last backup of ${titleOf(name)} has no drop in size to accept`;
+      if (drop === undefined) refuse("", problem, "FAILED_PRECONDITION");
+      const acceptedSnapshot = drop.snapshot;
+      tx.update("volumeBackup", { ...record, ...(lapse && { lapse }), acceptedSnapshot });
+    } else {
+      if (findJob(tx, name) !== undefined) {
+        const remedy = `To end its backups, first remove the label ${BACKUP_LABEL_NAME} from its service`;
+        refuse("", `${titleOf(name)} is still backed up. ${remedy}`, "FAILED_PRECONDITION");
+      }
+      tx.update("volumeBackup", { ...record, ...(drop && { drop }), schedule: "" });
+    }
+    return { answer: {} };
   };
 };
 
 export const followBackup: ClusterAction = (document) => {
   const { Name, Run = "" } = conform(document, FOLLOW, "");
   return (tx, _now, { views }) => {
-    const { run, outcome, last } = tx.get("volumeBackup", homeNamed(tx, Name)) ?? {};
+    const record = tx.get("volumeBackup", homeNamed(tx, Name));
+    const { run, outcome, last } = record ?? {};
     if (run?.id === Run) {
       const report = views.read(BACKUPS_VIEW)?.reportOf(run.nodeId, run.id);
       const { state = "queued", doneBytes = 0, totalBytes = 0 } = report ?? {};
@@ -81,7 +123,14 @@ export const followBackup: ClusterAction = (document) => {
         answer: { State, DoneBytes: doneBytes, TotalBytes: totalBytes } satisfies BackupProgress,
       };
     }
-    if (outcome === undefined) refuse("Run", `${show(Run)}: no such backup`, "NOT_FOUND");
+    if (record === undefined || outcome === undefined) {
+      refuse("Run", `${show(Run)}: no such backup`, "NOT_FOUND");
+    }
+    const job = findJob(tx, record.id);
+    const LeftOut = job === undefined ? [] : leftOutMounts(tx, job.service);
+    const Message = [warningOf(record), ...othersDrops(tx, job, record.id)]
+      .filter(Boolean)
+      .join("; ");
     // With a dense schedule, this may be the outcome of a later run.
     const answer: BackupProgress =
       outcome.error !== undefined || last === undefined
@@ -91,11 +140,26 @@ export const followBackup: ClusterAction = (document) => {
             Snapshot: last.snapshot,
             TotalBytes: last.bytes,
             PausedSeconds: last.pausedMs / 1000,
-            ...(outcome.warning && { Message: outcome.warning }),
+            ...(Message && { Message }),
+            ...(LeftOut.length > 0 && { LeftOut }),
           };
     return { answer };
   };
 };
+
+/** The command that backs up one volume backs up the others of its task too. */
+function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): readonly string[] {
+  return (job?.homes ?? []).flatMap(({ id }) => {
+    const drop = id === name ? undefined : tx.get("volumeBackup", id)?.drop;
+    return drop === undefined ? [] : dropWarning(id, dropText(drop));
+  });
+}
+
+function reportDrop(drop: SizeDrop): DropReport {
+  const { snapshot, beforeSnapshot, beforeMs, beforeBytes } = drop;
+  const Before = { ID: beforeSnapshot, Time: new Date(beforeMs).toISOString(), Bytes: beforeBytes };
+  return { ID: snapshot, Before, Message: dropText(drop) };
+}
 
 /** The client repeats the request with the answer's `Query`, until the answer has `Snapshots` or `Error`. */
 export const listSnapshots: ClusterAction = (document) => {
@@ -110,7 +174,9 @@ export const listSnapshots: ClusterAction = (document) => {
     const access = accessOf(tx, secretsOf(tx, name, Secrets), name);
     const node = readerOf(tx, name, Node);
     const id = Query ?? `list-${newId()}`;
-    const order = { action: "list", access, prefix: Prefix } as const;
+    const { acceptedSnapshot } = tx.get("volumeBackup", name) ?? {};
+    const accepted = acceptedSnapshot !== undefined && { acceptedSnapshot };
+    const order = { action: "list", access, prefix: Prefix, ...accepted } as const;
     const report = views.read(BACKUPS_VIEW)?.list(id, { nodeId: node.id, order });
     if (report === undefined) return { answer: { Query: id } satisfies SnapshotList };
     const home = tx.get("volumeHome", name);
@@ -128,6 +194,9 @@ export const listSnapshots: ClusterAction = (document) => {
       IsOfPresentData: series === home?.series,
     }));
     const warning = report.message !== undefined && { Warning: message };
-    return { answer: { Query: id, Snapshots, ...warning } satisfies SnapshotList };
+    // An older node lists only the sizes.
+    const drops = report.drops ?? openDrops(report.snapshots ?? [], acceptedSnapshot);
+    const dropped = drops.length > 0 && { Drops: drops.map(reportDrop) };
+    return { answer: { Query: id, Snapshots, ...dropped, ...warning } satisfies SnapshotList };
   };
 };

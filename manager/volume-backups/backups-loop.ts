@@ -9,11 +9,10 @@ import { runDuty } from "../store/duty.ts";
 import type { Change } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { storesHomes } from "../volumes/claim.ts";
-import { newOutcome } from "./event.ts";
-import { jobsOf } from "./jobs.ts";
+import { newOutcome, warningOf } from "./event.ts";
 import { settingsOf } from "./labels.ts";
 import { BACKUPS_VIEW, type BackupsView, Listings } from "./listings.ts";
-import { type BackupsPlan, planBackups, writeBackup } from "./plan-backups.ts";
+import { type BackupsPlan, planBackups, type ReportOf, writeBackup } from "./plan-backups.ts";
 
 const NO_PLAN: BackupsPlan = { writes: [], orders: [], wakeAt: Infinity };
 /** A timer does not follow a clock that is set, so the duty looks at least this often. */
@@ -50,13 +49,14 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
     },
     apply: (change) => {
       logOutcome(change, logger);
-      if (change.table === "service") return put((change.after ?? change.before).id, change.after);
-      return concerns(change, services);
+      if (change.table !== "service") return concerns(change, services);
+      // The removal of a service without the label may end a lapse.
+      return put((change.after ?? change.before).id, change.after) || change.after === undefined;
     },
     plan: (tx) => {
       if (!storesHomes(tx)) return NO_PLAN;
-      const jobs = jobsOf(tx, services.values());
-      return planBackups(tx, jobs, ({ nodeId, id }) => view.reportOf(nodeId, id), clock.now());
+      const reportOf: ReportOf = ({ nodeId, id }) => view.reportOf(nodeId, id);
+      return planBackups(tx, [...services.values()], reportOf, clock.now());
     },
     execute: async ({ writes, orders, wakeAt }) => {
       // A node drops its report with the order, so the order stands until the outcome is stored.
@@ -105,7 +105,7 @@ function concerns(
 
 function logOutcome(change: Change, logger: Logger): void {
   const ended = newOutcome(change);
-  const trouble = ended?.outcome.error ?? ended?.outcome.warning;
+  const trouble = ended && (ended.outcome.error ?? warningOf(ended.record));
   if (ended === undefined || trouble === undefined) return;
   const what = ended.outcome.error === undefined ? "a backup has a warning" : "a backup has failed";
   logger.warn({ volume: ended.record.id, reason: trouble }, what);

@@ -1,7 +1,9 @@
 /** Tells `docker events` of the start and the end of each backup. */
 import { shownName } from "../../shared/domain/folders.ts";
 import type { BackupOutcome, VolumeBackup } from "../../shared/domain/objects.ts";
+import { dropWarning } from "../../shared/volumes/backup-words.ts";
 import { shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
+import { dropText } from "../../shared/volumes/size-drop.ts";
 import type { EventAttributes, FeatureEvent } from "../api/event.ts";
 import type { Change } from "../store/types.ts";
 
@@ -16,6 +18,12 @@ export function newOutcome({
   return isNew ? { record: after, outcome: after.outcome } : undefined;
 }
 
+/** Returns all that is wrong with the record's last backup, which has succeeded. */
+export function warningOf({ id, drop, outcome }: VolumeBackup): string | undefined {
+  const warnings = [outcome?.warning, drop && dropWarning(id, dropText(drop))];
+  return warnings.filter(Boolean).join("; ") || undefined;
+}
+
 export function backupEvent(change: Change): FeatureEvent | undefined {
   const { table, before, after } = change;
   if (table !== "volumeBackup" || after === undefined) return undefined;
@@ -28,11 +36,12 @@ export function backupEvent(change: Change): FeatureEvent | undefined {
     return event({ backup: "started" });
   const { outcome } = newOutcome(change) ?? {};
   if (outcome === undefined) return undefined;
-  const { error, warning, failures } = outcome;
+  const { error, failures } = outcome;
   if (error !== undefined) {
     const isFailure = failures > (before?.outcome?.failures ?? 0);
     return event({ backup: isFailure ? "failed" : "cancelled", error });
   }
   const snapshot = shortSnapshotId(after.last?.snapshot ?? "");
+  const warning = warningOf(after);
   return event({ backup: "complete", snapshot, ...(warning && { warning }) });
 }

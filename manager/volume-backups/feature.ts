@@ -1,7 +1,7 @@
 /** Backs up volumes with restic on their homes, and restores them (README.md). */
 
 import type { ManagerFeature } from "../feature.ts";
-import { backUpVolume, followBackup, listSnapshots } from "./actions.ts";
+import { acceptChange, backUpVolume, followBackup, listSnapshots } from "./actions.ts";
 import { startBackups } from "./backups-loop.ts";
 import { checkBackups, checkSecret } from "./check.ts";
 import { backupEvent } from "./event.ts";
@@ -18,6 +18,7 @@ export const VOLUME_BACKUPS: ManagerFeature = {
   routes: BACKUP_ROUTES,
   clusterActions: {
     "back-up-volume": backUpVolume,
+    "accept-backup-change": acceptChange,
     "follow-backup": followBackup,
     "list-snapshots": listSnapshots,
     "restore-volumes": restoreVolumes,

@@ -3,11 +3,13 @@ import type { Instant } from "../../shared/clock.ts";
 import { refuse } from "../../shared/document.ts";
 import { titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 import { levelOf, releasesWith, runsVersion } from "../../shared/feature-level.ts";
 import { groupBy } from "../../shared/group-by.ts";
-import type { BackupOrder } from "../../shared/volumes/backups-topic.ts";
+import type { BackupOrder, KeepRule } from "../../shared/volumes/backups-topic.ts";
+import { dumpsOf } from "../../shared/volumes/dumps.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isLive } from "../volumes/current-home.ts";
@@ -17,6 +19,10 @@ import { isUnderWay } from "../volumes/moving.ts";
 import { needsHome } from "../volumes/policy.ts";
 import { accessOf, secretsOfService } from "../volumes/repository-access.ts";
 import { type BackupSettings, settingsOf } from "./labels.ts";
+import { withPipefail } from "./pipefail.ts";
+import { GUARDS_LEVEL, heldBackupOf, storesGuards } from "./place.ts";
+
+const ALL_SNAPSHOTS = 999_999;
 
 /** The volumes of one slot that lie on one node. They are backed up together. */
 export interface BackupJob {
@@ -35,6 +41,16 @@ export function volumesToBackUp(
 ): readonly string[] {
   const volumes = localVolumesOf(spec, id, slot);
   return volumes.filter((one) => one.writes && needsHome(spec, one)).map(({ name }) => name);
+}
+
+/** Returns undefined unless the mount's data are local. */
+export function volumeOfMount(
+  { id, spec }: Pick<Service, "id" | "spec">,
+  mount: Mount,
+  slot: number,
+): LocalVolume | undefined {
+  const alone: ServiceSpec = { ...spec, TaskTemplate: { ContainerSpec: { Mounts: [mount] } } };
+  return localVolumesOf(alone, id, slot)[0];
 }
 
 /** A volume that several services want backed up belongs to the oldest of them. */
@@ -71,6 +87,10 @@ export function jobsOf(
   });
 }
 
+export function findJob(tx: ReadTx, name: string): BackupJob | undefined {
+  return jobsOf(tx).find(({ homes }) => homes.some(({ id }) => id === name));
+}
+
 /** Nodes that share an engine share its volumes, but only the task's own node can pause it. */
 export function nodeOf(tx: ReadTx, { task, homes: [home] }: BackupJob): Node | undefined {
   if (home === undefined) return undefined;
@@ -104,27 +124,53 @@ export function requireLevel(node: Node): void {
 }
 
 /** Throws a ClusterError if a secret is missing or faulty. */
-export function orderOf(tx: ReadTx, { service, settings, slot, homes }: BackupJob): BackupOrder {
-  const { keep, pauseMs, command: argv } = settings;
+export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
+  const { service, settings, slot, homes } = job;
+  const { pauseMs, command: argv } = settings;
   const secrets = secretsOfService(tx, service.spec);
   return {
     action: "back-up",
     volumes: homes.map((home) => {
       const { id: name, identity, series = "" } = home;
-      const last = lastBackupOf(home, tx.get("volumeBackup", name));
+      const record = tx.get("volumeBackup", name);
+      const last = lastBackupOf(home, record);
+      const held = heldBackupOf(tx, record, secrets);
       return {
         name,
         identity,
         series,
         access: accessOf(tx, secrets, name),
-        hasBackup: last !== undefined,
+        hasBackup: held !== undefined && last !== undefined,
+        // Until then no run can store the operator's word for a new repository.
+        ...(held && storesGuards(tx) && { heldSeries: held.series }),
+        ...(record?.acceptedSnapshot && { acceptedSnapshot: record.acceptedSnapshot }),
+        ...(argv !== undefined && { dumps: dumpsOf(argv, targetsOf(job, name)) }),
         deadHosts: homesLostSince(tx, name, last?.endedMs ?? 0),
       };
     }),
-    keep,
+    keep: keepOf(tx, job),
+    ...(job.task && { taskId: job.task.id }),
     pauseMs,
-    ...(argv !== undefined && { command: { argv, serviceId: service.id, slot } }),
+    ...(argv !== undefined && { command: { ...withPipefail(argv), serviceId: service.id, slot } }),
   };
+}
+
+function targetsOf({ service, slot }: BackupJob, name: string): Parameters<typeof dumpsOf>[1] {
+  return (service.spec.TaskTemplate?.ContainerSpec?.Mounts ?? [])
+    .filter((mount) => volumeOfMount(service, mount, slot)?.name === name)
+    .map(({ Target = "", VolumeOptions }) => [Target, VolumeOptions?.Subpath ?? ""]);
+}
+
+/**
+ * An older node applies the rule whatever its snapshot holds. So it keeps the snapshot before that
+ * one too, and all of them once the leader has seen a drop.
+ */
+function keepOf(tx: ReadTx, job: BackupJob): KeepRule {
+  const { keep } = job.settings;
+  const node = nodeOf(tx, job);
+  if (node === undefined || levelOf(node) >= GUARDS_LEVEL) return keep;
+  const hasDrop = job.homes.some(({ id }) => tx.get("volumeBackup", id)?.drop !== undefined);
+  return { ...keep, last: Math.max(keep.last ?? 0, hasDrop ? ALL_SNAPSHOTS : 2) };
 }
 
 /** Returns the names of the homes that restores have replaced, and that have not come back. */

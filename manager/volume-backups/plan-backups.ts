@@ -1,7 +1,7 @@
 /** Decides which backups start and end, and which node has which order. No I/O, no clock. */
 import type { Instant } from "../../shared/clock.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
-import type { BackupRun, VolumeBackup } from "../../shared/domain/objects.ts";
+import type { BackupRun, Service, VolumeBackup } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/errors.ts";
 import { groupBy } from "../../shared/group-by.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -9,12 +9,22 @@ import type { BackupOrder, BackupReport } from "../../shared/volumes/backups-top
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { isAt } from "../volumes/home.ts";
 import { dueMs, scheduleOf } from "./due.ts";
-import { type BackupJob, homeObstacle, nodeOf, obstacleOf, orderOf, requireLevel } from "./jobs.ts";
-import { type Ending, endRun, setSchedule, startRun } from "./runs.ts";
+import {
+  type BackupJob,
+  homeObstacle,
+  jobsOf,
+  nodeOf,
+  obstacleOf,
+  orderOf,
+  requireLevel,
+} from "./jobs.ts";
+import { askedInVain, lapseOf } from "./lapse.ts";
+import { storesGuards } from "./place.ts";
+import { type Ending, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
 export type BackupWrite =
-  | { readonly kind: "schedule"; readonly name: string; readonly schedule: string }
-  | { readonly kind: "remove"; readonly name: string }
+  | ({ readonly kind: "schedule"; readonly before: VolumeBackup | undefined } & Scheduled)
+  | { readonly kind: "remove"; readonly name: string; readonly before: VolumeBackup }
   | { readonly kind: "start"; readonly job: BackupJob; readonly nodeId: NodeId }
   | {
       readonly kind: "end";
@@ -34,12 +44,14 @@ export type ReportOf = (run: BackupRun) => BackupReport | undefined;
 /** Managers' clocks may differ by this much before a record counts as written in the future. */
 const CLOCK_SLACK_MS = 60_000;
 
+/** @param services at least those that have backups */
 export function planBackups(
   tx: ReadTx,
-  jobs: readonly BackupJob[],
+  services: readonly Service[],
   reportOf: ReportOf,
   now: Instant,
 ): BackupsPlan {
+  const jobs = jobsOf(tx, services);
   const jobOf = new Map(jobs.flatMap((job) => job.homes.map(({ id }) => [id, job])));
   const records = [...tx.all("volumeBackup")];
   const writes: BackupWrite[] = [];
@@ -53,20 +65,19 @@ export function planBackups(
     if ("action" in next) orders.push({ run, order: next });
     else writes.push({ kind: "end", runId, names, ending: next });
   }
-  for (const { id: name, run, schedule, last } of records) {
-    if (run !== undefined || jobOf.has(name)) continue;
-    // The last backup of a removed stack's volume stays known as long as the volume does.
-    const isOfUse = last !== undefined && tx.get("volumeHome", name)?.series === last.series;
-    if (!isOfUse) writes.push({ kind: "remove", name });
-    else if (schedule !== "") writes.push({ kind: "schedule", name, schedule: "" });
+  const askers = askedInVain(tx, storesGuards(tx) ? services : []);
+  for (const name of new Set([...records.map(({ id }) => id), ...askers.keys()])) {
+    const write = jobOf.has(name) ? undefined : planWithoutJob(tx, name, askers.get(name));
+    if (write !== undefined) writes.push(write);
   }
   for (const job of jobs) {
     const schedule = scheduleOf(job.settings);
     const own = job.homes.flatMap(({ id }) => tx.get("volumeBackup", id) ?? []);
-    const stale = job.homes.filter(
-      ({ id }) => !hasSchedule(tx.get("volumeBackup", id), schedule, now),
-    );
-    for (const { id: name } of stale) writes.push({ kind: "schedule", name, schedule });
+    const serviceId = job.service.id;
+    const stale = job.homes
+      .map(({ id: name }) => ({ name, before: tx.get("volumeBackup", name) }))
+      .filter(({ before }) => !hasSchedule(before, { schedule, serviceId }, now));
+    for (const one of stale) writes.push({ kind: "schedule", ...one, schedule, serviceId });
     if (stale.length > 0 || own.some(({ run }) => run !== undefined)) continue;
     const due = Math.min(...own.map(dueMs));
     const nodeId = nodeOf(tx, job)?.id;
@@ -78,8 +89,33 @@ export function planBackups(
   return { writes, orders, wakeAt };
 }
 
-function hasSchedule(record: VolumeBackup | undefined, schedule: string, now: Instant): boolean {
-  if (record?.schedule !== schedule) return false;
+function planWithoutJob(
+  tx: ReadTx,
+  name: string,
+  asker: Service | undefined,
+): BackupWrite | undefined {
+  const before = tx.get("volumeBackup", name);
+  const { run, schedule, last, lapse: known } = before ?? {};
+  if (run !== undefined) return undefined;
+  const ended = { kind: "schedule", name, before, schedule: "" } as const;
+  const lapse = storesGuards(tx) ? lapseOf(tx, before, asker) : undefined;
+  if (lapse !== undefined) {
+    const { owner, reason } = lapse;
+    return known?.reason === reason ? undefined : { ...ended, serviceId: owner.id, lapse: reason };
+  }
+  // The last backup of a removed stack's volume stays known as long as the volume does.
+  const isOfUse = last !== undefined && tx.get("volumeHome", name)?.series === last.series;
+  // Without its record, a volume that is asked for in vain would be a problem again.
+  if (!isOfUse && asker === undefined) return before && { kind: "remove", name, before };
+  return schedule === "" && known === undefined ? undefined : ended;
+}
+
+function hasSchedule(
+  record: VolumeBackup | undefined,
+  { schedule, serviceId }: Omit<Scheduled, "name">,
+  now: Instant,
+): boolean {
+  if (record?.schedule !== schedule || (record.serviceId ?? serviceId) !== serviceId) return false;
   return Math.max(record.sinceMs, record.outcome?.endedMs ?? 0) <= now + CLOCK_SLACK_MS;
 }
 
@@ -131,10 +167,10 @@ function followRun(
 export function writeBackup(tx: WriteTx, write: BackupWrite, runId: string, now: Instant): void {
   switch (write.kind) {
     case "schedule":
-      setSchedule(tx, write.name, write.schedule, now);
+      if (tx.get("volumeBackup", write.name) === write.before) setSchedule(tx, write, now);
       break;
     case "remove":
-      if (tx.get("volumeBackup", write.name)?.run === undefined)
+      if (tx.get("volumeBackup", write.name) === write.before)
         tx.remove("volumeBackup", write.name);
       break;
     case "end":

@@ -10,7 +10,7 @@ import { KINDS } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 import { secretsOfService } from "../volumes/repository-access.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
-import { jobsOf, requireLevel } from "./jobs.ts";
+import { findJob, requireLevel } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
 
 /** The names of secrets, by their role. */
@@ -38,7 +38,7 @@ export function homeNamed(tx: ReadTx, typed = ""): string {
 /** The request's own secrets come before those that the labels of the volume's service name. */
 export function secretsOf(tx: ReadTx, name: string, given: BackupSecrets = {}): BackupSecrets {
   const service =
-    jobsOf(tx).find(({ homes }) => homes.some(({ id }) => id === name))?.service ??
+    findJob(tx, name)?.service ??
     VolumeView.of(tx)
       .usersOf(name)
       .find((user) => settingsOf(user.service.spec) !== undefined)?.service;

@@ -23,6 +23,12 @@ export const BACKUP_ROUTES: readonly Route[] = [
   },
   {
     method: "POST",
+    path: "/skep/v1/volumes/backup/accept",
+    handler: asking("accept-backup-change"),
+    about: "Accepts a drop in a backup's size, or the end of a volume's backups.",
+  },
+  {
+    method: "POST",
     path: "/skep/v1/volumes/snapshots",
     handler: asking("list-snapshots"),
     about: "Has a node list the snapshots of a volume (`skep volume snapshots`).",

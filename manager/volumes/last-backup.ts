@@ -12,24 +12,31 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { BackupSummary } from "../../shared/volumes/backup-report.ts";
 import { shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
+import { dropText } from "../../shared/volumes/size-drop.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { VolumeRecords } from "./records.ts";
 
 const MINUTE_MS = 60_000;
 
-/** A backup of an earlier volume of the name does not count. */
+/** A backup of an earlier volume of the name does not count, nor does one in a drop in size. */
 export function lastBackupOf(
   home: VolumeHome | undefined,
   record: VolumeBackup | undefined,
 ): GoodBackup | undefined {
-  return record?.last?.series === home?.series ? record?.last : undefined;
+  const { last, drop } = record ?? {};
+  if (last === undefined || last.series !== home?.series) return undefined;
+  if (drop === undefined) return last;
+  const { beforeSnapshot: snapshot, beforeMs: takenMs, beforeBytes: bytes } = drop;
+  return { ...last, snapshot, takenMs, bytes };
 }
 
 /** Later snapshots hold the data that the restore has replaced, so no advice may name them. */
 export function noteRestore(tx: WriteTx, name: string, { id, takenMs, bytes }: MoveSnapshot): void {
-  const record = tx.get("volumeBackup", name);
-  if (record?.last === undefined || record.last.snapshot === id) return;
-  tx.update("volumeBackup", { ...record, last: { ...record.last, snapshot: id, takenMs, bytes } });
+  const stored = tx.get("volumeBackup", name);
+  if (stored?.last === undefined || stored.last.snapshot === id) return;
+  const { drop, ...record } = stored;
+  const last = { ...stored.last, snapshot: id, takenMs, bytes };
+  tx.update("volumeBackup", { ...record, last, ...(drop && takenMs > drop.beforeMs && { drop }) });
 }
 
 interface BackedUp {
@@ -74,6 +81,8 @@ export function summaryOf(
     }),
     ...(error && { Error: error }),
     ...(warning && { Warning: warning }),
+    ...(record.drop && { Drop: dropText(record.drop) }),
+    ...(record.lapse && { Stopped: record.lapse.reason }),
     ...(Restore && { Restore }),
   };
 }
@@ -111,6 +120,7 @@ export function backupAdvice(
   const when = node?.status.state === "down" ? "If the node is off for good" : "To restore it";
   const sentences = [
     `The last backup is ${now === undefined ? `from ${formatMinute(takenMs)}` : `${age} old`}.`,
+    saved.some(({ home }) => records.backupOf(home.id)?.drop) && "Later snapshots are far smaller.",
     lacking && `There is none of ${lacking}.`,
     command && `${when}: \`${command}\`.`,
   ];

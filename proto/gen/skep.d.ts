@@ -2895,6 +2895,14 @@ export namespace skep {
 
             last?: (skep.v1.GoodBackup.$Properties|null);
 
+            serviceId: string;
+
+            lapse?: (skep.v1.BackupLapse.$Properties|null);
+
+            drop?: (skep.v1.SizeDrop.$Properties|null);
+
+            acceptedSnapshot: string;
+
             static create(properties: skep.v1.VolumeBackup.$Shape): skep.v1.VolumeBackup & skep.v1.VolumeBackup.$Shape;
             static create(properties?: skep.v1.VolumeBackup.$Properties): skep.v1.VolumeBackup;
 
@@ -2925,10 +2933,116 @@ export namespace skep {
 
                 last?: (skep.v1.GoodBackup.$Properties|null);
 
+                serviceId?: (string|null);
+
+                lapse?: (skep.v1.BackupLapse.$Properties|null);
+
+                drop?: (skep.v1.SizeDrop.$Properties|null);
+
+                acceptedSnapshot?: (string|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.VolumeBackup.$Properties;
+        }
+
+        interface IBackupLapse extends skep.v1.BackupLapse.$Properties {
+        }
+
+        class BackupLapse {
+
+            constructor(properties?: skep.v1.BackupLapse.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            reason: string;
+
+            sinceMs: number;
+
+            static create(properties: skep.v1.BackupLapse.$Shape): skep.v1.BackupLapse & skep.v1.BackupLapse.$Shape;
+            static create(properties?: skep.v1.BackupLapse.$Properties): skep.v1.BackupLapse;
+
+            static encode(message: skep.v1.BackupLapse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupLapse & skep.v1.BackupLapse.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace BackupLapse {
+
+            interface $Properties {
+
+                reason?: (string|null);
+
+                sinceMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.BackupLapse.$Properties;
+        }
+
+        interface ISizeDrop extends skep.v1.SizeDrop.$Properties {
+        }
+
+        class SizeDrop {
+
+            constructor(properties?: skep.v1.SizeDrop.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            snapshot: string;
+
+            beforeSnapshot: string;
+
+            beforeMs: number;
+
+            beforeBytes: number;
+
+            dump: string;
+
+            fromBytes: number;
+
+            toBytes: number;
+
+            static create(properties: skep.v1.SizeDrop.$Shape): skep.v1.SizeDrop & skep.v1.SizeDrop.$Shape;
+            static create(properties?: skep.v1.SizeDrop.$Properties): skep.v1.SizeDrop;
+
+            static encode(message: skep.v1.SizeDrop.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SizeDrop & skep.v1.SizeDrop.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace SizeDrop {
+
+            interface $Properties {
+
+                snapshot?: (string|null);
+
+                beforeSnapshot?: (string|null);
+
+                beforeMs?: (number|null);
+
+                beforeBytes?: (number|null);
+
+                dump?: (string|null);
+
+                fromBytes?: (number|null);
+
+                toBytes?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.SizeDrop.$Properties;
         }
 
         interface IBackupRun extends skep.v1.BackupRun.$Properties {
@@ -2947,6 +3061,10 @@ export namespace skep {
             startedMs: number;
 
             isManual: boolean;
+
+            place: string;
+
+            makesRepository: boolean;
 
             static create(properties: skep.v1.BackupRun.$Shape): skep.v1.BackupRun & skep.v1.BackupRun.$Shape;
             static create(properties?: skep.v1.BackupRun.$Properties): skep.v1.BackupRun;
@@ -2971,6 +3089,10 @@ export namespace skep {
                 startedMs?: (number|null);
 
                 isManual?: (boolean|null);
+
+                place?: (string|null);
+
+                makesRepository?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3054,6 +3176,8 @@ export namespace skep {
 
             pausedMs: number;
 
+            place: string;
+
             static create(properties: skep.v1.GoodBackup.$Shape): skep.v1.GoodBackup & skep.v1.GoodBackup.$Shape;
             static create(properties?: skep.v1.GoodBackup.$Properties): skep.v1.GoodBackup;
 
@@ -3081,6 +3205,8 @@ export namespace skep {
                 bytes?: (number|null);
 
                 pausedMs?: (number|null);
+
+                place?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

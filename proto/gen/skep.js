@@ -9883,6 +9883,14 @@ export const skep = $root.skep = (() => {
 
             VolumeBackup.prototype.last = null;
 
+            VolumeBackup.prototype.serviceId = "";
+
+            VolumeBackup.prototype.lapse = null;
+
+            VolumeBackup.prototype.drop = null;
+
+            VolumeBackup.prototype.acceptedSnapshot = "";
+
             VolumeBackup.create = function(properties) {
                 return new VolumeBackup(properties);
             };
@@ -9908,6 +9916,14 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.BackupOutcome.encode(message.outcome, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
                     $root.skep.v1.GoodBackup.encode(message.last, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId") && message.serviceId !== "")
+                    writer.uint32(/* id 80, wireType 2 =*/642).string(message.serviceId);
+                if (message.lapse != null && $Object.hasOwnProperty.call(message, "lapse"))
+                    $root.skep.v1.BackupLapse.encode(message.lapse, writer.uint32(/* id 81, wireType 2 =*/650).fork(), _depth + 1).ldelim();
+                if (message.drop != null && $Object.hasOwnProperty.call(message, "drop"))
+                    $root.skep.v1.SizeDrop.encode(message.drop, writer.uint32(/* id 82, wireType 2 =*/658).fork(), _depth + 1).ldelim();
+                if (message.acceptedSnapshot != null && $Object.hasOwnProperty.call(message, "acceptedSnapshot") && message.acceptedSnapshot !== "")
+                    writer.uint32(/* id 83, wireType 2 =*/666).string(message.acceptedSnapshot);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9992,6 +10008,36 @@ export const skep = $root.skep = (() => {
                             message.last = $root.skep.v1.GoodBackup.decode(reader, reader.size(), $undefined, _depth + 1, message.last);
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.serviceId = value;
+                            else
+                                delete message.serviceId;
+                            continue;
+                        }
+                    case 81: {
+                            if (wireType !== 2)
+                                break;
+                            message.lapse = $root.skep.v1.BackupLapse.decode(reader, reader.size(), $undefined, _depth + 1, message.lapse);
+                            continue;
+                        }
+                    case 82: {
+                            if (wireType !== 2)
+                                break;
+                            message.drop = $root.skep.v1.SizeDrop.decode(reader, reader.size(), $undefined, _depth + 1, message.drop);
+                            continue;
+                        }
+                    case 83: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.acceptedSnapshot = value;
+                            else
+                                delete message.acceptedSnapshot;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -10045,6 +10091,22 @@ export const skep = $root.skep = (() => {
                     if (error)
                         return "last." + error;
                 }
+                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
+                    if (!$util.isString(message.serviceId))
+                        return "serviceId: string expected";
+                if (message.lapse != null && $Object.hasOwnProperty.call(message, "lapse")) {
+                    let error = $root.skep.v1.BackupLapse.verify(message.lapse, _depth + 1);
+                    if (error)
+                        return "lapse." + error;
+                }
+                if (message.drop != null && $Object.hasOwnProperty.call(message, "drop")) {
+                    let error = $root.skep.v1.SizeDrop.verify(message.drop, _depth + 1);
+                    if (error)
+                        return "drop." + error;
+                }
+                if (message.acceptedSnapshot != null && $Object.hasOwnProperty.call(message, "acceptedSnapshot"))
+                    if (!$util.isString(message.acceptedSnapshot))
+                        return "acceptedSnapshot: string expected";
                 return null;
             };
 
@@ -10055,6 +10117,328 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeBackup;
+        })();
+
+        v1.BackupLapse = (function() {
+
+            const BackupLapse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BackupLapse.prototype.reason = "";
+
+            BackupLapse.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            BackupLapse.create = function(properties) {
+                return new BackupLapse(properties);
+            };
+
+            BackupLapse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
+                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs") && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.sinceMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            BackupLapse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.BackupLapse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            BackupLapse.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
+                    if (!$util.isString(message.reason))
+                        return "reason: string expected";
+                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
+                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
+                        return "sinceMs: integer|Long expected";
+                return null;
+            };
+
+            BackupLapse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.BackupLapse";
+            };
+
+            return BackupLapse;
+        })();
+
+        v1.SizeDrop = (function() {
+
+            const SizeDrop = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SizeDrop.prototype.snapshot = "";
+
+            SizeDrop.prototype.beforeSnapshot = "";
+
+            SizeDrop.prototype.beforeMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            SizeDrop.prototype.beforeBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            SizeDrop.prototype.dump = "";
+
+            SizeDrop.prototype.fromBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            SizeDrop.prototype.toBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            SizeDrop.create = function(properties) {
+                return new SizeDrop(properties);
+            };
+
+            SizeDrop.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot") && message.snapshot !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.snapshot);
+                if (message.beforeSnapshot != null && $Object.hasOwnProperty.call(message, "beforeSnapshot") && message.beforeSnapshot !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.beforeSnapshot);
+                if (message.beforeMs != null && $Object.hasOwnProperty.call(message, "beforeMs") && (typeof message.beforeMs === "object" ? message.beforeMs.low || message.beforeMs.high : message.beforeMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.beforeMs);
+                if (message.beforeBytes != null && $Object.hasOwnProperty.call(message, "beforeBytes") && (typeof message.beforeBytes === "object" ? message.beforeBytes.low || message.beforeBytes.high : message.beforeBytes !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.beforeBytes);
+                if (message.dump != null && $Object.hasOwnProperty.call(message, "dump") && message.dump !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.dump);
+                if (message.fromBytes != null && $Object.hasOwnProperty.call(message, "fromBytes") && (typeof message.fromBytes === "object" ? message.fromBytes.low || message.fromBytes.high : message.fromBytes !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.fromBytes);
+                if (message.toBytes != null && $Object.hasOwnProperty.call(message, "toBytes") && (typeof message.toBytes === "object" ? message.toBytes.low || message.toBytes.high : message.toBytes !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.toBytes);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SizeDrop.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SizeDrop();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.snapshot = value;
+                            else
+                                delete message.snapshot;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.beforeSnapshot = value;
+                            else
+                                delete message.beforeSnapshot;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.beforeMs = value;
+                            else
+                                delete message.beforeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.beforeBytes = value;
+                            else
+                                delete message.beforeBytes;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.dump = value;
+                            else
+                                delete message.dump;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.fromBytes = value;
+                            else
+                                delete message.fromBytes;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.toBytes = value;
+                            else
+                                delete message.toBytes;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            SizeDrop.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                    if (!$util.isString(message.snapshot))
+                        return "snapshot: string expected";
+                if (message.beforeSnapshot != null && $Object.hasOwnProperty.call(message, "beforeSnapshot"))
+                    if (!$util.isString(message.beforeSnapshot))
+                        return "beforeSnapshot: string expected";
+                if (message.beforeMs != null && $Object.hasOwnProperty.call(message, "beforeMs"))
+                    if (!$util.isInteger(message.beforeMs) && !(message.beforeMs && $util.isInteger(message.beforeMs.low) && $util.isInteger(message.beforeMs.high)))
+                        return "beforeMs: integer|Long expected";
+                if (message.beforeBytes != null && $Object.hasOwnProperty.call(message, "beforeBytes"))
+                    if (!$util.isInteger(message.beforeBytes) && !(message.beforeBytes && $util.isInteger(message.beforeBytes.low) && $util.isInteger(message.beforeBytes.high)))
+                        return "beforeBytes: integer|Long expected";
+                if (message.dump != null && $Object.hasOwnProperty.call(message, "dump"))
+                    if (!$util.isString(message.dump))
+                        return "dump: string expected";
+                if (message.fromBytes != null && $Object.hasOwnProperty.call(message, "fromBytes"))
+                    if (!$util.isInteger(message.fromBytes) && !(message.fromBytes && $util.isInteger(message.fromBytes.low) && $util.isInteger(message.fromBytes.high)))
+                        return "fromBytes: integer|Long expected";
+                if (message.toBytes != null && $Object.hasOwnProperty.call(message, "toBytes"))
+                    if (!$util.isInteger(message.toBytes) && !(message.toBytes && $util.isInteger(message.toBytes.low) && $util.isInteger(message.toBytes.high)))
+                        return "toBytes: integer|Long expected";
+                return null;
+            };
+
+            SizeDrop.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.SizeDrop";
+            };
+
+            return SizeDrop;
         })();
 
         v1.BackupRun = (function() {
@@ -10073,6 +10457,10 @@ export const skep = $root.skep = (() => {
             BackupRun.prototype.startedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             BackupRun.prototype.isManual = false;
+
+            BackupRun.prototype.place = "";
+
+            BackupRun.prototype.makesRepository = false;
 
             BackupRun.create = function(properties) {
                 return new BackupRun(properties);
@@ -10093,6 +10481,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).int64(message.startedMs);
                 if (message.isManual != null && $Object.hasOwnProperty.call(message, "isManual") && message.isManual !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isManual);
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place") && message.place !== "")
+                    writer.uint32(/* id 80, wireType 2 =*/642).string(message.place);
+                if (message.makesRepository != null && $Object.hasOwnProperty.call(message, "makesRepository") && message.makesRepository !== false)
+                    writer.uint32(/* id 81, wireType 0 =*/648).bool(message.makesRepository);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10162,6 +10554,24 @@ export const skep = $root.skep = (() => {
                                 delete message.isManual;
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.place = value;
+                            else
+                                delete message.place;
+                            continue;
+                        }
+                    case 81: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.makesRepository = value;
+                            else
+                                delete message.makesRepository;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -10198,6 +10608,12 @@ export const skep = $root.skep = (() => {
                 if (message.isManual != null && $Object.hasOwnProperty.call(message, "isManual"))
                     if (typeof message.isManual !== "boolean")
                         return "isManual: boolean expected";
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place"))
+                    if (!$util.isString(message.place))
+                        return "place: string expected";
+                if (message.makesRepository != null && $Object.hasOwnProperty.call(message, "makesRepository"))
+                    if (typeof message.makesRepository !== "boolean")
+                        return "makesRepository: boolean expected";
                 return null;
             };
 
@@ -10416,6 +10832,8 @@ export const skep = $root.skep = (() => {
 
             GoodBackup.prototype.pausedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            GoodBackup.prototype.place = "";
+
             GoodBackup.create = function(properties) {
                 return new GoodBackup(properties);
             };
@@ -10439,6 +10857,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.bytes);
                 if (message.pausedMs != null && $Object.hasOwnProperty.call(message, "pausedMs") && (typeof message.pausedMs === "object" ? message.pausedMs.low || message.pausedMs.high : message.pausedMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.pausedMs);
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place") && message.place !== "")
+                    writer.uint32(/* id 80, wireType 2 =*/642).string(message.place);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10526,6 +10946,15 @@ export const skep = $root.skep = (() => {
                                 delete message.pausedMs;
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.place = value;
+                            else
+                                delete message.place;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -10568,6 +10997,9 @@ export const skep = $root.skep = (() => {
                 if (message.pausedMs != null && $Object.hasOwnProperty.call(message, "pausedMs"))
                     if (!$util.isInteger(message.pausedMs) && !(message.pausedMs && $util.isInteger(message.pausedMs.low) && $util.isInteger(message.pausedMs.high)))
                         return "pausedMs: integer|Long expected";
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place"))
+                    if (!$util.isString(message.place))
+                        return "place: string expected";
                 return null;
             };
 

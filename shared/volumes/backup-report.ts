@@ -11,6 +11,10 @@ export interface BackupSummary {
   /** Why the last run failed, or a warning about it. */
   readonly Error?: string;
   readonly Warning?: string;
+  /** Says what has shrunk. `Last` is then the last backup before that. */
+  readonly Drop?: string;
+  /** Why the volume is not backed up, until the operator accepts that. */
+  readonly Stopped?: string;
   /** The command that brings the last backup back, if the volume or its home is lost. */
   readonly Restore?: string;
 }
@@ -28,6 +32,8 @@ export interface BackupProgress {
   readonly TotalBytes?: number;
   readonly Snapshot?: string;
   readonly PausedSeconds?: number;
+  /** The mounts that the service may write and that the backup lacks, each with the reason. */
+  readonly LeftOut?: readonly string[];
 }
 
 export interface SnapshotReport {
@@ -39,10 +45,18 @@ export interface SnapshotReport {
   readonly IsOfPresentData: boolean;
 }
 
+export interface DropReport {
+  /** The id of the series' newest snapshot, which is far smaller than `Before`. */
+  readonly ID: string;
+  readonly Before: Pick<SnapshotReport, "ID" | "Time" | "Bytes">;
+  readonly Message: string;
+}
+
 export interface SnapshotList {
   readonly Query: string;
   /** Oldest first. It is absent while the node reads the repository. */
   readonly Snapshots?: readonly SnapshotReport[];
+  readonly Drops?: readonly DropReport[];
   /** Why the node could not read it. */
   readonly Error?: string;
   readonly Warning?: string;

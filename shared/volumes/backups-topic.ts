@@ -4,8 +4,11 @@
  * soon as it has the outcome. A node ends its work on a withdrawn order, and drops the report.
  */
 import { choice, conform, integer, list, object, refuse, show, string } from "../document.ts";
+import type { SizeDrop } from "../domain/objects.ts";
+import type { TaskId } from "../ids.ts";
 import { plainLine } from "../plain-text.ts";
 import type { Topic } from "../topic.ts";
+import { MAX_DUMP_LENGTH } from "./dumps.ts";
 import type { RepositoryAccess } from "./repository.ts";
 
 export const KEEP_UNITS = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
@@ -18,10 +21,25 @@ export interface VolumeToBackUp {
   /** Marks the snapshots of these data. The rule removes no snapshot of another series. */
   readonly series: string;
   readonly access: RepositoryAccess;
-  /** True if the repository should have a snapshot of the series already. */
+  /** The backup warns if this is true, and the repository has no snapshot of the series. */
   readonly hasBackup: boolean;
+  /** The backup fails unless the repository has a snapshot of this series. */
+  readonly heldSeries?: string;
+  /** The operator has accepted this snapshot's size. */
+  readonly acceptedSnapshot?: string;
+  /** The paths that the command names in the volume (see dumps.ts). */
+  readonly dumps?: readonly string[];
   /** The names of earlier homes that a person has declared off. Their locks hold nothing. */
   readonly deadHosts: readonly string[];
+}
+
+/** Runs in the running task of this slot. */
+export interface BackupCommand {
+  readonly argv: readonly string[];
+  /** Set if the command has a pipeline. The probe succeeds if a failing part fails that pipeline. */
+  readonly probe?: readonly string[];
+  readonly serviceId: string;
+  readonly slot: number;
 }
 
 /** Backs up the volumes of one task together, so that their snapshots fit each other. */
@@ -29,12 +47,10 @@ export interface BackupOrder {
   readonly action: "back-up";
   readonly volumes: readonly VolumeToBackUp[];
   readonly keep: KeepRule;
-  /** Runs first, in the running task of this slot. */
-  readonly command?: {
-    readonly argv: readonly string[];
-    readonly serviceId: string;
-    readonly slot: number;
-  };
+  /** The task whose volumes these are, if one is on the node. */
+  readonly taskId?: TaskId;
+  /** Runs before the first pass. */
+  readonly command?: BackupCommand;
   /** The tasks that may write the volumes are paused for at most this long. With 0 they run on. */
   readonly pauseMs: number;
 }
@@ -44,6 +60,7 @@ export interface ListOrder {
   readonly access: RepositoryAccess;
   /** Only the snapshots whose id begins with this are listed. */
   readonly prefix?: string;
+  readonly acceptedSnapshot?: string;
 }
 
 export interface Snapshot {
@@ -67,15 +84,27 @@ export interface BackupReport {
   readonly pausedMs?: number;
   /** A backup has one for each volume of its order. A list has the newest ones, oldest first. */
   readonly snapshots?: readonly Snapshot[];
+  /** The open drops of a backup's volumes, or of a list's series. Skep 0.3.0 does not look for any. */
+  readonly drops?: readonly SizeDrop[];
 }
 
 /** More would not fit into a report. */
 export const MAX_SNAPSHOTS = 180;
+export const MAX_LISTED_DROPS = 4;
 const MAX_MESSAGE_LENGTH = 600;
 
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);
 /** The year 9999 ends then. */
 const INSTANT = integer(0, 253_402_300_799_999);
+const DROP = object({
+  snapshot: string,
+  beforeSnapshot: string,
+  beforeMs: INSTANT,
+  beforeBytes: COUNT,
+  dump: string,
+  fromBytes: COUNT,
+  toBytes: COUNT,
+});
 const REPORT = object({
   state: choice(...STEPS, "done", "failed"),
   message: string,
@@ -83,6 +112,7 @@ const REPORT = object({
   totalBytes: COUNT,
   pausedMs: COUNT,
   snapshots: list(object({ id: string, takenMs: INSTANT, bytes: COUNT, series: string })),
+  drops: list(DROP),
 });
 
 export function isSnapshotId(text: string): boolean {
@@ -104,6 +134,15 @@ function parseSnapshot(snapshot: Partial<Snapshot> | undefined): Snapshot {
   return { id, takenMs, bytes, series };
 }
 
+function parseDrop(drop: Partial<SizeDrop> | undefined): SizeDrop {
+  const { snapshot = "", beforeSnapshot = "", dump } = drop ?? {};
+  const { beforeMs = 0, beforeBytes = 0, fromBytes = 0, toBytes = 0 } = drop ?? {};
+  const faulty = [snapshot, beforeSnapshot].find((id) => !isSnapshotId(id));
+  if (faulty !== undefined) refuse("drops", `${show(faulty)}: expected a snapshot's id`);
+  const named = dump && { dump: plainLine(dump, MAX_DUMP_LENGTH) };
+  return { snapshot, beforeSnapshot, beforeMs, beforeBytes, fromBytes, toBytes, ...named };
+}
+
 function parseReport(document: unknown): BackupReport {
   const report = conform(document, REPORT, "");
   const { state, message, doneBytes = 0, totalBytes = 0, pausedMs = 0, snapshots = [] } = report;
@@ -115,6 +154,7 @@ function parseReport(document: unknown): BackupReport {
     totalBytes,
     pausedMs,
     snapshots: snapshots.map(parseSnapshot),
+    ...(report.drops && { drops: report.drops.map(parseDrop) }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseAccess, repositoryName, type SecretTexts, withoutSecrets } from "./repository.ts";
 
+const LOGIN = "RESTIC_REST_USERNAME=me\nRESTIC_REST_PASSWORD=p@/$&";
 const KEYS = "AWS_ACCESS_KEY_ID=AKIDEXAMPLE\nAWS_SECRET_ACCESS_KEY=wJalr/K7MDENG+bPx\n";
 const SSH = { sshKey: "-----BEGIN OPENSSH PRIVATE KEY-----\nx", knownHosts: "box ssh-ed25519 A" };
 const access = (texts: SecretTexts) => parseAccess({ password: "hunter22\n", ...texts }, "data");
@@ -12,6 +13,11 @@ describe("a volume's repository", () => {
     [{ repository: "s3:http://store:9000/b", credentials: KEYS }, "s3:http://store:9000/b/data"],
     [{ repository: "s3:store/b/p//", credentials: KEYS }, "s3:store/b/p/data"],
     [{ repository: "rest:https://u:p@store" }, "rest:https://u:p@store/_data"],
+    [{ repository: "rest:https://u:p@store", credentials: LOGIN }, "rest:https://u:p@store/_data"],
+    [
+      { repository: "rest:https://store/a@b", credentials: LOGIN },
+      "rest:https://me:p%40%2F%24%26@store/a@b/_data",
+    ],
     [{ repository: "b2:b:", credentials: "B2_ACCOUNT_ID=1\nB2_ACCOUNT_KEY=2" }, "b2:b:/data"],
     [{ repository: "sftp:me@box:/srv", ...SSH }, "sftp:repository:/srv/data"],
     [{ repository: "sftp:me@box:", ...SSH }, "sftp:repository:./data"],

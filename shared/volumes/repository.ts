@@ -125,7 +125,16 @@ export function parseAccess(texts: SecretTexts, volume: string): RepositoryAcces
     refuseSecret("repository", `expected an absolute path, or one of ${schemes}:${why}`);
   }
   if (!storage.form.test(rest)) refuseSecret("repository", `expected ${storage.example}`);
-  return { ...common, location: below(base), variables: parseVariables(texts, storage) };
+  const variables = parseVariables(texts, storage);
+  return { ...common, location: withRestLogin(below(base), variables), variables };
+}
+
+/** restic before 0.16.1 reads a REST server's login only from the URL. A login there comes first. */
+function withRestLogin(location: string, variables: Readonly<Record<string, string>>): string {
+  const { RESTIC_REST_USERNAME: user = "", RESTIC_REST_PASSWORD: password = "" } = variables;
+  if (user === "" && password === "") return location;
+  const login = [user, password].map(encodeURIComponent).join(":");
+  return location.replace(/^rest:https?:\/\/(?![^/]*@)/, (start) => `${start}${login}@`);
 }
 
 /** The last part of a repository's path. A folder's name has a hash, because it loses its slashes. */

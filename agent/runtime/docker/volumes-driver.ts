@@ -16,6 +16,7 @@ import { parseCopyName } from "../../../shared/volumes/copy-names.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type {
+  MountedVolume,
   NamedVolume,
   NewVolume,
   RuntimeVolume,
@@ -39,7 +40,14 @@ interface ListedContainer {
   readonly Names?: readonly string[] | null;
   readonly State?: string;
   readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly Mounts?: readonly { Name?: string; Source?: string; RW?: boolean }[] | null;
+  readonly Mounts?: readonly ListedMount[] | null;
+}
+
+interface ListedMount {
+  readonly Name?: string;
+  readonly Source?: string;
+  readonly Destination?: string;
+  readonly RW?: boolean;
 }
 
 /** A Docker Swarm keeps the ended containers of a service that has moved to Skep. */
@@ -174,6 +182,18 @@ export class EngineVolumes implements RuntimeVolumes {
       if (error instanceof EngineError && error.status === 409) return false;
       throw error;
     }
+  }
+
+  async mountedBy(taskId: string, signal: AbortSignal): Promise<readonly MountedVolume[]> {
+    const containers = await this.#containers(signal);
+    const mounts = containers.find(({ Labels }) => Labels?.[TASK_LABEL] === taskId)?.Mounts ?? [];
+    const mounted: MountedVolume[] = [];
+    for (const { Name, Destination: target = "", RW } of mounts) {
+      // The list of containers has no path for an anonymous volume.
+      const hostPath = Name && RW ? (await this.find(Name, signal))?.hostPath : undefined;
+      if (hostPath) mounted.push({ target, hostPath });
+    }
+    return mounted;
   }
 
   async users(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]> {

@@ -769,6 +769,14 @@ export interface VolumeBackup {
   /** of the last run that has ended */
   readonly outcome?: BackupOutcome;
   readonly last?: GoodBackup;
+  /** the service that set the schedule */
+  readonly serviceId?: ServiceId;
+  /** until the operator accepts it */
+  readonly lapse?: BackupLapse;
+  /** as the home found it in the repository */
+  readonly drop?: SizeDrop;
+  /** the operator has accepted its size */
+  readonly acceptedSnapshot?: string;
 }
 
 export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$Properties {
@@ -781,6 +789,10 @@ export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$P
   if (value.run !== undefined) wire.run = encodeBackupRun(value.run);
   if (value.outcome !== undefined) wire.outcome = encodeBackupOutcome(value.outcome);
   if (value.last !== undefined) wire.last = encodeGoodBackup(value.last);
+  if (value.serviceId !== undefined) wire.serviceId = value.serviceId;
+  if (value.lapse !== undefined) wire.lapse = encodeBackupLapse(value.lapse);
+  if (value.drop !== undefined) wire.drop = encodeSizeDrop(value.drop);
+  if (value.acceptedSnapshot !== undefined) wire.acceptedSnapshot = value.acceptedSnapshot;
   return wire;
 }
 
@@ -794,6 +806,10 @@ export function decodeVolumeBackup(wire: skep.v1.VolumeBackup.$Properties): Volu
   if (wire.run) value.run = decodeBackupRun(wire.run);
   if (wire.outcome) value.outcome = decodeBackupOutcome(wire.outcome);
   if (wire.last) value.last = decodeGoodBackup(wire.last);
+  if (wire.serviceId) value.serviceId = (wire.serviceId) as ServiceId;
+  if (wire.lapse) value.lapse = decodeBackupLapse(wire.lapse);
+  if (wire.drop) value.drop = decodeSizeDrop(wire.drop);
+  if (wire.acceptedSnapshot) value.acceptedSnapshot = wire.acceptedSnapshot;
   return value;
 }
 
@@ -1963,6 +1979,10 @@ export interface BackupRun {
   readonly nodeId: NodeId;
   readonly startedMs: Instant;
   readonly isManual: boolean;
+  /** as in GoodBackup */
+  readonly place?: string;
+  /** the operator allows a new repository */
+  readonly makesRepository?: boolean;
 }
 
 export function encodeBackupRun(value: BackupRun): skep.v1.BackupRun.$Properties {
@@ -1972,6 +1992,8 @@ export function encodeBackupRun(value: BackupRun): skep.v1.BackupRun.$Properties
     startedMs: value.startedMs,
     isManual: value.isManual,
   };
+  if (value.place !== undefined) wire.place = value.place;
+  if (value.makesRepository !== undefined) wire.makesRepository = value.makesRepository;
   return wire;
 }
 
@@ -1982,6 +2004,8 @@ export function decodeBackupRun(wire: skep.v1.BackupRun.$Properties): BackupRun 
     startedMs: wire.startedMs ?? 0,
     isManual: wire.isManual ?? false,
   };
+  if (wire.place) value.place = wire.place;
+  if (wire.makesRepository) value.makesRepository = wire.makesRepository;
   return value;
 }
 
@@ -2031,6 +2055,8 @@ export interface GoodBackup {
   readonly bytes: number;
   /** how long the tasks were paused */
   readonly pausedMs: Instant;
+  /** a hash of where its repository is */
+  readonly place?: string;
 }
 
 export function encodeGoodBackup(value: GoodBackup): skep.v1.GoodBackup.$Properties {
@@ -2042,6 +2068,7 @@ export function encodeGoodBackup(value: GoodBackup): skep.v1.GoodBackup.$Propert
     bytes: value.bytes,
     pausedMs: value.pausedMs,
   };
+  if (value.place !== undefined) wire.place = value.place;
   return wire;
 }
 
@@ -2054,6 +2081,69 @@ export function decodeGoodBackup(wire: skep.v1.GoodBackup.$Properties): GoodBack
     bytes: wire.bytes ?? 0,
     pausedMs: wire.pausedMs ?? 0,
   };
+  if (wire.place) value.place = wire.place;
+  return value;
+}
+
+/** The backups of a volume have stopped, and nobody has said that they should. */
+export interface BackupLapse {
+  readonly reason: string;
+  readonly sinceMs: Instant;
+}
+
+export function encodeBackupLapse(value: BackupLapse): skep.v1.BackupLapse.$Properties {
+  const wire: skep.v1.BackupLapse.$Properties = {
+    reason: value.reason,
+    sinceMs: value.sinceMs,
+  };
+  return wire;
+}
+
+export function decodeBackupLapse(wire: skep.v1.BackupLapse.$Properties): BackupLapse {
+  const value: Draft<BackupLapse> = {
+    reason: wire.reason ?? "",
+    sinceMs: wire.sinceMs ?? 0,
+  };
+  return value;
+}
+
+/** The newest snapshot is far smaller than an earlier one. See shared/volumes/size-drop.ts. */
+export interface SizeDrop {
+  /** the newest one */
+  readonly snapshot: string;
+  /** the last one before the drop */
+  readonly beforeSnapshot: string;
+  readonly beforeMs: Instant;
+  readonly beforeBytes: number;
+  /** what has shrunk, if not the whole volume */
+  readonly dump?: string;
+  readonly fromBytes: number;
+  readonly toBytes: number;
+}
+
+export function encodeSizeDrop(value: SizeDrop): skep.v1.SizeDrop.$Properties {
+  const wire: skep.v1.SizeDrop.$Properties = {
+    snapshot: value.snapshot,
+    beforeSnapshot: value.beforeSnapshot,
+    beforeMs: value.beforeMs,
+    beforeBytes: value.beforeBytes,
+    fromBytes: value.fromBytes,
+    toBytes: value.toBytes,
+  };
+  if (value.dump !== undefined) wire.dump = value.dump;
+  return wire;
+}
+
+export function decodeSizeDrop(wire: skep.v1.SizeDrop.$Properties): SizeDrop {
+  const value: Draft<SizeDrop> = {
+    snapshot: wire.snapshot ?? "",
+    beforeSnapshot: wire.beforeSnapshot ?? "",
+    beforeMs: wire.beforeMs ?? 0,
+    beforeBytes: wire.beforeBytes ?? 0,
+    fromBytes: wire.fromBytes ?? 0,
+    toBytes: wire.toBytes ?? 0,
+  };
+  if (wire.dump) value.dump = wire.dump;
   return value;
 }
 

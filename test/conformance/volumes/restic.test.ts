@@ -1,7 +1,7 @@
 /** A node's backups and restores with real restic, without a cluster. test/volumes has the pauses. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -21,6 +21,7 @@ const { signal } = new AbortController();
 let root: string;
 let volume: string;
 let repository: string;
+let credentials: string | undefined;
 let helper: ChildProcess | undefined;
 
 const host = () => ({
@@ -28,7 +29,7 @@ const host = () => ({
   clock: systemClock,
   runtime: { volumes: new ProcessVolumes(root, async () => false) },
 });
-const access = () => parseAccess({ repository, password: PASSWORD }, "data");
+const access = () => parseAccess({ repository, password: PASSWORD, credentials }, "data");
 
 /** Keeps one snapshot. `inPause` runs between the two passes. */
 function backUpData(more: object = {}, inPause?: () => void) {
@@ -59,6 +60,7 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     root = mkdtempSync(join(tmpdir(), "skep-restic-"));
     volume = join(root, "process-volumes", "data");
     repository = join(root, "backups");
+    credentials = undefined;
     mkdirSync(volume, { recursive: true });
     shell(root, `printf '${PASSWORD}' > password; echo first > ${volume}/file`);
   });
@@ -82,6 +84,27 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     expect(describeTree(await restore(snapshots[0]))).toEqual(before);
   });
 
+  test("removes nothing after its dump has shrunk, until that is accepted", async () => {
+    const withDump = (size: number, more = {}) => {
+      shell(volume, `mkdir -p out; head -c ${size} /dev/zero > out/dump-${size}.sql`);
+      return backUpData({ dumps: ["out/dump-*", "file", "none"], ...more });
+    };
+    const ids = () =>
+      JSON.parse(execFileSync("restic", [...byHand(), "snapshots", "--json"])).map(({ id }) => id);
+    const [good] = (await withDump(5000)).snapshots;
+    const { snapshots, drops } = await withDump(20);
+    const drop = { beforeSnapshot: good.id, dump: "out/dump-*", fromBytes: 5000, toBytes: 20 };
+    expect(drops).toMatchObject([{ ...drop, snapshot: snapshots[0].id }]);
+    expect(ids()).toEqual([good.id, snapshots[0].id]);
+    const next = await withDump(21, { acceptedSnapshot: snapshots[0].id });
+    expect([next.drops, ids()]).toEqual([[], [next.snapshots[0].id]]);
+  });
+
+  test("does not create a repository that has held backups", async () => {
+    await expect(backUpData({ heldSeries: "s" })).rejects.toThrow("is gone");
+    expect(existsSync(repository)).toBe(false);
+  });
+
   test("warns of a repository that has lost the earlier ones, and passes only a dead home's lock", async () => {
     const first = await backUpData({ hasBackup: true });
     expect(first.message).toContain("check that its disk is mounted");
@@ -98,9 +121,10 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     expect(left).toMatchObject([{ id: second.snapshots[0].id }]);
   });
 
-  test.skipIf(lacksConda("rclone"))("counts on a storage that deletes nothing", async () => {
+  test.skipIf(lacksConda("rclone"))("logs in to a storage that deletes nothing", async () => {
+    credentials = "RESTIC_REST_USERNAME=me\nRESTIC_REST_PASSWORD=p@ss/w%rd";
     const serve = ["serve", "restic", "--config", "", "--append-only", "--addr", "127.0.0.1:0"];
-    helper = spawn(condaProgram("rclone"), [...serve, repository]);
+    helper = spawn(condaProgram("rclone"), [...serve, "--user=me", "--pass=p@ss/w%rd", repository]);
     const [line] = await once(createInterface(helper.stderr), "line");
     repository = `rest:${/http:\/\/[\d.:]+/.exec(line)[0]}`;
     const { snapshots, message } = await backUpData();

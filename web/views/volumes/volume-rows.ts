@@ -1,6 +1,7 @@
 /** Decides what the page says about a volume and about a move. */
 import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import { dropWarning, stopWarning } from "../../../shared/volumes/backup-words.ts";
 import type { MoveReport } from "../../../shared/volumes/move-report.ts";
 import type { Tone } from "../../service-state.ts";
 import { capitalized } from "../service/change-words.ts";
@@ -46,15 +47,22 @@ function stateOf({ State, Backup }: VolumeReport, hasNotes: boolean): VolumeRow[
   const moving = /^((?:moving to|restoring on) .*) \(\w+\)$/.exec(State)?.[1];
   if (moving !== undefined) return { word: capitalized(moving), tone: "busy" };
   const tone = TONES.get(State) ?? "critical";
-  if (State === "ready" && Backup?.Error) return { word: "Backup failed", tone: "warning" };
+  const trouble =
+    (Backup?.Stopped && "Not backed up") ||
+    (Backup?.Error && "Backup failed") ||
+    (Backup?.Drop && "Backup shrank");
+  if (State === "ready" && trouble) return { word: trouble, tone: "warning" };
   return { word: capitalized(State), tone: hasNotes && tone !== "critical" ? "warning" : tone };
 }
 
-function notesOf({ Warning, Advice, StaysBecause, Move, Backup }: VolumeReport): readonly string[] {
+function notesOf(volume: VolumeReport): readonly string[] {
+  const { Name, Warning, Advice, StaysBecause, Move, Backup } = volume;
   return [
     Warning,
     Advice,
     StaysBecause ?? (Move?.Error && `The volume did not get to ${Move.To}: ${Move.Error}`),
+    Backup?.Stopped && capitalized(stopWarning(Name, Backup.Stopped, Backup.Last !== undefined)),
+    Backup?.Drop && capitalized(dropWarning(Name, Backup.Drop)),
     Backup?.Error && `The last backup failed: ${Backup.Error}`,
     Backup?.Warning && `The last backup succeeded, but ${Backup.Warning}`,
   ].flatMap((text) => text || []);

@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { judgeSnapshot, repositoryFault } from "./decisions.ts";
+
+const snapshot = (takenMs: number, more = {}) => ({
+  id: `${takenMs}`,
+  takenMs,
+  series: "s",
+  bytes: 100,
+  ...more,
+});
+
+test("a repository that has held backups must still have one of them", () => {
+  const volume = { name: "data", heldSeries: "s" };
+  expect(repositoryFault({ name: "data" }, undefined)).toBeUndefined();
+  expect(repositoryFault(volume, [snapshot(1)])).toBeUndefined();
+  expect(repositoryFault(volume, undefined)).toMatch(/is gone.*--new-repository data/);
+  expect(repositoryFault(volume, [snapshot(1, { series: "other" })])).toContain("none of them");
+});
+
+test.each([
+  ["a snapshot like the last", [snapshot(1)], snapshot(2), true, undefined],
+  ["a drop", [snapshot(1)], snapshot(2, { bytes: 1 }), false, undefined],
+  ["a clock that was set back", [snapshot(3)], snapshot(2), false, "from the future"],
+  ["an empty first snapshot", [], snapshot(2, { bytes: 0, files: 0 }), true, "data is empty"],
+])("decides about old snapshots after %s", (_, history, made, appliesRule, warning) => {
+  expect(judgeSnapshot({ name: "data" }, history, made)).toMatchObject({
+    appliesRule,
+    warning: warning && expect.stringContaining(warning),
+  });
+});
