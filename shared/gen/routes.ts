@@ -119,6 +119,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/volumes", answeredBy: "manager", page: "read-only" },
   { method: "GET", path: "/skep/v1/volumes/backup", answeredBy: "manager" },
   { method: "POST", path: "/skep/v1/volumes/backup", answeredBy: "manager" },
+  { method: "POST", path: "/skep/v1/volumes/backup/accept", answeredBy: "manager" },
   { method: "POST", path: "/skep/v1/volumes/forget", answeredBy: "manager" },
   { method: "GET", path: "/skep/v1/volumes/policy", answeredBy: "manager" },
   { method: "POST", path: "/skep/v1/volumes/policy", answeredBy: "manager" },
