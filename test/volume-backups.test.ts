@@ -1,127 +1,27 @@
-/** The leader's side of backups, on virtual time. The test answers the orders in the nodes' place. */
+/** When the leader starts backups, and what it offers for a dead home. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { parseAction } from "../manager/api/action.ts";
 import { removeFile } from "../manager/control/file-writes.ts";
 import { FEATURES } from "../manager/features.ts";
-import { backupFindings } from "../manager/problems/backups.ts";
-import { addVersion } from "../manager/secret-rollouts/versions.ts";
-import { newMeta } from "../manager/store/new-meta.ts";
-import { DutyViews } from "../manager/topics/duty-views.ts";
-import { VOLUME_BACKUPS } from "../manager/volume-backups/feature.ts";
-import { backupMetrics } from "../manager/volume-backups/metrics.ts";
-import { utf8Bytes } from "../shared/domain/json-bytes.ts";
-import { newId } from "../shared/ids.ts";
-import { silentLogger } from "../shared/logger.ts";
-import { seededRng } from "../shared/rng.ts";
-import { BACKUPS } from "../shared/volumes/backups-topic.ts";
-import { mounting, VolumeCluster } from "./lib/volume-cluster.ts";
+import {
+  act,
+  cluster,
+  createSecret,
+  deploy,
+  elect,
+  HOUR_MS,
+  LABELS,
+  metric,
+  ordered,
+  report,
+  SNAPSHOT,
+  setSecret,
+  startLeader,
+  succeed,
+  summary,
+} from "./lib/backup-leader.ts";
+import { mounting } from "./lib/volume-cluster.ts";
 
-const HOUR_MS = 3_600_000;
-const SNAPSHOT = "5c1f09ab".repeat(8);
-const LABELS = {
-  "skep.backup": "0 3 * * *",
-  "skep.backup.repository": "url",
-  "skep.backup.password": "password",
-};
-
-let cluster: VolumeCluster;
-let lead: AbortController;
-let views: DutyViews;
-let orders: Map<string, Map<string, object>>;
-let reports: Map<string, Map<string, object>>;
-let onReport: (nodeId: string) => void;
-const rng = seededRng(3);
-
-function elect(): void {
-  lead?.abort();
-  lead = new AbortController();
-  views = new DutyViews();
-  const open = (_topic, onChange) => {
-    onReport = onChange;
-    return {
-      order: (byNode) => {
-        orders = byNode;
-      },
-      reportsOf: (nodeId) => reports.get(nodeId),
-    };
-  };
-  const { store, clock } = cluster;
-  const ports = { store, clock, rng, logger: silentLogger, topics: { open }, views };
-  VOLUME_BACKUPS.actingDuty(ports, lead.signal);
-}
-
-function createSecret(Name: string, text: string): Promise<void> {
-  const secret = { id: newId(rng), meta: newMeta(), spec: { Name }, data: utf8Bytes(text) };
-  return cluster.store.update((tx) => tx.create("secret", secret));
-}
-
-async function act(action: string, document: object): Promise<object> {
-  const argumentsJson = utf8Bytes(JSON.stringify(document));
-  const run = parseAction([VOLUME_BACKUPS.clusterActions], { action, argumentsJson });
-  const now = cluster.clock.now();
-  const context = { now, views, newId: () => newId(rng) };
-  const { answer } = await cluster.store.update((tx) => run(tx, now, context));
-  await cluster.clock.advance(1);
-  return answer;
-}
-
-const ordered = () =>
-  [...orders].flatMap(([nodeId, rows]) => [...rows].map(([key, one]) => ({ nodeId, key, ...one })));
-
-async function report(document: object, from = ordered()[0].nodeId): Promise<void> {
-  reports.set(from, new Map([[ordered()[0].key, BACKUPS.parseReport(document, "")]]));
-  onReport(from);
-  await cluster.clock.advance(1);
-}
-
-function succeed(from?: string, { id = SNAPSHOT, bytes = 2048, drops } = {}): Promise<void> {
-  const takenMs = cluster.clock.now();
-  const snapshots = ordered()[0].volumes.map(({ series }) => ({
-    id,
-    takenMs,
-    bytes,
-    series,
-  }));
-  return report({ state: "done", snapshots, ...(drops && { drops }), pausedMs: 900 }, from);
-}
-
-const summary = () => cluster.list().find(({ Name }) => Name === "data").Backup;
-const metric = (name: string) =>
-  cluster.store
-    .view((tx) => backupMetrics(tx, cluster.clock.now()))
-    .find((family) => family.name === `skep_volume_backup_${name}`)?.samples[0]?.value;
-
-const problems = () =>
-  cluster.store
-    .view((tx) => backupFindings({ tx, now: cluster.clock.now() }))
-    .map(({ title, cause, next }) => `${title}. ${cause} ${next.command}`);
-
-async function backUp(outcome?: object): Promise<void> {
-  await act("back-up-volume", { Name: "data" });
-  await succeed(undefined, outcome);
-}
-
-async function setSecret(name: string, text: string): Promise<void> {
-  await cluster.store.update((tx) => {
-    const [stored] = tx.by("secret", "name", name);
-    const next = { ...stored, data: utf8Bytes(text) };
-    addVersion(tx, "secret", stored, next, { id: newId(rng), now: cluster.clock.now() });
-  });
-}
-
-async function deploy(Labels: object = {}, volumes = ["data"]): Promise<string> {
-  await cluster.create("db", mounting(volumes, { Labels: { ...LABELS, ...Labels } }));
-  await cluster.run();
-  return cluster.nodeOf("db");
-}
-
-beforeEach(async () => {
-  cluster = await VolumeCluster.start();
-  [orders, reports] = [new Map(), new Map()];
-  await createSecret("url", "/mnt/b");
-  await createSecret("password", "first");
-  elect();
-});
+beforeEach(startLeader);
 
 describe("a schedule", () => {
   test("gives only the home the secrets, and only until the outcome is stored", async () => {
@@ -193,7 +93,6 @@ describe("a run", () => {
     await deploy();
     await act("back-up-volume", { Name: "data" });
     const before = ordered();
-    orders = new Map();
     elect();
     await cluster.clock.advance(1);
     expect(ordered()).toEqual(before);
@@ -363,187 +262,6 @@ describe("a dead home", () => {
     const move = await act("restore-volumes", { Volumes: both, HomeIsOff: true });
     expect(move.Volumes).toEqual(["data", "wal"]);
   });
-});
-
-describe("a drop in size", () => {
-  const SMALL = "77e0c3d2".repeat(8);
-  const drop = { snapshot: SMALL, beforeSnapshot: SNAPSHOT, beforeBytes: 2048, fromBytes: 2048 };
-  const shrink = () => backUp({ id: SMALL, bytes: 20, drops: [{ ...drop, toBytes: 20 }] });
-
-  test("is a problem through a failed backup and an election, until it is accepted", async () => {
-    await deploy();
-    await backUp();
-    await shrink();
-    expect(cluster.events.at(-1).warning).toContain("--accept-size data");
-    await act("back-up-volume", { Name: "data" });
-    await report({ state: "failed", message: "no space" });
-    elect();
-    await cluster.run(1);
-    expect(problems().at(-1)).toBe(
-      "The backup of data is far smaller than before. The volume has 20 B in snapshot 77e0c3d2, " +
-        "but had 2.00 KiB in snapshot 5c1f09ab. skep volume backup --accept-size data",
-    );
-    await act("accept-backup-change", { Name: "data", Change: "size" });
-    expect([problems().length, summary().Last.Snapshot]).toEqual([1, SMALL]);
-    await expect(act("accept-backup-change", { Name: "data", Change: "size" })).rejects.toThrow(
-      "no drop in size",
-    );
-    await act("back-up-volume", { Name: "data" });
-    expect(ordered()[0].volumes).toMatchObject([{ acceptedSnapshot: SMALL }]);
-  });
-
-  test("makes the advice for a dead home name the snapshot before it", async () => {
-    const home = await deploy();
-    await backUp();
-    await shrink();
-    await cluster.setState(home, "down");
-    await cluster.run(30);
-    expect(cluster.reasonOf("db")).toContain("--snapshot 5c1f09ab");
-    expect(summary().Restore).toContain("--snapshot 5c1f09ab");
-  });
-
-  test("is found by the leader for a node of 0.3.0, which then removes nothing", async () => {
-    await cluster.changeNode(await deploy({ "skep.backup.keep": "1" }), ({ description }) => ({
-      description: { ...description, skepVersion: "0.3.0" },
-    }));
-    const keeps = [];
-    for (const [digit, bytes] of Object.entries([2048, 20, 20, 2000, 2000])) {
-      await act("back-up-volume", { Name: "data" });
-      keeps.push([ordered()[0].keep.last, problems().length]);
-      await succeed(undefined, { id: digit.repeat(64), bytes });
-    }
-    expect(keeps.join(" ")).toBe("2,0 2,0 999999,1 999999,1 2,0");
-  });
-});
-
-test("a repository must stay until the operator asks for a new one, or names another", async () => {
-  await deploy();
-  const mustExist = async (request = {}): Promise<boolean> => {
-    await act("back-up-volume", { Name: "data", ...request });
-    const [{ heldSeries }] = ordered()[0].volumes;
-    await report({ state: "failed", message: "it is gone" });
-    return heldSeries !== undefined;
-  };
-  expect(await mustExist()).toBe(false);
-  await backUp();
-  expect(await mustExist({ NewRepository: true })).toBe(false);
-  expect(await mustExist()).toBe(true);
-  await setSecret("url", "/mnt/b/\n");
-  expect(await mustExist()).toBe(true);
-  await cluster.setState(cluster.nodeOf("db"), "down");
-  await cluster.forget("data");
-  await cluster.run(30);
-  expect(await mustExist()).toBe(true);
-  await setSecret("url", "/mnt/other");
-  expect(await mustExist()).toBe(false);
-});
-
-describe("a volume that is no longer backed up", () => {
-  const readOnly = { Type: "volume", Source: "data", Target: "/v0", ReadOnly: true };
-  const template = (...volumes) => ({ TaskTemplate: mounting(volumes).TaskTemplate });
-
-  test.each([
-    ["db has no label skep.backup", { Labels: {} }],
-    ["db may run several tasks", { Mode: { Replicated: { Replicas: 2 } } }],
-    ["no replica of db mounts it", template("renamed")],
-    ["db mounts it read-only", template(readOnly)],
-  ])("because %s is a warning, and a problem until it is backed up again", async (why, change) => {
-    await deploy();
-    await backUp();
-    const warnings = await cluster.update("db", change);
-    expect(warnings[0]).toContain(`db: volume data is no longer backed up, because ${why}`);
-    await cluster.run();
-    elect();
-    await cluster.run(1);
-    expect(problems()).toEqual([expect.stringContaining(why)]);
-    expect(summary().Stopped).toContain(why);
-    await cluster.update("db", mounting(["data"], { Labels: LABELS }));
-    await cluster.run();
-    expect(problems()).toEqual([]);
-  });
-
-  test.each([
-    ["is accepted", () => act("accept-backup-change", { Name: "data", Change: "stop" })],
-    ["loses its service", () => cluster.remove("db")],
-  ])("is no problem once it %s, and keeps its last backup", async (_, end) => {
-    await deploy();
-    await backUp();
-    await expect(act("accept-backup-change", { Name: "data", Change: "stop" })).rejects.toThrow(
-      "is still backed up",
-    );
-    await cluster.update("db", { Labels: {} });
-    await cluster.run();
-    expect(problems()).toHaveLength(1);
-    await end();
-    await cluster.run();
-    expect([problems(), summary().Last.Snapshot]).toEqual([[], SNAPSHOT]);
-  });
-
-  test("is no problem after the removal of its service, but is one for the next service", async () => {
-    await deploy();
-    await backUp();
-    await cluster.remove("db");
-    await cluster.run();
-    expect(problems()).toEqual([]);
-    await deploy();
-    await cluster.update("db", { Labels: {} });
-    await cluster.run();
-    expect(problems()).toHaveLength(1);
-  });
-
-  test("is found in a record of 0.3.0, which names no service", async () => {
-    await deploy();
-    await backUp();
-    await cluster.store.update((tx) => {
-      const { serviceId, ...record } = tx.get("volumeBackup", "data");
-      tx.update("volumeBackup", record);
-    });
-    await cluster.update("db", { Labels: {} });
-    await cluster.run();
-    expect(problems()).toHaveLength(1);
-  });
-
-  test("is named when its replica is scaled away", async () => {
-    const Mode = { Replicated: { Replicas: 2 } };
-    await cluster.create("db", mounting(["data{{.Task.Slot}}"], { Labels: LABELS, Mode }));
-    await cluster.run();
-    expect(await cluster.scale("db", 3)).toEqual([]);
-    expect(await cluster.scale("db", 1)).toEqual([expect.stringContaining("volume data2 will")]);
-  });
-});
-
-test("a volume with mount options is refused by name as soon as its node has seen it", async () => {
-  for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.set("data", "external");
-  await deploy();
-  const why = "because it was made with a plugin or with mount options";
-  expect(problems()).toEqual([expect.stringMatching(`Volume data is not backed up.*${why}`)]);
-  await expect(act("back-up-volume", { Name: "data" })).rejects.toThrow(`volume data, ${why}`);
-  await expect(cluster.create("other", mounting(["data"], { Labels: LABELS }))).rejects.toThrow(
-    `volume data at /v0, ${why}`,
-  );
-  await act("accept-backup-change", { Name: "data", Change: "stop" });
-  await cluster.run();
-  expect(problems()).toEqual([]);
-});
-
-test("the writable mounts that a backup leaves out are named", async () => {
-  const nfs = { DriverConfig: { Options: { type: "nfs" } } };
-  const mounts = [
-    { Type: "volume", Target: "/cache" },
-    { Type: "volume", Source: "shared", Target: "/shared", VolumeOptions: nfs },
-    { Type: "bind", Source: "/srv/files", Target: "/files" },
-    { Type: "bind", Source: "/srv/conf", Target: "/conf", ReadOnly: true },
-    { Type: "bind", Source: "/var/run/docker.sock", Target: "/socket" },
-    { Type: "tmpfs", Target: "/tmp" },
-  ];
-  const targets = (texts) => texts.flatMap((text) => / at (\S+), because/.exec(text)?.[1] ?? []);
-  await deploy();
-  const warnings = await cluster.update("db", mounting(["data", ...mounts]));
-  expect(targets(warnings)).toEqual(["/cache", "/shared", "/files"]);
-  const { Run } = await act("back-up-volume", { Name: "data" });
-  await succeed();
-  const { LeftOut } = await act("follow-backup", { Name: "data", Run });
-  expect(targets(LeftOut)).toEqual(targets(warnings));
 });
 
 test("a restore lets a backup end, and no other one begins", async () => {

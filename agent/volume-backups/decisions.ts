@@ -5,8 +5,8 @@ import type { VolumeToBackUp } from "../../shared/volumes/backups-topic.ts";
 import { type MeasuredSnapshot, openDrop } from "../../shared/volumes/size-drop.ts";
 
 /**
- * Says why the backup must fail. A new repository in the place of a lost one would most often lie on
- * the disk that the backups should outlive.
+ * Says why the backup must fail. A new repository in the place of a lost one would most often be
+ * on the disk that the backups should outlive.
  *
  * @param history oldest first; undefined if there is no repository
  */

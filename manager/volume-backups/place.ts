@@ -1,7 +1,7 @@
 /** Tells whether a backup goes to the repository that has held the earlier ones. */
 import { utf8Text } from "../../shared/domain/json-bytes.ts";
 import type { BackupSecrets, GoodBackup, VolumeBackup } from "../../shared/domain/objects.ts";
-import { hashOf } from "../problems/wording.ts";
+import { placeHash } from "../../shared/volumes/repository.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import type { ReadTx } from "../store/types.ts";
 
@@ -15,8 +15,7 @@ export function storesGuards(tx: ReadTx): boolean {
 /** A secret that is made again with the same place, or with a new login, gives the same result. */
 export function placeOf(tx: ReadTx, { repository = "" }: BackupSecrets): string {
   const [secret] = tx.by("secret", "name", repository);
-  const text = secret === undefined ? "" : utf8Text(secret.data).trim();
-  return hashOf(text.replace(/\/\/[^/]*@/, "//").replace(/\/+$/, ""));
+  return placeHash(secret === undefined ? "" : utf8Text(secret.data));
 }
 
 /**

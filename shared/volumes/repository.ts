@@ -140,11 +140,25 @@ function withRestLogin(location: string, variables: Readonly<Record<string, stri
 /** The last part of a repository's path. A folder's name has a hash, because it loses its slashes. */
 export function repositoryName(volume: string): string {
   if (/^[a-zA-Z0-9][\w.-]*$/.test(volume)) return volume;
-  let hash = 0x811c9dc5;
-  for (const letter of volume) hash = Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 0x01000193);
   const folder = parseFolderName(volume);
   const words = (folder ? `${folder.service}${folder.path}` : volume).match(/\w+/g) ?? [];
-  return [words.join("-").slice(0, 100), (hash >>> 0).toString(16).padStart(8, "0")].join("-");
+  return [words.join("-").slice(0, 100), hashOf(volume)].join("-");
+}
+
+/** Leaves out the login, which may change while the place stays. */
+export function placeHash(repository: string): string {
+  return hashOf(
+    repository
+      .trim()
+      .replace(/\/\/[^/]*@/, "//")
+      .replace(/\/+$/, ""),
+  );
+}
+
+function hashOf(text: string): string {
+  let hash = 0x811c9dc5;
+  for (const letter of text) hash = Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 0x01000193);
+  return (hash >>> 0).toString(16).padStart(8, "0");
 }
 
 function refuseSecret(role: SecretRole, problem: string): never {

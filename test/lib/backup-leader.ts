@@ -1,0 +1,123 @@
+/** The leader's side of backups, on virtual time. A test answers the orders in the nodes' place. */
+import { parseAction } from "../../manager/api/action.ts";
+import { backupFindings } from "../../manager/problems/backups.ts";
+import { addVersion } from "../../manager/secret-rollouts/versions.ts";
+import { newMeta } from "../../manager/store/new-meta.ts";
+import { DutyViews } from "../../manager/topics/duty-views.ts";
+import { VOLUME_BACKUPS } from "../../manager/volume-backups/feature.ts";
+import { backupMetrics } from "../../manager/volume-backups/metrics.ts";
+import { utf8Bytes } from "../../shared/domain/json-bytes.ts";
+import { newId } from "../../shared/ids.ts";
+import { silentLogger } from "../../shared/logger.ts";
+import { seededRng } from "../../shared/rng.ts";
+import { BACKUPS } from "../../shared/volumes/backups-topic.ts";
+import { mounting, VolumeCluster } from "./volume-cluster.ts";
+
+export const HOUR_MS = 3_600_000;
+export const SNAPSHOT = "5c1f09ab".repeat(8);
+export const LABELS = {
+  "skep.backup": "0 3 * * *",
+  "skep.backup.repository": "url",
+  "skep.backup.password": "password",
+};
+
+export let cluster: VolumeCluster;
+let lead: AbortController;
+let views: DutyViews;
+let orders: Map<string, Map<string, object>>;
+let reports: Map<string, Map<string, object>>;
+let onReport: (nodeId: string) => void;
+const rng = seededRng(3);
+
+export function elect(): void {
+  lead?.abort();
+  orders = new Map();
+  lead = new AbortController();
+  views = new DutyViews();
+  const open = (_topic, onChange) => {
+    onReport = onChange;
+    return {
+      order: (byNode) => {
+        orders = byNode;
+      },
+      reportsOf: (nodeId) => reports.get(nodeId),
+    };
+  };
+  const { store, clock } = cluster;
+  const ports = { store, clock, rng, logger: silentLogger, topics: { open }, views };
+  VOLUME_BACKUPS.actingDuty(ports, lead.signal);
+}
+
+export function createSecret(Name: string, text: string): Promise<void> {
+  const secret = { id: newId(rng), meta: newMeta(), spec: { Name }, data: utf8Bytes(text) };
+  return cluster.store.update((tx) => tx.create("secret", secret));
+}
+
+export async function act(action: string, document: object): Promise<object> {
+  const argumentsJson = utf8Bytes(JSON.stringify(document));
+  const run = parseAction([VOLUME_BACKUPS.clusterActions], { action, argumentsJson });
+  const now = cluster.clock.now();
+  const context = { now, views, newId: () => newId(rng) };
+  const { answer } = await cluster.store.update((tx) => run(tx, now, context));
+  await cluster.clock.advance(1);
+  return answer;
+}
+
+export const ordered = () =>
+  [...orders].flatMap(([nodeId, rows]) => [...rows].map(([key, one]) => ({ nodeId, key, ...one })));
+
+export async function report(document: object, from = ordered()[0].nodeId): Promise<void> {
+  reports.set(from, new Map([[ordered()[0].key, BACKUPS.parseReport(document, "")]]));
+  onReport(from);
+  await cluster.clock.advance(1);
+}
+
+export function succeed(from?: string, { id = SNAPSHOT, bytes = 2048, drops } = {}): Promise<void> {
+  const takenMs = cluster.clock.now();
+  const snapshots = ordered()[0].volumes.map(({ series }) => ({
+    id,
+    takenMs,
+    bytes,
+    series,
+  }));
+  return report({ state: "done", snapshots, ...(drops && { drops }), pausedMs: 900 }, from);
+}
+
+export const summary = () => cluster.list().find(({ Name }) => Name === "data").Backup;
+export const metric = (name: string) =>
+  cluster.store
+    .view((tx) => backupMetrics(tx, cluster.clock.now()))
+    .find((family) => family.name === `skep_volume_backup_${name}`)?.samples[0]?.value;
+
+export const problems = () =>
+  cluster.store
+    .view((tx) => backupFindings({ tx, now: cluster.clock.now() }))
+    .map(({ title, cause, next }) => `${title}. ${cause} ${next.command}`);
+
+export async function backUp(outcome?: object): Promise<void> {
+  await act("back-up-volume", { Name: "data" });
+  await succeed(undefined, outcome);
+}
+
+export async function setSecret(name: string, text: string): Promise<void> {
+  await cluster.store.update((tx) => {
+    const [stored] = tx.by("secret", "name", name);
+    const next = { ...stored, data: utf8Bytes(text) };
+    addVersion(tx, "secret", stored, next, { id: newId(rng), now: cluster.clock.now() });
+  });
+}
+
+export async function deploy(Labels: object = {}, volumes = ["data"]): Promise<string> {
+  await cluster.create("db", mounting(volumes, { Labels: { ...LABELS, ...Labels } }));
+  await cluster.run();
+  return cluster.nodeOf("db");
+}
+
+/** Each test begins with this. */
+export async function startLeader(): Promise<void> {
+  cluster = await VolumeCluster.start();
+  reports = new Map();
+  await createSecret("url", "/mnt/b");
+  await createSecret("password", "first");
+  elect();
+}
