@@ -59,7 +59,7 @@ async function shopIn(policy?: "anywhere") {
     spec = db(),
     { Paths = ["/data"], Volumes = {}, mode = "keep", others = [] } = {},
   ) => {
-    const [task] = running();
+    const task = running()[0] ?? cluster.tasks("shop_db").at(-1);
     const Container = task && Volumes !== null ? { TaskID: task.id, Volumes } : undefined;
     return act(deployStack, {
       Spec: { Services: [spec, ...others] },
@@ -200,6 +200,35 @@ describe("a service that runs with an anonymous volume", () => {
     await cluster.run(20);
     expect(cluster.machine(cluster.nodeOf("shop_db")).volumesInUse()).toEqual([ANONYMOUS]);
   });
+
+  test("keeps it when the file begins to list the path", async () => {
+    const { adopt, volumes } = await oldShop();
+    await adopt(db({ Mounts: [PLACEHOLDER] }));
+    expect(volumes()).toEqual([ANONYMOUS]);
+  });
+
+  test("is not restarted for a VOLUME that its container lacks", async () => {
+    const { ids, up, volumes } = await oldShop();
+    const before = ids();
+    await up();
+    expect([ids(), volumes()]).toEqual([before, []]);
+    await up(db({ Env: ["A=1"] }));
+    expect(volumes()).toEqual([USUAL]);
+  });
+
+  test.each([{ "/data": ANONYMOUS }, null])(
+    "does not run again after its end: %j",
+    async (Volumes) => {
+      const spec = db();
+      spec.TaskTemplate.RestartPolicy = { Condition: "on-failure" };
+      const { cluster, node, up, volumes } = await oldShop(spec);
+      cluster.machine(node).endAll(0);
+      await cluster.run(4);
+      await up(spec, { Volumes });
+      expect(cluster.tasks("shop_db").map(({ status }) => status.state)).toEqual(["complete"]);
+      expect(volumes()).toEqual(Volumes ? [ANONYMOUS] : []);
+    },
+  );
 
   test("keeps it in a deploy that replaces the task, and in rollbacks", async () => {
     const { cluster, adopt, deploy, ids, rollBack, service, volumes } = await oldShop();

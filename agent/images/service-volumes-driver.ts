@@ -1,4 +1,5 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
+import type { Clock, Instant } from "../../shared/clock.ts";
 import { type DescribedNode, nodeFrom } from "../../shared/domain/api-node.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
@@ -17,6 +18,7 @@ import { nameOf } from "./service-image.ts";
 export interface ServiceVolumesOptions {
   readonly declared: Pick<DeclaredVolumes, "read">;
   readonly nodes: Pick<Nodes, "api" | "others" | "ask" | "inspect">;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -50,10 +52,13 @@ const LOOK_TIMEOUT_MS = 2_000;
 const INSPECT_TIMEOUT_MS = 10_000;
 const PULL_TIMEOUT_MS = 15 * 60_000;
 const MAX_NODES_ASKED = 20;
+const SILENCE_MEMORY_MS = 60_000;
 
 export class ServiceVolumes {
   readonly #options: ServiceVolumesOptions;
   readonly #pulls = new Set<ImageProgress>();
+  /** When each node last let a look time out. A node that hangs must not delay every write. */
+  readonly #silentMs = new Map<string, Instant>();
 
   constructor(options: ServiceVolumesOptions) {
     this.#options = options;
@@ -68,7 +73,8 @@ export class ServiceVolumes {
     const image = imageOf(spec);
     if (image === "" || isHostImage(image)) return [];
     const bounded = withTimeout(signal, LOOK_TIMEOUT_MS);
-    return (await this.#read(undefined, image, bounded)) ?? this.#onOthers(spec, bounded);
+    const answers = (node: ApiNode): boolean => !this.#isSilent(node);
+    return (await this.#read(undefined, image, bounded)) ?? this.#onOthers(spec, bounded, answers);
   }
 
   /** For a single replica that keeps its volumes. Pulls the image if that is the only way. */
@@ -144,16 +150,31 @@ export class ServiceVolumes {
   }
 
   /** Returns the first answer of a node that has the image. */
-  async #onOthers(spec: ServiceSpec, signal: AbortSignal): Promise<Paths | undefined> {
+  async #onOthers(
+    spec: ServiceSpec,
+    signal: AbortSignal,
+    isAsked: (node: ApiNode) => boolean = () => true,
+  ): Promise<Paths | undefined> {
     const able = await this.#orNone(
       "the nodes",
       this.#nodesFor(spec, this.#options.nodes.others({})),
     );
     const answers = (able ?? [])
+      .filter(isAsked)
       .slice(0, MAX_NODES_ASKED)
-      .map((node) => this.#read(node, imageOf(spec), signal));
+      .map(async (node) => {
+        const paths = await this.#read(node, imageOf(spec), signal);
+        if (signal.aborted) this.#silentMs.set(node.ID, this.#options.clock.now());
+        return paths;
+      });
     for (const answer of answers) if ((await answer) !== undefined) return answer;
     return undefined;
+  }
+
+  #isSilent({ ID }: ApiNode): boolean {
+    const sinceMs = this.#silentMs.get(ID) ?? Number.NEGATIVE_INFINITY;
+    if (this.#options.clock.now() - sinceMs >= SILENCE_MEMORY_MS) this.#silentMs.delete(ID);
+    return this.#silentMs.has(ID);
   }
 
   async #nodesFor(

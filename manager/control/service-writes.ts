@@ -21,6 +21,7 @@ import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
 import { keepVersions } from "../secret-rollouts/versions.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
+import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
 import type { CreateRequest, UpdateRequest } from "./requests.ts";
@@ -72,7 +73,7 @@ export function updateService(
   const given = isOlder ? keepVersions(tx, service.spec, spec) : spec;
   const overruled = overruleSpec(features, given, rollback ? undefined : service);
   const asked = rollback
-    ? (service.previousSpec ?? spec)
+    ? withPresentVolumes(service.previousSpec ?? spec, service.spec)
     : completeSpec(features, overruled.spec, service.spec);
   if (asked.Name !== service.spec.Name) {
     refuse("", "renaming services is not supported", "UNIMPLEMENTED");

@@ -15,7 +15,7 @@ import { keepRevision, withVersion } from "../orchestrator/history.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { homeAt, writeHome } from "../volumes/home.ts";
-import { inFirstSlot, withLastingMount } from "./lasting-mounts.ts";
+import { inFirstSlot, withLastingMount } from "../volumes/lasting-mounts.ts";
 
 export function specOfTask(tx: ReadTx, task: Task): ServiceSpec | undefined {
   return tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion))?.spec;
@@ -33,8 +33,9 @@ export function adoptVolumes(
 ): Service {
   const task = tx.get("task", TaskID as TaskId);
   const own = task?.serviceId === stored.id ? specOfTask(tx, task) : undefined;
-  if (task === undefined || own === undefined) return stored;
-  const isCurrent = changeSince(stored, task, () => own) === "none";
+  // The container of a task that is being removed may be gone already, with its volumes.
+  if (task === undefined || own === undefined || task.desiredState === "remove") return stored;
+  const isCurrent = changeSince(stored, task, () => own) !== "task";
   // A task that has failed with another spec is not the one whose data the service would keep.
   if (!isCurrent && task.status.state !== "running") return stored;
   const found = Object.entries(Volumes).filter(

@@ -1,4 +1,5 @@
 /** Gives a service of `skep up` or `skep stack deploy` its lasting mounts. */
+
 import { refuse } from "../../shared/document.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import {
@@ -18,9 +19,9 @@ import type { SeenVolumes } from "../../shared/domain/stack.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { isUnnamed, mountsOf, targetOf, withMounts } from "../../shared/migration/kept-mounts.ts";
 import { lastingName } from "../../shared/node/lasting-name.ts";
+import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
+import { compareSpecs } from "../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../volumes/policy.ts";
-import { adoptVolumes, specOfTask } from "./adopt.ts";
 import {
   asLasting,
   inFirstSlot,
@@ -29,7 +30,9 @@ import {
   usualNameOf,
   withLastingMount,
   withLastingMounts,
-} from "./lasting-mounts.ts";
+} from "../volumes/lasting-mounts.ts";
+import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../volumes/policy.ts";
+import { adoptVolumes, specOfTask } from "./adopt.ts";
 
 export interface Keeping {
   /** Has the lasting mounts of `stored`, unless they are renewed. */
@@ -50,18 +53,13 @@ export interface Kept {
 export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
   const { stored: before, seen, renewal } = keeping;
   const keeps = isSingleReplica(keeping.spec) && !discardsImageVolumes(keeping.spec);
-  const adopts = keeps && before !== undefined && renewal === undefined;
-  const stored =
-    adopts && seen.Container ? adoptVolumes(tx, before, keeping.spec, seen.Container) : before;
+  const stored = keeps && before && renewal === undefined ? adopted(tx, before, keeping) : before;
   const given = stored === before ? keeping.spec : withLastingMounts(keeping.spec, stored?.spec);
   const had = mountsOf(before?.spec ?? {});
-  const declared = seen.Paths ?? had.filter((one) => originOf(one) === "image").map(targetOf);
-  const unnamed = mountsOf(given).filter(isUnnamed).map(targetOf);
-  const open = [...new Set([...declared, ...unnamed])].filter((path) => !covers(given, path));
-  if (adopts) checkSeen(tx, before, open, seen);
+  const lasting = had.filter(isLasting);
   const nameAt = (path: string): string => {
     if (renewal !== undefined) return lastingName(given.Name ?? "", path, `${renewal}_1`);
-    const [usual, old] = [usualNameOf(given, path), mountAt(had.filter(isLasting), path)];
+    const [usual, old] = [usualNameOf(given, path), mountAt(lasting, path)];
     return old ? firstNameOf(old) : (tx.get("lastingVolume", usual)?.name ?? usual);
   };
   const named = mountsOf(given).map((mount) => {
@@ -73,13 +71,35 @@ export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
     return asLasting(given, mount, inEachSlot(mount, name), "file");
   });
   let spec = withMounts(given, named);
-  if (keeps)
+  const declared = seen.Paths ?? lasting.filter((one) => originOf(one) === "image").map(targetOf);
+  const open = openPaths(spec, declared);
+  if (open.length > 0 && keeps && (renewal !== undefined || getsNewTask(tx, stored, spec))) {
     for (const path of open) spec = withLastingMount(spec, path, inFirstSlot(nameAt(path)));
-  else if (renewal !== undefined && before !== undefined && open.length > 0) spec = restarted(spec);
-  const added = mountsOf(spec).filter(
-    (mount) => isLasting(mount) && !mountAt(had.filter(isLasting), targetOf(mount)),
-  );
+  } else if (open.length > 0 && renewal !== undefined && stored) spec = restarted(spec);
+  const added = mountsOf(spec).filter((one) => isLasting(one) && !mountAt(lasting, targetOf(one)));
   return { spec, stored, notices: keeps ? noticesOf(spec, added) : [] };
+}
+
+/** The paths at which the engine would make an anonymous volume. */
+function openPaths(spec: ServiceSpec, declared: readonly string[]): readonly string[] {
+  const unnamed = mountsOf(spec).filter(isUnnamed).map(targetOf);
+  return [...new Set([...declared, ...unnamed])].filter((path) => !covers(spec, path));
+}
+
+/** A path that the file lists as an anonymous volume keeps the data that the container has there. */
+function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service {
+  const named = mountsOf(spec).filter((mount) => !isPlaceholder(spec, mount));
+  const wanted = withMounts(spec, named);
+  checkSeen(tx, stored, openPaths(wanted, seen.Paths ?? []), seen);
+  return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
+}
+
+/** False if a new mount would be the only reason to replace a task, or to run a command again. */
+function getsNewTask(tx: ReadTx, stored: Service | undefined, spec: ServiceSpec): boolean {
+  if (stored === undefined) return true;
+  if (compareSpecs(stored.spec, keepUnchanged(stored.spec, spec)) === "task") return true;
+  const tasks = tx.by("task", "service", stored.id);
+  return !tasks.some(({ status }) => status.state === "running" || status.state === "complete");
 }
 
 /** A file's anonymous volume lasts in every slot. An adopted one has no name for the others. */

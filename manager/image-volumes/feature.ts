@@ -2,7 +2,7 @@
 import { firstNameOf, IMAGE_VOLUMES_LABEL, isLasting } from "../../shared/domain/image-volumes.ts";
 import { mountsOf, targetOf } from "../../shared/migration/kept-mounts.ts";
 import type { ManagerFeature, ServiceCheck } from "../feature.ts";
-import { withLastingMounts } from "./lasting-mounts.ts";
+import { withLastingMounts } from "../volumes/lasting-mounts.ts";
 
 const leftVolumes: ServiceCheck = (_tx, spec, stored) => {
   const names = mountsOf(spec).map(firstNameOf);

@@ -5,7 +5,7 @@ import { mountsOf, targetOf } from "../../shared/migration/kept-mounts.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
-import { usualNameOf } from "./lasting-mounts.ts";
+import { usualNameOf } from "../volumes/lasting-mounts.ts";
 
 /** A volume with its usual name needs no record. */
 export function noteLastingVolumes(tx: WriteTx, spec: ServiceSpec): void {

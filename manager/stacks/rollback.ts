@@ -15,11 +15,11 @@ import {
 } from "../../shared/stacks/spec-parts.ts";
 import type { ClusterAct, ClusterAction } from "../api/action.ts";
 import { resolveNetworks } from "../control/service-references.ts";
-import { withPresentVolumes } from "../image-volumes/lasting-mounts.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
+import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { differenceOf } from "./difference.ts";
 import { reviveFile } from "./file-writes.ts";
 import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
