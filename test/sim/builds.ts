@@ -1,6 +1,6 @@
-/** How a simulated manager reads the log: as this build does, or as 0.2.0 did. */
+/** How a simulated manager reads the log: as this build does, or as a release did. */
 import type { StateFormat } from "../../manager/raft/log/state-format.ts";
-import { raisedLevel } from "../../manager/store/entry-level.ts";
+import { batchOf, raisedLevel, raisingEntry } from "../../manager/store/entry-level.ts";
 import { STORE_FORMAT } from "../../manager/store/format.ts";
 import { ImageReader, imageChunks, readImage } from "../../manager/store/image.ts";
 import {
@@ -34,50 +34,75 @@ export const THIS_BUILD: Build = {
  * Drops the fields that it does not know, and skips a whole entry with an unknown kind. From a peer
  * it refuses a snapshot with such a kind, and an entry that is no protobuf message.
  */
-export const OLD_BUILD: Build = {
+export const LEVEL_2: Build = {
   version: "0.2.0",
   format: {
     level: BASE_LEVEL,
     isEntry: (data) => raisedLevel(data) === 0 && STORE_FORMAT.isEntry(data),
     whyLater: () => undefined,
     raisedLevel: () => 0,
-    checkImage: () => new OldImageCheck(),
+    checkImage: () => new OldImageCheck(BASE_LEVEL),
   },
-  readEntry(data) {
-    if (data.length === 0) return data;
-    const batch = skep.v1.StoreBatch.decode(data);
-    const actions: skep.v1.StoreAction.$Properties[] = [];
-    for (const action of batch.actions) {
-      const written = action.create ?? action.update;
-      const row = written ? decodeStoreObject(written) : undefined;
-      if (!isKnown(row?.table ?? action.remove?.table ?? "task")) return new Uint8Array(0);
-      // The store treats a creation and an update alike.
-      actions.push(row ? { update: encodeStoreObject(row.table, knownPart(row)) } : action);
-    }
-    const { writtenMs, raftId } = batch;
-    return skep.v1.StoreBatch.encode({ actions, writtenMs, raftId }).finish();
-  },
-  async *readSnapshot(chunks) {
-    const state = await readImage(chunks);
-    for (const table of TABLE_NAMES) {
-      for (const object of [...state.all(table)]) {
-        state.put(table, knownPart({ table, object } as Row));
-      }
-    }
-    yield* imageChunks(state.freeze());
-  },
+  ...readersAt(BASE_LEVEL),
 };
 
+/** Knows the mark on the entry that raises the level, and refuses that entry. */
+export const LEVEL_3: Build = {
+  version: "0.3.0",
+  format: {
+    ...STORE_FORMAT,
+    level: 3,
+    whyLater: (data) => (raisedLevel(data) > 3 ? "needs a later feature level" : undefined),
+    checkImage: () => new OldImageCheck(3),
+  },
+  ...readersAt(3),
+};
+
+function readersAt(level: number): Pick<Build, "readEntry" | "readSnapshot"> {
+  return {
+    readEntry(data) {
+      if (data.length === 0) return data;
+      const raised = level > BASE_LEVEL ? raisedLevel(data) : 0;
+      const batch = skep.v1.StoreBatch.decode(raised > 0 ? batchOf(data) : data);
+      const actions: skep.v1.StoreAction.$Properties[] = [];
+      for (const action of batch.actions) {
+        const written = action.create ?? action.update;
+        const row = written ? decodeStoreObject(written) : undefined;
+        if (!isKnown(row?.table ?? action.remove?.table ?? "task", level)) return new Uint8Array(0);
+        // The store treats a creation and an update alike.
+        actions.push(
+          row ? { update: encodeStoreObject(row.table, knownPart(row, level)) } : action,
+        );
+      }
+      const { writtenMs, raftId } = batch;
+      const known = skep.v1.StoreBatch.encode({ actions, writtenMs, raftId }).finish();
+      return raised > 0 ? raisingEntry(raised, known) : known;
+    },
+    async *readSnapshot(chunks) {
+      const state = await readImage(chunks);
+      for (const table of TABLE_NAMES) {
+        for (const object of [...state.all(table)]) {
+          state.put(table, knownPart({ table, object } as Row, level));
+        }
+      }
+      yield* imageChunks(state.freeze());
+    },
+  };
+}
+
 class OldImageCheck extends ImageReader {
-  constructor() {
+  readonly #known: number;
+
+  constructor(known: number) {
     super(({ table }) => {
-      if (!isKnown(table)) throw unknownKind();
+      if (!isKnown(table, known)) throw unknownKind();
     });
+    this.#known = known;
   }
 
   override end(): void {
     super.end();
-    if (this.level > BASE_LEVEL) throw unknownKind();
+    if (this.level > this.#known) throw unknownKind();
   }
 }
 
@@ -85,12 +110,14 @@ function unknownKind(): Error {
   return new Error("store object: of a kind that this version does not know");
 }
 
-function isKnown(table: string): boolean {
-  return TABLE_NAMES.some((name) => name === table && KINDS[name].level <= BASE_LEVEL);
+function isKnown(table: string, level: number): boolean {
+  return TABLE_NAMES.some((name) => name === table && KINDS[name].level <= level);
 }
 
-function knownPart({ table, object }: Row): Row["object"] {
-  const paths = (FIELD_FEATURES[table] ?? []).map(({ path }) => path);
+function knownPart({ table, object }: Row, level: number): Row["object"] {
+  const paths = (FIELD_FEATURES[table] ?? [])
+    .filter((one) => one.level > level)
+    .map(({ path }) => path);
   return paths.reduce(without, object) as Row["object"];
 }
 

@@ -9,14 +9,14 @@ import { ClusterError } from "../../shared/errors.ts";
 import { BASE_LEVEL } from "../../shared/feature-level.ts";
 import type { NodeId } from "../../shared/ids.ts";
 import { META, node, service } from "../lib/objects.ts";
-import { type Build, OLD_BUILD, THIS_BUILD } from "./builds.ts";
+import { type Build, THIS_BUILD } from "./builds.ts";
 import type { ManagerProcess } from "./manager-process.ts";
 import type { ManagerHost } from "./managers.ts";
 import type { Simulation } from "./simulation.ts";
 
 const CLUSTER = clusterForTest();
 
-/** A kind, a field and a label of the new level. */
+/** A kind, a field and a label of level 3, and a kind and a field of level 4. */
 const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
   (tx, count) =>
     tx.create("volumeHome", {
@@ -31,15 +31,38 @@ const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
   (tx, maxTasks) =>
     tx.update("cluster", { ...(tx.get("cluster", CLUSTER.id) ?? CLUSTER), maxTasks }),
   (tx, count) => tx.create("service", service(`s${count}`, { Labels: { "skep.failover": "5m" } })),
+  (tx, count) =>
+    tx.create("volumeCopy", {
+      id: `c${count}`,
+      meta: META,
+      volume: "v",
+      name: `v.old.${count}`,
+      role: "old",
+      nodeId: "m1" as NodeId,
+      hostname: "",
+      engine: "",
+      identity: "",
+      transferId: "",
+      isTorn: false,
+      isDisputed: false,
+      isInUse: false,
+    }),
+  (tx, atMs) =>
+    tx.update("cluster", {
+      ...(tx.get("cluster", CLUSTER.id) ?? CLUSTER),
+      restored: { backupMs: 1, atMs },
+    }),
 ];
 
 export class Upgrader {
   /** How often the leader stored and refused a feature, and how often the operator went back too late. */
   readonly counts = { stored: 0, refused: 0, lateDowngrades: 0 };
   readonly #simulation: Simulation;
+  readonly #old: Build;
   #asked = 0;
 
-  constructor(simulation: Simulation) {
+  constructor(simulation: Simulation, old: Build) {
+    this.#old = old;
     this.#simulation = simulation;
   }
 
@@ -54,10 +77,10 @@ export class Upgrader {
         every(low, high, act);
       });
     };
-    for (const host of managers.hosts) this.#install(host, OLD_BUILD);
+    for (const host of managers.hosts) this.#install(host, this.#old);
     every(300, 1_800, () => {
       const host = world.pick(managers.hosts);
-      if (host !== undefined) this.#install(host, world.chance(0.75) ? THIS_BUILD : OLD_BUILD);
+      if (host !== undefined) this.#install(host, world.chance(0.75) ? THIS_BUILD : this.#old);
     });
     every(50, 1_000, () => this.#reportVersions());
     every(50, 600, () => this.#askForFeature());
@@ -71,10 +94,10 @@ export class Upgrader {
     if (host.build === build) return;
     world.note(`${host.name} gets ${build.version}`);
     const level = host.process?.store.view((tx) => tx.level) ?? BASE_LEVEL;
-    if (build === OLD_BUILD && level > BASE_LEVEL) this.counts.lateDowngrades++;
+    if (build === this.#old && level > build.format.level) this.counts.lateDowngrades++;
     host.build = build;
     host.kill(world.between(0, 1_000));
-    if (build === OLD_BUILD) witness.outdated.add(host.name);
+    if (build === this.#old) witness.outdated.add(host.name);
     else witness.outdated.delete(host.name);
   }
 
