@@ -1,4 +1,4 @@
-/** Runs 0.2.0 beside this build: neither may store what the other would read differently. */
+/** Runs a release beside this build: neither may store what the other would read differently. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,6 +20,15 @@ const NEEDS_NEW = "uses feature level 3: this manager needs Skep 0.3.0 or later"
 
 const skipped = unavailable("docker") || releaseUnavailable("0.2.0");
 
+async function restart(node: TestNode, program: string): Promise<void> {
+  await node.stop();
+  node.program = program;
+  await node.start();
+}
+
+const logs = (node: TestNode, words: string): Promise<boolean> =>
+  eventually(`${node.name} logs "${words}"`, WAIT_MS, () => node.log().includes(words));
+
 describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   let cluster: TestCluster;
   let release: string;
@@ -31,12 +40,6 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     cluster = await TestCluster.start({ managers: 3, workers: 1, program: release });
   }, 600_000);
   afterAll(() => cluster?.stop());
-
-  async function restart(node: TestNode, program: string): Promise<void> {
-    await node.stop();
-    node.program = program;
-    await node.start();
-  }
 
   const levels = async (): Promise<readonly string[]> => {
     const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}} {{.Level}}";
@@ -50,9 +53,6 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
       return (await levels()).includes(`${node.name} Ready ${SKEP_VERSION} ${FEATURE_LEVEL}`);
     });
   }
-
-  const logs = (node: TestNode, words: string): Promise<boolean> =>
-    eventually(`${node.name} logs "${words}"`, WAIT_MS, () => node.log().includes(words));
 
   test("a new follower refuses a new label for an old leader, and names the old managers", async () => {
     await upgrade(manager(2));
@@ -160,9 +160,65 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await restart(worker(), SKEPD);
     await worker().skepOk(...restore);
     await restart(worker(), release);
-    await logs(worker(), NEEDS_NEW);
+    await logs(worker(), "uses feature level 4: this manager needs Skep 0.4.0 or later");
   });
 });
+
+describe.skipIf(unavailable("docker", "rsync") || releaseUnavailable("0.3.0"))(
+  "levels 3 and 4",
+  { timeout: 120_000 },
+  () => {
+    let cluster: TestCluster;
+    let release: string;
+    const [first, second] = [(): TestNode => cluster.node(0), (): TestNode => cluster.node(1)];
+    const level = async (): Promise<string | undefined> =>
+      /^Level: +(\d+)$/m.exec(await first().skepOk("info"))?.[1];
+
+    async function install(node: TestNode, program: string): Promise<void> {
+      await restart(node, program);
+      const line = `${node.name} Ready ${program === SKEPD ? SKEP_VERSION : "0.3.0"}`;
+      const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}}";
+      await eventually(`${line} is listed`, WAIT_MS, async () =>
+        (await first().skepOk("node", "ls", "--format", format)).includes(line),
+      );
+    }
+
+    beforeAll(async () => {
+      release = await releaseProgram("0.3.0");
+      cluster = await TestCluster.start({ managers: 2, workers: 0, program: release });
+      await first().dockerOk("node", "update", "--availability", "pause", second().name);
+      const create = CREATE.filter((word) => word !== "--detach");
+      const flags = ["--quiet", "--update-monitor", "100ms", "--mount", "source=rows,target=/data"];
+      await first().dockerOk(...create, ...flags, ...SLEEP);
+      await first().dockerOk("node", "update", "--availability", "active", second().name);
+    }, 600_000);
+    afterAll(() => cluster?.stop());
+
+    test("a volume moves between the versions, and the cluster stays at level 3", async () => {
+      await install(first(), SKEPD);
+      await first().skepOk("volume", "move", "rows", second().name);
+      const { stderr } = await first().skep("volume", "use", "rows", first().name);
+      expect(stderr).toMatch(/manager-2 runs Skep 0\.3\.0 \(level 3\)/);
+      expect(await level()).toBe("3");
+    });
+
+    test("the upgrade of the last manager records the old copy, which needs level 4", async () => {
+      await install(second(), SKEPD);
+      await eventually("the level rises", WAIT_MS, async () => (await level()) === "4");
+      await first().skepOk("volume", "use", "rows", first().name);
+    });
+
+    test("0.3.0 refuses a manager's data, says why, and changes nothing", async () => {
+      const node = second();
+      await node.stop();
+      const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
+      await restart(node, release);
+      await logs(node, "uses feature level 4");
+      await node.stop();
+      expect(digests(join(node.plan.dataRoot, "swarm", "raft"))).toEqual(before);
+    });
+  },
+);
 
 function digests(folder: string): Readonly<Record<string, string>> {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })

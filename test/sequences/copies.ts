@@ -17,10 +17,10 @@ interface Copy {
 
 /** Nodes report, and the leader decides on a deletion, well within this time. */
 const QUIET_S = "20";
-const FILES = ["--mount", "source=v,target=/data", "--init", BUSYBOX_IMAGE, "sleep", "100d"];
-const POSTGRES = ["--mount", "source=v,target=/var/lib/postgresql/data", "pg"];
+const FILES = ["--mount", "source=vol,target=/data", "--init", BUSYBOX_IMAGE, "sleep", "100d"];
+const POSTGRES = ["--mount", "source=vol,target=/var/lib/postgresql/data", "pg"];
 
-/** Starts the service `db` with the volume `v` on host-2. No constraint keeps it there. */
+/** Starts the service `db` with the volume `vol` on host-2. No constraint keeps it there. */
 async function createDb(stage: Stage, ...words: readonly string[]): Promise<void> {
   const { manager } = stage;
   const availability = async (value: string): Promise<void> => {
@@ -57,7 +57,7 @@ const rows = (stage: Stage) =>
 async function copies(stage: Stage): Promise<readonly Copy[]> {
   const { stdout } = await stage.skep("volume", "ls", "--json");
   const volumes: { Name: string; Copies?: Copy[] }[] = JSON.parse(stdout);
-  return volumes.find(({ Name }) => Name === "v")?.Copies ?? [];
+  return volumes.find(({ Name }) => Name === "vol")?.Copies ?? [];
 }
 
 /** Waits until `skep volume ls` lists an old copy that the host's engine really has. */
@@ -82,7 +82,7 @@ async function keepsOldCopy(stage: Stage, host: Host): Promise<Copy> {
 }
 
 async function use(stage: Stage, { Node, ID }: Copy): Promise<void> {
-  await ok(stage.skep("volume", "use", "v", Node, "--copy", ID));
+  await ok(stage.skep("volume", "use", "vol", Node, "--copy", ID));
   await stage.container("db", stage.hosts.named(Node));
 }
 
@@ -91,7 +91,7 @@ async function followAdvice(stage: Stage, host: Host, read: () => Promise<string
   const command = await eventually("the first advice is to use the copy", SOON_MS, async () => {
     const text = await read();
     const [, first = ""] = /skep (volume [^`\n]+)/.exec(text) ?? [];
-    assert.ok(first.startsWith("volume use v ") && text.includes(host.name), text);
+    assert.ok(first.startsWith("volume use vol ") && text.includes(host.name), text);
     return first;
   });
   await ok(stage.skep(...command.trim().split(" ")));
@@ -101,11 +101,11 @@ async function followAdvice(stage: Stage, host: Host, read: () => Promise<string
 const taskErrors = (stage: Stage) => () =>
   stage.manager.dockerOk("service", "ps", "--no-trunc", "--format", "{{.Error}}", "db");
 
-/** Moves `v` from host-2 to host-3, which dies. Eight days pass. */
+/** Moves `vol` from host-2 to host-3, which dies. Eight days pass. */
 async function loseNewHome(stage: Stage, ...flags: readonly string[]): Promise<void> {
   await createDb(stage, ...flags, ...FILES);
   await write(stage, "first");
-  await ok(stage.skep("volume", "move", "v", "host-3"));
+  await ok(stage.skep("volume", "move", "vol", "host-3"));
   await oldCopyOn(stage, stage.host(2));
   stage.host(3).powerOff();
   await stage.daysLater(8);
@@ -120,7 +120,7 @@ export const COPIES: Sequences = {
       await eventually("the task waits", SOON_MS, async () =>
         (await taskErrors(stage)()).includes("skep volume"),
       );
-      await ok(stage.skep("volume", "forget", "v"));
+      await ok(stage.skep("volume", "forget", "vol"));
       await stage.container("db");
       await stage.daysLater(8);
       await use(stage, await keepsOldCopy(stage, stage.host(2)));
@@ -158,13 +158,13 @@ export const COPIES: Sequences = {
       const home = stage.host(2);
       await createDb(stage, ...(await backupFlags(stage)), ...POSTGRES);
       await insert(stage, "first");
-      await ok(stage.skep("volume", "backup", "v"));
+      await ok(stage.skep("volume", "backup", "vol"));
       await insert(stage, "second");
       home.powerOff();
       await eventually("the task waits", SOON_MS, async () =>
         (await taskErrors(stage)()).includes("--home-is-off"),
       );
-      await ok(stage.skep("volume", "restore", "v", "--home-is-off"));
+      await ok(stage.skep("volume", "restore", "vol", "--home-is-off"));
       assert.equal(await rows(stage), "first");
       const { host: restored } = await stage.container("db");
 
@@ -176,7 +176,7 @@ export const COPIES: Sequences = {
       assert.equal(await rows(stage), "first second");
 
       const { ID, Name } = await oldCopyOn(stage, restored);
-      await ok(stage.skep("volume", "discard", "v", "--copy", ID));
+      await ok(stage.skep("volume", "discard", "vol", "--copy", ID));
       await eventually("the copy is deleted", SOON_MS, async () => {
         return !(await restored.engine("volume", "ls", "-q")).includes(Name);
       });
@@ -194,7 +194,7 @@ export const COPIES: Sequences = {
       await createDb(stage, ...POSTGRES);
       await insert(stage, "first");
       await ok(stage.skep("backup", "create", backup));
-      await ok(stage.skep("volume", "move", "v", "host-3"));
+      await ok(stage.skep("volume", "move", "vol", "host-3"));
       await insert(stage, "second");
       const { id } = await stage.container("db", stage.host(3));
 
@@ -225,7 +225,7 @@ export const COPIES: Sequences = {
       const [manager, home] = [stage.manager, stage.host(2)];
       await createDb(stage, ...(await backupFlags(stage)), ...FILES);
       await write(stage, "first");
-      await ok(stage.skep("volume", "backup", "v"));
+      await ok(stage.skep("volume", "backup", "vol"));
       await write(stage, "second");
       await home.dockerOk("swarm", "leave");
       await home.reboot();
@@ -251,7 +251,7 @@ export const COPIES: Sequences = {
       const home = stage.host(2);
       await createDb(stage, ...(await backupFlags(stage)), ...FILES);
       await write(stage, "first");
-      await ok(stage.skep("volume", "backup", "v"));
+      await ok(stage.skep("volume", "backup", "vol"));
       await write(stage, "second");
       const { id } = await stage.container("db");
       await home.dockerOk(
@@ -259,18 +259,18 @@ export const COPIES: Sequences = {
         "-d",
         "--name=reader",
         "-v",
-        "v:/d:ro",
+        "vol:/d:ro",
         BUSYBOX_IMAGE,
         "sleep",
         "1d",
       );
-      assert.match(await refused(stage.skep("volume", "restore", "v")), /container/);
+      assert.match(await refused(stage.skep("volume", "restore", "vol")), /container/);
       await home.dockerOk("volume", "prune", "-af");
       assert.equal((await stage.container("db")).id, id);
       assert.equal(await files(stage), "first second");
 
       await home.dockerOk("rm", "-f", "reader");
-      await ok(stage.skep("volume", "restore", "v"));
+      await ok(stage.skep("volume", "restore", "vol"));
       assert.equal(await files(stage), "first");
       await use(stage, await keepsOldCopy(stage, home));
       assert.equal(await files(stage), "first second");
@@ -284,22 +284,22 @@ export const COPIES: Sequences = {
       const [first, second, third] = [stage.host(1), stage.host(2), stage.host(3)];
       const old = (...args: string[]) => ok(stage.releasedSkep("0.3.0", "/", ...args));
       const hasOldCopy = async (host: Host): Promise<boolean> =>
-        (await host.engine("volume", "ls", "-q")).includes("v.old.");
+        (await host.engine("volume", "ls", "-q")).includes("vol.old.");
       await createDb(stage, ...FILES);
       await write(stage, "1");
-      await old("volume", "move", "v", third.name);
+      await old("volume", "move", "vol", third.name);
 
       await stage.upgrade(third);
       await write(stage, "2");
-      await old("volume", "move", "v", first.name);
+      await old("volume", "move", "vol", first.name);
       await stage.upgrade(first);
-      await ok(stage.skep("volume", "discard", "v"));
+      await ok(stage.skep("volume", "discard", "vol"));
       await eventually("both versions have deleted their old copies", SOON_MS, async () => {
         return !(await hasOldCopy(second)) && !(await hasOldCopy(third));
       });
-      await ok(stage.skep("volume", "move", "v", second.name));
+      await ok(stage.skep("volume", "move", "vol", second.name));
       await write(stage, "3");
-      await ok(stage.skep("volume", "move", "v", third.name));
+      await ok(stage.skep("volume", "move", "vol", third.name));
       await write(stage, "4");
       await eventually("0.3.0 has set its copy aside", SOON_MS, () => hasOldCopy(second));
       assert.match(await ok(stage.skep("info")), /^Level: +3$/m);
@@ -321,7 +321,7 @@ export const COPIES: Sequences = {
     async play(stage) {
       await createDb(stage, ...FILES);
       await write(stage, "first");
-      await ok(stage.releasedSkep("0.3.0", "/", "volume", "move", "v", "host-3"));
+      await ok(stage.releasedSkep("0.3.0", "/", "volume", "move", "vol", "host-3"));
       await write(stage, "second");
       for (const host of stage.hosts.nodes) await stage.upgrade(host);
       await use(stage, await keepsOldCopy(stage, stage.host(2)));

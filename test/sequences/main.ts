@@ -64,7 +64,7 @@ for (const { name, sequence } of chosen) {
   } catch (error) {
     result = "FAILED";
     failed.push(name);
-    console.log(`${stage?.hosts.words() ?? ""}\n${inspect(error)}`);
+    console.log(`${(await stage?.describe()) ?? ""}\n${inspect(error)}`);
     stopHosts();
   }
   const seconds = Math.round((performance.now() - since) / 1000);

@@ -176,6 +176,13 @@ export class Stage {
     });
   }
 
+  /** The end of each host's log, and what the cluster says of its problems and volumes. */
+  async describe(): Promise<string> {
+    const asks = this.manager.pid === undefined ? [] : [["status"], ["volume", "ls"]];
+    const answers = await Promise.all(asks.map((args) => this.skep(...args)));
+    return [this.hosts.words(), ...answers.map(({ stdout, stderr }) => stdout + stderr)].join("\n");
+  }
+
   async removeServices(): Promise<void> {
     const ids = await this.manager.dockerOk("service", "ls", "-q");
     if (ids !== "") await this.manager.dockerOk("service", "rm", ...ids.split("\n"));
