@@ -51,3 +51,11 @@ test("an unknown call names the older leader, and other errors stay as they are"
   const other = new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
   expect(explainRefusal(ledBy("0.2.0"), LEADER, other)).toBe(other);
 });
+
+test("an unknown action names the older leader", () => {
+  const unknown = new ClusterError("NOT_FOUND", "action: use-copies: expected one of move-volume");
+  expect(explainRefusal(ledBy("0.3.0"), LEADER, unknown).message).toContain(
+    "host-a runs Skep 0.3.0 (level 3) and does not know this command",
+  );
+  expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, unknown)).toBe(unknown);
+});

@@ -58,12 +58,12 @@ export function checkLeaderKnows(
   if (feature !== undefined) checkManagersKnow(tx, feature, self);
 }
 
-/** Rewords the refusal of a call that the leader lacks. Returns other errors as they are. */
+/** Rewords the refusal of a call or an action that the leader lacks. Returns other errors as they are. */
 export function explainRefusal(tx: ReadTx, leaderId: NodeId, error: unknown): unknown {
   const isUnknownCall =
     error instanceof ClusterError &&
-    error.code === "UNIMPLEMENTED" &&
-    error.message.endsWith("is not known here");
+    ((error.code === "UNIMPLEMENTED" && error.message.endsWith("is not known here")) ||
+      (error.code === "NOT_FOUND" && /^action: [\w-]+: expected one of /.test(error.message)));
   const leader = olderLeader(tx, leaderId);
   if (!isUnknownCall || leader === undefined) return error;
   const runs = runsVersion(leader.description?.skepVersion);
