@@ -3,6 +3,7 @@ import {
   buildPruneQuery,
   lowerContainerCreate,
   loweredTarget,
+  sparingOldCopies,
   planVolumePrune,
 } from "./lowering.ts";
 
@@ -42,6 +43,13 @@ describe("volume prune", () => {
     [{ all: ["true", "false"] }, "expected one value"],
   ])("refuses %j instead of deleting without it", (filters, message) => {
     expect(() => planVolumePrune(NEW, OLD, query(filters))).toThrow(message);
+  });
+
+  it("spares old copies, but does not weaken the client's own `label!`", () => {
+    const filters = new URLSearchParams(sparingOldCopies(`?${query({ all: ["1"] })}`)).get("filters");
+    expect(filters).toBe('{"all":["1"],"label!":["skep.old-copy-of"]}');
+    const own = `?${query({ "label!": ["keep"] })}`;
+    expect(sparingOldCopies(own)).toBe(own);
   });
 
   it("drops the filter that the old engine does not know", () => {

@@ -4,6 +4,7 @@ import { HOSTS_NEED } from "../lib/hosts.ts";
 import { install } from "../lib/machine.ts";
 import { BACKUPS } from "./backups.ts";
 import { COPIES } from "./copies.ts";
+import { COPY_COMMANDS } from "./copy-commands.ts";
 import { DEPLOYS } from "./deploys.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { MIGRATION } from "./migration.ts";
@@ -12,6 +13,7 @@ import { UPDATES } from "./updates.ts";
 
 const SECTIONS = {
   copies: COPIES,
+  "copy-commands": COPY_COMMANDS,
   "image-volumes": IMAGE_VOLUMES,
   updates: UPDATES,
   backups: BACKUPS,

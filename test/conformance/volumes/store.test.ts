@@ -111,16 +111,36 @@ describe("the volume store", () => {
     return expectAfterEachKill(receive, replace, { data: "second", "data.old.back-0": "first" });
   });
 
-  test("leaves nothing of an adoption that is given up", () =>
-    expectAfterEachKill(leaveAndReceive, adopt, { "data.old.there-0": "first" }, () =>
-      store.abandon(BACK, signal),
-    ));
+  const abandon = (): Promise<unknown> => store.abandon(BACK, signal);
+
+  test("frees the name when an adoption is given up, and deletes nothing", () => {
+    const expected = { "data.old.there-0": "first", "skep-incoming.back-0": "second" };
+    return expectAfterEachKill(leaveAndReceive, adopt, expected, abandon);
+  });
+
+  test.each([false, true])("brings a replaced volume back; a container holds it: %s", async (held) => {
+    isHeld = held;
+    const replace = (): Promise<unknown> => store.adopt({ ...BACK, replaces: true }, signal);
+    const expected = { data: "first", "skep-incoming.back-0": "second" };
+    await expectAfterEachKill(receive, replace, expected, abandon);
+    await expectAfterEachKill(() => receive().then(replace), abandon, expected);
+  });
+
+  test("swaps a volume for its old copy, and back if that is given up", async () => {
+    const USE = { ...BACK, transferId: "use-0", replaces: true };
+    const copy = { name: "data.old.there-0", identity: "" };
+    const prepare = (): Promise<unknown> => leaveAndReceive().then(adopt);
+    const use = (): Promise<unknown> => store.adopt({ ...USE, copy }, signal);
+    await expectAfterEachKill(prepare, use, { data: "first", "data.old.use-0": "second" });
+    const before = { data: "second", "data.old.there-0": "first" };
+    await expectAfterEachKill(prepare, use, before, () => store.abandon(USE, signal));
+  });
 
   test("leaves somebody else's volume that has appeared during the copy", async () => {
     reset();
     await receive();
     await expect(adopt()).rejects.toThrow("it has another volume named data");
-    await store.abandon(BACK, signal);
-    expect(contents()).toEqual({ data: "first" });
+    await abandon();
+    expect(contents()).toEqual({ data: "first", "skep-incoming.back-0": "second" });
   });
 });

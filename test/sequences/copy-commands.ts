@@ -1,0 +1,91 @@
+/** `skep volume use`, `discard` and `rm` touch exactly what they name, on every engine. */
+import assert from "node:assert/strict";
+import { SKEP } from "../lib/cluster.ts";
+import { BUSYBOX_IMAGE } from "../lib/engine.ts";
+import type { EngineName } from "../lib/hosts/engines.ts";
+import type { Host } from "../lib/hosts.ts";
+import { eventually } from "../lib/wait.ts";
+import { ok, refused, type Sequence, type Sequences, SOON_MS, type Stage } from "./stage.ts";
+
+const MOUNTS = ["--mount", "source=a,target=/a", "--mount", "source=b,target=/b"];
+
+const volumesOn = async (host: Host): Promise<string> =>
+  (await host.engine("volume", "ls", "-q"))
+    .split("\n")
+    .map((name) => name.replace(/\.old\..*/, ".old"))
+    .sort()
+    .join(" ");
+
+const hasVolumes = (host: Host, names: string): Promise<boolean> =>
+  eventually(`${host.name} has ${names}`, SOON_MS, async () => {
+    assert.equal(await volumesOn(host), names);
+    return true;
+  });
+
+/** Runs `skep` on a terminal, and types the answer. */
+async function onTerminal({ manager }: Stage, answer: string, words: string): Promise<string> {
+  const command = `${process.execPath} ${SKEP} -H ${manager.host} ${words}`;
+  const script = `echo ${answer} | script -qec "$0" /dev/null`;
+  return (await manager.run("sh", "-c", script, command)).stdout;
+}
+
+async function play(stage: Stage, engine: EngineName): Promise<void> {
+  const [second, third] = [stage.host(2), stage.host(3)];
+  const files = async () => (await stage.exec("db", "echo /a/* /b/*")).trim();
+  const create = ["service", "create", "--name=db", "--detach", "--no-resolve-image", ...MOUNTS];
+  const pin = "node.hostname==host-2";
+  const task = ["--stop-signal=SIGKILL", BUSYBOX_IMAGE, "sleep", "100d"];
+  await stage.manager.dockerOk(...create, "--constraint", pin, ...task);
+  await stage.exec("db", "echo 1 > /a/first; echo 1 > /b/first");
+  await stage.manager.dockerOk("service", "update", "--quiet", "--constraint-rm", pin, "db");
+  await ok(stage.skep("volume", "move", "a", "host-3"));
+  await stage.exec("db", "touch /a/second /b/second");
+  await hasVolumes(second, "a.old b.old");
+
+  await second.dockerOk("volume", "prune", "-af");
+  if (engine !== "podman") await second.engine("system", "prune", "-f", "--volumes");
+  assert.equal(await volumesOn(second), "a.old b.old");
+  const listed = await ok(stage.skep("volume", "ls"));
+  assert.match(listed, /current on host-3 \([\d.]+ \w+, written .+\), old \w+ on host-2 \(.+ left\)/);
+
+  // A container can read an old copy, and what it writes there is in no other copy.
+  const [old = ""] = (await second.engine("volume", "ls", "-q")).split("\n").sort();
+  await second.engine("run", "--rm", "-v", `${old}:/a`, BUSYBOX_IMAGE, "cp", "/a/first", "/a/late");
+  const asked = await onTerminal(stage, "n", "volume discard a");
+  assert.match(asked, /old \w+ on host-2 .*exist nowhere else.*nothing was changed/s);
+  assert.doesNotMatch(await onTerminal(stage, "y", "volume discard b"), /nowhere else/);
+  await hasVolumes(second, "a.old");
+
+  // The other volume of the task moves along.
+  await ok(stage.skep("volume", "use", "a", "host-2"));
+  await stage.container("db", second);
+  assert.equal(await files(), "/a/first /a/late /b/first /b/second");
+  await hasVolumes(third, "a.old b.old");
+
+  assert.match(await refused(stage.skep("volume", "rm", "a")), /in use by service db/);
+  await stage.removeServices();
+  await second.engine("create", "--name=holder", "-v", "a:/a", BUSYBOX_IMAGE, "true");
+  await eventually("only the container keeps the volume", SOON_MS, async () =>
+    /a container mounts volume a/.test(await refused(stage.skep("volume", "rm", "a"))),
+  );
+  await second.engine("rm", "holder");
+  assert.match(await ok(stage.skep("volume", "rm", "a")), /a copy of a stays: old \w+ on host-3/);
+  assert.deepEqual([await volumesOn(second), await volumesOn(third)], ["b", "a.old b.old"]);
+
+  await third.engine("volume", "create", "homeless");
+  await ok(stage.skep("volume", "rm", "homeless"));
+  await ok(stage.skep("volume", "discard", "a"));
+  await hasVolumes(third, "b.old");
+}
+
+const on = (engine: EngineName): Sequence => ({
+  title: `old copies survive a prune, and commands delete what they name, with ${engine}`,
+  hosts: { engine },
+  play: (stage) => play(stage, engine),
+});
+
+export const COPY_COMMANDS: Sequences = {
+  "commands-docker-28": on("docker-28"),
+  "commands-docker-20": on("docker-20"),
+  "commands-podman": on("podman"),
+};
