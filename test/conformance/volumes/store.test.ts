@@ -1,4 +1,5 @@
 /** Interrupts the volume store at each call to an engine that keeps its volumes as Docker does. */
+import { HOST_DISK } from "../../../agent/volumes/folder-driver.ts";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -86,9 +87,8 @@ async function expectAfterEachKill(
 
 describe("the volume store", () => {
   beforeEach(() => {
-    // A flush of tmpfs takes no time.
     root = fs.mkdtempSync("/dev/shm/skep-store-");
-    store = new VolumeStore(engine, root);
+    store = new VolumeStore(engine, root, { ...HOST_DISK, flush: async () => {} });
     [failing, calls, isHeld] = [0, 0, false];
   });
   afterEach(() => fs.rmSync(root, { recursive: true }));
