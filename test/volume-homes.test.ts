@@ -187,7 +187,10 @@ describe("a task waits for its home", () => {
     expect(cluster.nodesOf("db").filter((id) => id !== home)).toEqual([]);
     const move = /^it (is down|was removed)$/.test(detail)
       ? ""
-      : "To take the data to another node: `skep volume move data host-d`. ";
+      : detail.includes("drain")
+        ? `To run it there: \`docker node update --availability active host-${home}\`. ` +
+          "To take the data to another node: `skep volume move data NODE`. "
+        : "To take the data to another node: `skep volume move data host-d`. ";
     expect(cluster.reasonOf("db")).toBe(
       `waits for volume data on host-${home} (${detail}). ${move}To start without the data: ` +
         "`skep volume forget data`, or the label skep.volume=anywhere",

@@ -30,6 +30,8 @@ export interface VolumeUser {
   readonly title: string;
   readonly isTask: boolean;
   readonly mayWrite: boolean;
+  /** Set for a task's container. Nodes may share an engine. */
+  readonly of?: { readonly nodeId: string; readonly serviceName: string };
 }
 
 export interface MountedVolume {

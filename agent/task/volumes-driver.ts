@@ -4,7 +4,7 @@
  */
 import type { Clock } from "../../shared/clock.ts";
 import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
-import type { FoundVolume, VolumeCheck } from "../../shared/domain/objects.ts";
+import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import {
   AS_AT_HOME,
@@ -65,16 +65,18 @@ export class TaskVolumes {
    * @returns false if the task ceased to be wanted while it waited
    */
   async awaitLastWriter(
+    task: Task,
     isWanted: () => boolean,
     onReason: (reason: string) => void,
     signal: AbortSignal,
   ): Promise<boolean> {
     for (let told: string | undefined; isWanted(); ) {
-      const reason = await this.#writerReason();
+      const own = await this.#writerReason();
+      const reason = own ?? (await this.#leftoverReason(task, signal));
       if (reason === undefined) return true;
       if (reason !== told) onReason(reason);
       told = reason;
-      await sleep(this.#host.clock, START_AGAIN_MS, signal);
+      await sleep(this.#host.clock, own ? START_AGAIN_MS : LOOK_AGAIN_MS, signal);
       signal.throwIfAborted();
     }
     return false;
@@ -104,7 +106,7 @@ export class TaskVolumes {
   async #look(signal: AbortSignal): Promise<string | undefined> {
     const { runtime, node } = this.#host;
     const found: FoundVolume[] = [];
-    let reason: string | undefined;
+    const faulty: (VolumeCheck & { readonly fault: string })[] = [];
     for (const check of this.#host.checksOf(this.#id)) {
       const path = parseFolderName(check.name)?.path;
       const identity = await (path === undefined
@@ -117,10 +119,28 @@ export class TaskVolumes {
       if (fault !== undefined && check.identity === AS_AT_HOME) {
         throw new TaskRejected(`${titleOf(check.name)} is missing or empty on ${node.hostname}`);
       }
-      reason ??= fault && faultText(check.name, fault, node.hostname, check.advice);
+      if (fault !== undefined) faulty.push({ ...check, fault });
     }
     this.found = found;
-    return reason;
+    const [first, ...others] = faulty;
+    const names = others.map(({ name }) => name);
+    return first && faultText(first.name, first.fault, node.hostname, first.advice, names);
+  }
+
+  /** A machine that has lost its data root is a new node, and no skepd ends the old one's tasks. */
+  async #leftoverReason(task: Task, signal: AbortSignal): Promise<string | undefined> {
+    const { runtime, node } = this.#host;
+    for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
+      if (!oneWriter || parseFolderName(name) !== undefined) continue;
+      const leftover = (await runtime.volumes?.users(name, signal))?.find(
+        ({ mayWrite, of }) =>
+          mayWrite && of?.serviceName === task.serviceName && of.nodeId !== task.nodeId,
+      );
+      if (leftover === undefined) continue;
+      const remedy = `If an earlier node has left it, stop it on ${node.hostname}`;
+      return `waits for the end of ${leftover.title}, which may still write ${titleOf(name)}. ${remedy}`;
+    }
+    return undefined;
   }
 
   /** The managers give up a task whose node is silent for a day, but its container may run on. */

@@ -177,6 +177,13 @@ function moveAdvice(input: VolumeTask, homes: readonly VolumeHome[]): string | u
   const { view } = input;
   const own = homes.flatMap(({ nodeId }) => view.node(nodeId) ?? []);
   if (!own.every(({ node }) => node.status.state === "ready")) return undefined;
+  const idle = own.find(({ node }) => node.spec.Availability !== "active")?.node;
+  if (idle !== undefined && new Set(own).size === 1) {
+    const word = nodeWord({ nodeId: idle.id, hostname: hostnameOf(idle) });
+    const volume = homes.find(({ id }) => parseFolderName(id) === undefined)?.id;
+    const move = volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
+    return `To run it there: \`docker node update --availability active ${word}\`.${move ?? ""}`;
+  }
   const target = [...own, ...view.rankedNodes].find((one) => fits(input, one))?.node;
   const away = homes.filter((home) => target && !isAt(home, target.id, view.volumes.nodeOf));
   if (target === undefined || away.some(({ id }) => parseFolderName(id))) return undefined;

@@ -69,9 +69,12 @@ export function faultOf(check: VolumeCheck, found: string): VolumeFault | undefi
  * Why a task does not start, and the ways out.
  *
  * @param advice whole sentences about other copies and backups, which come before an empty start
+ * @param others the task's other volumes that have a fault
  */
-export function faultText(name: string, fault: string, hostname: string, advice?: string): string {
-  const forget = `\`skep volume forget ${shownName(name)}\``;
+export function faultText(name: string, fault: string, hostname: string, advice?: string,
+  others: readonly string[] = [],
+): string {
+  const forget = `\`skep volume forget ${[name, ...others].map(shownName).join(" ")}\``;
   const [what, last] =
     fault === "missing"
       ? [`is gone from ${hostname}`, "Bring it back, or start on an empty one"]

@@ -1,6 +1,7 @@
 /** `skep volume use`, `discard` and `rm` touch exactly what they name, on every engine. */
+import { join } from "node:path";
 import assert from "node:assert/strict";
-import { SKEP } from "../lib/cluster.ts";
+import { addressFlags, SKEP, wipe } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import type { EngineName } from "../lib/hosts/engines.ts";
 import type { Host } from "../lib/hosts.ts";
@@ -78,6 +79,33 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   await hasVolumes(third, "b.old");
 }
 
+/** The manager's data root is lost while its engine and the database run on. */
+async function restoreBesideWriter(stage: Stage): Promise<void> {
+  const { manager } = stage;
+  const backup = join(stage.hosts.folder, "cluster.backup");
+  const create = ["service", "create", "--name=db", "--detach", "--no-resolve-image", ...MOUNTS];
+  const task = ["--stop-signal=SIGKILL", BUSYBOX_IMAGE, "sleep", "100d"];
+  await manager.dockerOk(...create, "--constraint", "node.role==manager", ...task);
+  const { id } = await stage.container("db");
+  await ok(stage.skep("backup", "create", backup));
+  await stage.exec("db", "touch /a/late");
+  await manager.stop();
+  wipe(manager);
+  await manager.start();
+  await ok(stage.skep("backup", "restore", backup, ...addressFlags(manager)));
+  const nodes = await manager.dockerOk("node", "ls", "-q", "--filter", "name=host-1");
+  const self = await manager.dockerOk("info", "--format", "{{.Swarm.NodeID}}");
+  await manager.dockerOk("node", "rm", "--force", nodes.replace(self, "").trim());
+  const errors = () => manager.dockerOk("service", "ps", "--no-trunc", "--format={{.Error}}", "db");
+  await eventually("the task names the container", SOON_MS, async () => {
+    assert.match(await errors(), /waits for the end of container db\.1\..*stop it on host-1/);
+    return true;
+  });
+  assert.equal((await stage.container("db")).id, id);
+  await manager.engine("stop", id);
+  assert.equal(await stage.exec("db", "ls /a"), "late");
+}
+
 const on = (engine: EngineName): Sequence => ({
   title: `old copies survive a prune, and commands delete what they name, with ${engine}`,
   hosts: { engine },
@@ -85,6 +113,11 @@ const on = (engine: EngineName): Sequence => ({
 });
 
 export const COPY_COMMANDS: Sequences = {
+  "restore-beside-writer": {
+    title: "a restored manager starts no second writer beside the container of its former self",
+    hosts: {},
+    play: restoreBesideWriter,
+  },
   "commands-docker-28": on("docker-28"),
   "commands-docker-20": on("docker-20"),
   "commands-podman": on("podman"),

@@ -24,7 +24,7 @@ import type {
   VolumeUser,
 } from "../runtime-volumes.ts";
 import type { ContainerFiles } from "./container-files-driver.ts";
-import { TASK_LABEL } from "./container-plan.ts";
+import { NODE_LABEL, TASK_LABEL } from "./container-plan.ts";
 
 interface EngineVolume {
   readonly Name?: string;
@@ -209,7 +209,12 @@ export class EngineVolumes implements RuntimeVolumes {
       if (mounts.length === 0) return [];
       const title = `container ${Names?.[0]?.replace(/^\//, "") ?? Id.slice(0, 12)}`;
       const isTask = Labels?.[TASK_LABEL] !== undefined;
-      return [{ title, isTask, mayWrite: mounts.some(({ RW }) => RW !== false) }];
+      const of = {
+        nodeId: Labels?.[NODE_LABEL] ?? "",
+        serviceName: Labels?.["com.docker.swarm.service.name"] ?? "",
+      };
+      const mayWrite = mounts.some(({ RW }) => RW !== false);
+      return [{ title, isTask, mayWrite, ...(isTask && { of }) }];
     });
   }
 
