@@ -3,8 +3,8 @@ import {
   buildPruneQuery,
   lowerContainerCreate,
   loweredTarget,
-  sparingOldCopies,
   planVolumePrune,
+  sparingOldCopies,
 } from "./lowering.ts";
 
 const OLD = { major: 1, minor: 41 };
@@ -46,7 +46,9 @@ describe("volume prune", () => {
   });
 
   it("spares old copies, but does not weaken the client's own `label!`", () => {
-    const filters = new URLSearchParams(sparingOldCopies(`?${query({ all: ["1"] })}`)).get("filters");
+    const filters = new URLSearchParams(sparingOldCopies(`?${query({ all: ["1"] })}`)).get(
+      "filters",
+    );
     expect(filters).toBe('{"all":["1"],"label!":["skep.old-copy-of"]}');
     const own = `?${query({ "label!": ["keep"] })}`;
     expect(sparingOldCopies(own)).toBe(own);

@@ -358,7 +358,12 @@ export class TaskLoop {
     const devices = ownDevicesOf(assigned.task);
     const ports = hostPortsOfTask(assigned.task, assigned.spec);
     return (
-      (await new TaskVolumes(host, id).awaitLastWriter(assigned.task, isWanted, onReason, signal)) &&
+      (await new TaskVolumes(host, id).awaitLastWriter(
+        assigned.task,
+        isWanted,
+        onReason,
+        signal,
+      )) &&
       (devices.length === 0 ||
         (await awaitOwnDevices(host, { id, devices, isWanted, onReason }, signal))) &&
       (await awaitHostPorts(host, ports, isWanted, signal))

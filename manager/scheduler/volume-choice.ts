@@ -9,6 +9,7 @@ import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { isLost, nodeWord, recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
+import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
@@ -181,10 +182,13 @@ function moveAdvice(input: VolumeTask, homes: readonly VolumeHome[]): string | u
   if (idle !== undefined && new Set(own).size === 1) {
     const word = nodeWord({ nodeId: idle.id, hostname: hostnameOf(idle) });
     const volume = homes.find(({ id }) => parseFolderName(id) === undefined)?.id;
-    const move = volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
+    const move =
+      volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
     return `To run it there: \`docker node update --availability active ${word}\`.${move ?? ""}`;
   }
-  const target = [...own, ...view.rankedNodes].find((one) => fits(input, one))?.node;
+  const takesAll = (one: SchedulerNode): boolean =>
+    fits(input, one) && !homes.some(({ id }) => hasNamesake(view.volumes, id, one.node.id));
+  const target = [...own, ...view.rankedNodes].find(takesAll)?.node;
   const away = homes.filter((home) => target && !isAt(home, target.id, view.volumes.nodeOf));
   if (target === undefined || away.some(({ id }) => parseFolderName(id))) return undefined;
   const node = nodeWord({ nodeId: target.id, hostname: hostnameOf(target) });

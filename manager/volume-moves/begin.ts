@@ -23,7 +23,7 @@ import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { disputeAdvice } from "../volumes/advice.ts";
 import { storesHomes } from "../volumes/claim.ts";
-import { hasOtherData } from "../volumes/copies.ts";
+import { hasNamesake, hasOtherData } from "../volumes/copies.ts";
 import { currentHome } from "../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../volumes/home.ts";
 import { isUnderWay } from "../volumes/moving.ts";
@@ -157,7 +157,10 @@ function targetOf(
     .find(isReachable);
   if (given !== undefined && restored !== undefined) return restored;
   const isOther = ({ id }: Node): boolean => home === undefined || !isAt(home, id, volumes.nodeOf);
-  const choice = chooseTarget(tx, view, group?.sharers ?? sharersOf(volumes, [name]), isOther);
+  const sharers = group?.sharers ?? sharersOf(volumes, [name]);
+  const isFree = (node: Node): boolean => isOther(node) && !hasNamesake(volumes, name, node.id);
+  const free = chooseTarget(tx, view, sharers, isFree);
+  const choice = free.node === undefined ? chooseTarget(tx, view, sharers, isOther) : free;
   return choice.node ?? `no node can take it (${choice.refusal})`;
 }
 

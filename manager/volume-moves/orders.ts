@@ -2,7 +2,7 @@
 
 import { isSystemPath } from "../../shared/domain/folders.ts";
 import { utf8Text } from "../../shared/domain/json-bytes.ts";
-import type { MovedVolume, MoveStep, VolumeCopy, VolumeMove } from "../../shared/domain/objects.ts";
+import type { MovedVolume, MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
 import { type NodeId, specRevisionId } from "../../shared/ids.ts";
 import type { TaskNeed } from "../../shared/volumes/needs-topic.ts";
 import {
@@ -12,7 +12,7 @@ import {
   transferKey,
 } from "../../shared/volumes/transfer-topic.ts";
 import type { ReadTx } from "../store/types.ts";
-import { hasOtherData, transferIdOf } from "../volumes/copies.ts";
+import { hasNamesake, hasOtherData, transferIdOf } from "../volumes/copies.ts";
 import { hasOutdatedCopy } from "../volumes/moving.ts";
 import { accessOf } from "../volumes/repository-access.ts";
 import type { VolumeView } from "../volumes/volume-view.ts";
@@ -49,9 +49,7 @@ function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSour
 /** A person who asks for other data gets them, so a known copy under their name is set aside. */
 function isReplacing({ view, move, volume }: Input): boolean {
   if (move.sourceId === move.targetId || volume.copy !== undefined) return true;
-  const isInTheWay = ({ role, nodeId }: VolumeCopy): boolean =>
-    role === "other" && nodeId === move.targetId;
-  return hasOtherData(volume) && view.recordedCopiesOf(volume.name).some(isInTheWay);
+  return hasOtherData(volume) && hasNamesake(view, volume.name, move.targetId);
 }
 
 function probe(input: Input): Pair {

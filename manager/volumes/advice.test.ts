@@ -36,7 +36,9 @@ test.each([
     ["skep volume use data a --copy c1"],
   ],
 ])("the advice for a home that is down names %s", (_name, state, commands) => {
-  expect(commandsIn(recoveryAdvice(recordsWith({ down: "b", ...state }), [HOME]))).toEqual(commands);
+  expect(commandsIn(recoveryAdvice(recordsWith({ down: "b", ...state }), [HOME]))).toEqual(
+    commands,
+  );
 });
 
 test("a home that is well gets no advice, and one that has lost the volume needs no flag", () => {

@@ -1,4 +1,5 @@
 /** The records of a volume's copies besides the one at its home (../volume-copies). */
+
 import type {
   CopyHolder,
   MovedVolume,
@@ -9,6 +10,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { isSameVolume, markedIdentity } from "../../shared/domain/volume-identity.ts";
 import { levelOf } from "../../shared/feature-level.ts";
+import type { NodeId } from "../../shared/ids.ts";
 import { migrationObstacle } from "../../shared/migration/swarm-volumes.ts";
 import { oldCopyName } from "../../shared/volumes/copy-names.ts";
 import { managersLevel } from "../store/managers-level.ts";
@@ -113,6 +115,13 @@ export function copiesOf(records: VolumeRecords, name: string): readonly VolumeC
   const home = records.homeOf(name);
   const recorded = records.recordedCopiesOf(name).filter((one) => !isHomesCopy(home, one, nodeOf));
   return [...recorded, ...ofMoves];
+}
+
+/** True if the node has another volume under the name, which is in the way of one that arrives. */
+export function hasNamesake(records: VolumeRecords, name: string, nodeId: NodeId): boolean {
+  return copiesOf(records, name).some(
+    (copy) => copy.role === "other" && isAt(copy, nodeId, records.nodeOf),
+  );
 }
 
 export function isHolder(home: VolumeHome | undefined, holder: CopyHolder | undefined): boolean {

@@ -71,7 +71,11 @@ export function faultOf(check: VolumeCheck, found: string): VolumeFault | undefi
  * @param advice whole sentences about other copies and backups, which come before an empty start
  * @param others the task's other volumes that have a fault
  */
-export function faultText(name: string, fault: string, hostname: string, advice?: string,
+export function faultText(
+  name: string,
+  fault: string,
+  hostname: string,
+  advice?: string,
   others: readonly string[] = [],
 ): string {
   const forget = `\`skep volume forget ${[name, ...others].map(shownName).join(" ")}\``;

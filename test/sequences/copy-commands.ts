@@ -1,6 +1,7 @@
 /** `skep volume use`, `discard` and `rm` touch exactly what they name, on every engine. */
-import { join } from "node:path";
+
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { addressFlags, SKEP, wipe } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import type { EngineName } from "../lib/hosts/engines.ts";
@@ -47,7 +48,10 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   if (engine !== "podman") await second.engine("system", "prune", "-f", "--volumes");
   assert.equal(await volumesOn(second), "a.old b.old");
   const listed = await ok(stage.skep("volume", "ls"));
-  assert.match(listed, /current on host-3 \([\d.]+ \w+, written .+\), old \w+ on host-2 \(.+ left\)/);
+  assert.match(
+    listed,
+    /current on host-3 \([\d.]+ \w+, written .+\), old \w+ on host-2 \(.+ left\)/,
+  );
 
   // A container can read an old copy, and what it writes there is in no other copy.
   const [old = ""] = (await second.engine("volume", "ls", "-q")).split("\n").sort();

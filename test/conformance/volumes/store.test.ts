@@ -1,9 +1,10 @@
 /** Interrupts the volume store at each call to an engine that keeps its volumes as Docker does. */
-import { HOST_DISK } from "../../../agent/volumes/folder-driver.ts";
+
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { NO_SETTINGS, type RuntimeVolumes } from "../../../agent/runtime/runtime-volumes.ts";
+import { HOST_DISK } from "../../../agent/volumes/folder-driver.ts";
 import { VolumeStore } from "../../../agent/volumes/volume-store-driver.ts";
 
 const { signal } = new AbortController();
@@ -118,13 +119,16 @@ describe("the volume store", () => {
     return expectAfterEachKill(leaveAndReceive, adopt, expected, abandon);
   });
 
-  test.each([false, true])("brings a replaced volume back; a container holds it: %s", async (held) => {
-    isHeld = held;
-    const replace = (): Promise<unknown> => store.adopt({ ...BACK, replaces: true }, signal);
-    const expected = { data: "first", "skep-incoming.back-0": "second" };
-    await expectAfterEachKill(receive, replace, expected, abandon);
-    await expectAfterEachKill(() => receive().then(replace), abandon, expected);
-  });
+  test.each([false, true])(
+    "brings a replaced volume back; a container holds it: %s",
+    async (held) => {
+      isHeld = held;
+      const replace = (): Promise<unknown> => store.adopt({ ...BACK, replaces: true }, signal);
+      const expected = { data: "first", "skep-incoming.back-0": "second" };
+      await expectAfterEachKill(receive, replace, expected, abandon);
+      await expectAfterEachKill(() => receive().then(replace), abandon, expected);
+    },
+  );
 
   test("swaps a volume for its old copy, and back if that is given up", async () => {
     const USE = { ...BACK, transferId: "use-0", replaces: true };
