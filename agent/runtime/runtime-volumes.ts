@@ -1,4 +1,5 @@
 /** The named volumes of a runtime, as moves and backups need them. */
+import type { Task } from "../../shared/domain/objects.ts";
 
 /** What a runtime knows of a volume besides its files. Process tasks have neither part. */
 export interface VolumeSettings {
@@ -30,8 +31,6 @@ export interface VolumeUser {
   readonly title: string;
   readonly isTask: boolean;
   readonly mayWrite: boolean;
-  /** Set for a task's container. Nodes may share an engine. */
-  readonly of?: { readonly nodeId: string; readonly serviceName: string };
 }
 
 export interface MountedVolume {
@@ -58,6 +57,11 @@ export interface RuntimeVolumes {
    */
   remove(name: string, signal: AbortSignal): Promise<boolean>;
   users(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]>;
+  /**
+   * Names a container of the task's service that may write the volume, and that another node has
+   * started. Absent if no other node can have used the runtime.
+   */
+  otherNodesWriter?(name: string, task: Task, signal: AbortSignal): Promise<string | undefined>;
   /** The volumes that a task may write, also those of its image. Absent where tasks have no image. */
   mountedBy?(taskId: string, signal: AbortSignal): Promise<readonly MountedVolume[]>;
 }

@@ -132,13 +132,10 @@ export class TaskVolumes {
     const { runtime, node } = this.#host;
     for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
       if (!oneWriter || parseFolderName(name) !== undefined) continue;
-      const leftover = (await runtime.volumes?.users(name, signal))?.find(
-        ({ mayWrite, of }) =>
-          mayWrite && of?.serviceName === task.serviceName && of.nodeId !== task.nodeId,
-      );
+      const leftover = await runtime.volumes?.otherNodesWriter?.(name, task, signal);
       if (leftover === undefined) continue;
       const remedy = `If an earlier node has left it, stop it on ${node.hostname}`;
-      return `waits for the end of ${leftover.title}, which may still write ${titleOf(name)}. ${remedy}`;
+      return `waits for the end of ${leftover}, which may still write ${titleOf(name)}. ${remedy}`;
     }
     return undefined;
   }

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { backoffMs } from "../../../shared/backoff.ts";
 import { isLocalDriver } from "../../../shared/domain/local-volumes.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
@@ -75,6 +76,10 @@ function selfBinding(basePath: string, name: string): Readonly<Record<string, st
 
 function isSelfBound({ Name = "", Options }: EngineVolume): boolean {
   return Options?.["device"]?.endsWith(`/volumes/${Name}/_data`) === true && !!parseCopyName(Name);
+}
+
+function titleOf({ Id, Names }: ListedContainer): string {
+  return `container ${Names?.[0]?.replace(/^\//, "") ?? Id.slice(0, 12)}`;
 }
 
 export class EngineVolumes implements RuntimeVolumes {
@@ -200,22 +205,38 @@ export class EngineVolumes implements RuntimeVolumes {
     const hostPath = (await this.find(name, signal))?.hostPath;
     if (!hostPath) return [];
     return (await this.#containers(signal)).flatMap((container) => {
-      const { Id, Names, Labels, State = "", Mounts } = container;
+      const { Labels, State = "", Mounts } = container;
       if (ENDED.includes(State) || NEVER_STARTED.includes(State)) return [];
       // A bind mount of the volume's folder uses the volume too.
       const mounts = (Mounts ?? []).filter(
         ({ Name, Source }) => Name === name || `${Source}/`.startsWith(`${hostPath}/`),
       );
       if (mounts.length === 0) return [];
-      const title = `container ${Names?.[0]?.replace(/^\//, "") ?? Id.slice(0, 12)}`;
+      const title = titleOf(container);
       const isTask = Labels?.[TASK_LABEL] !== undefined;
-      const of = {
-        nodeId: Labels?.[NODE_LABEL] ?? "",
-        serviceName: Labels?.["com.docker.swarm.service.name"] ?? "",
-      };
-      const mayWrite = mounts.some(({ RW }) => RW !== false);
-      return [{ title, isTask, mayWrite, ...(isTask && { of }) }];
+      return [{ title, isTask, mayWrite: mounts.some(({ RW }) => RW !== false) }];
     });
+  }
+
+  async otherNodesWriter(
+    name: string,
+    task: Task,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const label = [TASK_LABEL, `com.docker.swarm.service.name=${task.serviceName}`];
+    const request = { query: { filters: JSON.stringify({ label }) } };
+    const running = await this.#client.call<readonly ListedContainer[]>(
+      "GET",
+      "/containers/json",
+      request,
+      signal,
+    );
+    const writer = running.find(
+      ({ Labels, Mounts }) =>
+        Labels?.[NODE_LABEL] !== task.nodeId &&
+        Mounts?.some(({ Name, RW }) => Name === name && RW !== false),
+    );
+    return writer && titleOf(writer);
   }
 
   #containers(signal: AbortSignal): Promise<readonly ListedContainer[]> {
