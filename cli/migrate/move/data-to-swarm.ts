@@ -4,7 +4,12 @@ import { shownName, titleOf } from "../../../shared/domain/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type { KeptVolume, MigrationPlace } from "../../../shared/domain/objects.ts";
 import type { NodeId } from "../../../shared/ids.ts";
-import { isKept, mountsOf, targetOf, withMounts } from "../../../shared/migration/kept-mounts.ts";
+import {
+  isUnnamed,
+  mountsOf,
+  targetOf,
+  withMounts,
+} from "../../../shared/migration/kept-mounts.ts";
 import { type Facts, type Member, nodeOf, wantedTasks } from "./facts.ts";
 import {
   faultOfHome,
@@ -16,7 +21,7 @@ import {
   slotsUpTo,
   storesOf,
 } from "./homes.ts";
-import { withKeptVolumes } from "./kept-volumes.ts";
+import { wasAnonymous, withKeptVolumes } from "./kept-volumes.ts";
 import { perSlotSourceOf, sorted, survey } from "./places.ts";
 import { firstOf } from "./steps.ts";
 import { isOpen } from "./swarm-slots.ts";
@@ -65,7 +70,7 @@ export function hasData(facts: Facts, member: Member): boolean {
   const { swarm, skep, migration } = member;
   return (
     storesOf(member, swarm.spec, 1).length > 0 ||
-    mountsOf(skep.spec).some(isKept) ||
+    mountsOf(skep.spec).some(wasAnonymous) ||
     [...survey(facts, skep), ...migration.places].some(({ volumes }) => volumes.length > 0)
   );
 }
@@ -98,14 +103,18 @@ function wayOfSlot(
 
 /** For each path that the Swarm's spec leaves without a name, the volume that Skep mounts there. */
 function keptVolumesOf(
-  { skep }: Member,
+  { swarm, skep }: Member,
   slot: number,
   live: MigrationPlace | undefined,
   recorded: MigrationPlace | undefined,
 ): readonly KeptVolume[] {
   const earlier = recorded?.volumes ?? [];
+  const open = [
+    ...earlier.map(({ target }) => target),
+    ...mountsOf(swarm.spec).filter(isUnnamed).map(targetOf),
+  ];
   const named = mountsOf(skep.spec)
-    .filter((mount) => isKept(mount) || earlier.some(({ target }) => target === targetOf(mount)))
+    .filter((mount) => wasAnonymous(mount) || open.includes(targetOf(mount)))
     .flatMap((mount) =>
       localVolumesOf(withMounts(skep.spec, [mount]), skep.id, live?.slot ?? slot)
         .filter(({ folder }) => folder === undefined)

@@ -74,6 +74,18 @@ describe("the way back", () => {
     expect(hostsBack(facts)).toEqual(["c"]);
   });
 
+  test("hands over the volume that a deploy has given to an image's VOLUME", async () => {
+    const world = await inSkep(spec("db"));
+    const VolumeOptions = { Labels: { "skep.lasting": "image" } };
+    const Mounts = [{ ...volume("db_1", "/uploads"), VolumeOptions }];
+    Object.assign(world.member("db").skep, { spec: spec("db", { Mounts }), tasks: [] });
+    const facts = factsOf(world, [home("db_1", "c")], { c: ["db_1"] });
+    expect(refusalOfBack(facts, false)).toBeUndefined();
+    expect(planBack(facts, facts.members[0]).places).toEqual([
+      { slot: 1, nodeId: "skep-c", volumes: [{ target: "/uploads", name: "db_1" }] },
+    ]);
+  });
+
   test("goes to the only node that has a volume without a home", async () => {
     const world = await inSkep(DB);
     world.member("db").skep.tasks = [];

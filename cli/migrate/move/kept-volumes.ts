@@ -2,7 +2,9 @@
  * Names the anonymous volumes of a service's tasks in its spec. No data are copied: a template
  * gives each slot, or each node, the name that the engine once chose.
  */
+import { isLasting, LASTING_LABEL } from "../../../shared/domain/image-volumes.ts";
 import type { MigrationPlace } from "../../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   isKept,
@@ -55,9 +57,14 @@ function sourceOf(
   return name === undefined ? "" : `{{if eq ${owner}}}${name}{{end}}`;
 }
 
+/** True if a move or a deploy has named the volume, which its user left anonymous. */
+export function wasAnonymous(mount: Mount): boolean {
+  return isKept(mount) || isLasting(mount);
+}
+
 export function withoutKeptVolumes(spec: ServiceSpec): ServiceSpec {
   const mounts = mountsOf(spec);
-  if (!mounts.some(isKept)) return spec;
+  if (!mounts.some(wasAnonymous)) return spec;
   const unnamed = withMounts(spec, mounts.flatMap(asWritten));
   const startedFirst = mounts.some(({ VolumeOptions }) => VolumeOptions?.Labels?.[ORDER_LABEL]);
   return startedFirst ? withOrder(unnamed, "start-first") : unnamed;
@@ -65,6 +72,10 @@ export function withoutKeptVolumes(spec: ServiceSpec): ServiceSpec {
 
 function asWritten(mount: Mount): readonly Mount[] {
   const { Source: _name, VolumeOptions, ...rest } = mount;
+  if (isLasting(mount)) {
+    const { [LASTING_LABEL]: origin, [STACK_LABEL]: _, ...Labels } = VolumeOptions?.Labels ?? {};
+    return origin === "image" ? [] : [{ ...rest, VolumeOptions: { ...VolumeOptions, Labels } }];
+  }
   const { [KEPT_LABEL]: origin, [ORDER_LABEL]: _order, ...Labels } = VolumeOptions?.Labels ?? {};
   if (origin === undefined) return [mount];
   return origin === "image" ? [] : [{ ...rest, VolumeOptions: { ...VolumeOptions, Labels } }];

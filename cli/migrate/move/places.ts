@@ -3,7 +3,7 @@ import { isSystemPath, PATHS_LABEL } from "../../../shared/domain/folders.ts";
 import type { KeptVolume, MigrationPlace } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { NodeId } from "../../../shared/ids.ts";
-import { isKept, isUnnamed, mountsOf, targetOf } from "../../../shared/migration/kept-mounts.ts";
+import { isUnnamed, mountsOf, targetOf } from "../../../shared/migration/kept-mounts.ts";
 import type { ApiTask } from "../../commands/api-types.ts";
 import {
   type ClusterName,
@@ -17,7 +17,7 @@ import {
   type Side,
   wantedTasks,
 } from "./facts.ts";
-import { withKeptVolumes, withoutKeptVolumes } from "./kept-volumes.ts";
+import { wasAnonymous, withKeptVolumes, withoutKeptVolumes } from "./kept-volumes.ts";
 import { type Step, type Write, writing } from "./steps.ts";
 
 /** Its value is the service's name. */
@@ -45,7 +45,7 @@ export function renumbered(places: readonly MigrationPlace[]): readonly Migratio
 
 function anonymousOf({ Mounts }: Container, spec: ServiceSpec): readonly KeptVolume[] {
   const named = mountsOf(spec)
-    .filter((mount) => !isUnnamed(mount) && !isKept(mount))
+    .filter((mount) => !isUnnamed(mount) && !wasAnonymous(mount))
     .map(targetOf);
   return Mounts.filter(({ Type }) => Type === "volume")
     .map(({ Name = "", Destination }) => ({
