@@ -123,7 +123,7 @@ export const MIGRATION: Sequences = {
         assert.match(await ok(stage.skep("volume", "ls")), /\/srv\/notes +host-2 +ready +s_db/);
         await ok(migrate(stage, "back"));
         await write(2);
-        assert.doesNotMatch(await ok(stage.skep("migrate", "import")), /^service s_(db|probe)/m);
+        assert.doesNotMatch(await ok(stage.skep("migrate", "import")), /the Swarm's spec again/);
       }
       await ok(migrate(stage, "move", "s_db"));
       await ok(stage.skep("secret", "set", "s_password", file));

@@ -1,9 +1,13 @@
 /** Holds the nodes where the Swarm has a group's data against the homes that Skep has recorded. */
 import { shownName, titleOf } from "../../../shared/domain/folders.ts";
 import type { Migration } from "../../../shared/domain/objects.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { FoundHome } from "../../../shared/migration/api.ts";
+import { isKept, mountsOf, withKeptMounts } from "../../../shared/migration/kept-mounts.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { faultOfHome, holdersOf, homeOf, hostnamesOf, lastNodeOf, storesOf } from "./homes.ts";
+import { withoutKeptVolumes } from "./kept-volumes.ts";
 import { onlyNodeOf, withData } from "./places.ts";
 import { firstOf } from "./steps.ts";
 
@@ -20,6 +24,16 @@ interface Use {
   readonly nodes: readonly NodeFacts[];
 }
 
+/**
+ * Skep's spec with the names of the volumes that were anonymous. Without tasks, only the Swarm's
+ * spec knows them, from an earlier way back.
+ */
+export function specToMove({ member: { swarm, skep }, plan: { way, places } }: Mover): ServiceSpec {
+  if (way !== "idle") return withData(skep.spec, way === "restart" ? places : []);
+  const hasNames = mountsOf(swarm.spec).some(isKept) && !isPerNode(swarm.spec);
+  return hasNames ? withKeptMounts(withoutKeptVolumes(skep.spec), swarm.spec) : skep.spec;
+}
+
 function runningUses(facts: Facts, { member, plan: { way, places } }: Mover): readonly Use[] {
   if (way !== "restart") return [];
   const spec = withData(member.skep.spec, places);
@@ -31,12 +45,13 @@ function runningUses(facts: Facts, { member, plan: { way, places } }: Mover): re
 }
 
 /** A service with 0 replicas does not say how many slots it had, but their volumes do. */
-function idleUses(facts: Facts, { member, plan }: Mover): readonly Use[] {
+function idleUses(facts: Facts, mover: Mover): readonly Use[] {
+  const { member, plan } = mover;
   const uses: Use[] = [];
   for (let slot = 1, before = -1; plan.way === "idle" && uses.length > before; slot++) {
     before = uses.length;
     const last = lastNodeOf(facts, member.swarm.tasks, slot);
-    for (const { name, isSingle } of storesOf(member, member.skep.spec, slot)) {
+    for (const { name, isSingle } of storesOf(member, specToMove(mover), slot)) {
       const holders = holdersOf(facts, name);
       if (!isSingle || holders.length === 0 || uses.some((use) => use.name === name)) continue;
       uses.push({ member, name, nodes: last && holders.includes(last) ? [last] : holders });

@@ -1,6 +1,7 @@
 /** Which data and which spec the side that takes over gets. Skep's homes are given by hand. */
 import { describe, expect, test } from "vitest";
 import { drive, moveGroup } from "./group-loop.ts";
+import { specDigest } from "./swarm-spec.ts";
 import { FakeClusters, spec } from "./testing.ts";
 import { homesFor, refusalOfMove } from "./to-skep.ts";
 import { planBack, refusalOfBack } from "./to-swarm.ts";
@@ -177,6 +178,21 @@ describe("a move", () => {
       { Name: "s2", NodeID: "skep-a" },
     ]);
     expect(refusalOfMove(factsOf(world, [], { a: ["s1"], c: ["s1"] }))).toContain("db on a and c");
+  });
+
+  test("keeps the anonymous volume of a service that went back, and has no task now", async () => {
+    const anonymous = spec("db", { Mounts: [volume("")] });
+    const world = await inSkep(anonymous);
+    const db = world.member("db");
+    const { Mounts } = db.skep.spec.TaskTemplate.ContainerSpec;
+    await drive(world.ports, "swarm", TIMEOUT_MS);
+    scaled(db.swarm, 0);
+    world.tick(10);
+    // The import has created the service again.
+    db.skep.spec = { ...anonymous, Mode: db.swarm.spec.Mode };
+    db.migration = { stage: "held", places: [], swarmDigest: specDigest(db.swarm.spec) };
+    expect(await drive(world.ports, "skep", TIMEOUT_MS)).toBeUndefined();
+    expect(db.skep.spec.TaskTemplate.ContainerSpec.Mounts).toEqual(Mounts);
   });
 
   test("does not run the spec that a forced way back has left in Skep", async () => {

@@ -1,18 +1,11 @@
 /** Decides the next step of a group's move to Skep. README.md lists the steps. */
 import type { Migration } from "../../../shared/domain/objects.ts";
 import type { FoundHome } from "../../../shared/migration/api.ts";
-import { foundHomes, type Mover, whyNotTakeData } from "./data-to-skep.ts";
+import { foundHomes, type Mover, specToMove, whyNotTakeData } from "./data-to-skep.ts";
 import { digestAtMove } from "./differences.ts";
 import { type Facts, type Member, namesOf, wantedTasks, wayOf } from "./facts.ts";
 import { seenHomes, unsettledVolume } from "./homes.ts";
-import {
-  isSamePlaces,
-  keepVolumes,
-  releaseVolumes,
-  renumbered,
-  survey,
-  withData,
-} from "./places.ts";
+import { isSamePlaces, keepVolumes, releaseVolumes, renumbered, survey } from "./places.ts";
 import {
   changeInSwarm,
   changeOfImage,
@@ -113,9 +106,8 @@ function begin(facts: Facts, isForced: boolean): Step | undefined {
   if (members.every(({ migration }) => migration.heading === "skep")) return undefined;
   const holds = members.flatMap((member): Write[] => {
     const { skep, migration } = member;
-    const { way, places } = planOf(facts, member);
-    const Spec = withData(skep.spec, way === "restart" ? places : []);
-    if (migration.stage !== "held" || way === "idle" || isSameSpec(Spec, skep.spec)) return [];
+    const Spec = specToMove({ member, plan: planOf(facts, member) });
+    if (migration.stage !== "held" || isSameSpec(Spec, skep.spec)) return [];
     const service = { Spec, SwarmID: migration.swarmId, SwarmDigest: migration.swarmDigest };
     return [{ kind: "hold", service: { ...service, IsWhole: true } }];
   });
