@@ -31,6 +31,7 @@ const MAX_COMMAND_SECONDS = 900;
 
 export interface ClusterBackup {
   readonly chunks: readonly Uint8Array[];
+  readonly atMs: number;
   readonly nodeIds: readonly NodeId[];
 }
 
@@ -169,11 +170,11 @@ export class DataCluster extends VolumeCluster {
   }
 
   backUp(): ClusterBackup {
-    return { chunks: [...this.store.image().chunks()], nodeIds: this.nodes().map(({ id }) => id) };
+    return { chunks: [...this.store.image().chunks()], atMs: this.clock.now(), nodeIds: this.nodes().map(({ id }) => id) };
   }
 
   /** The manager leaves its cluster, and restores the backup as a new node. */
-  async restore({ chunks }: ClusterBackup): Promise<void> {
+  async restore({ chunks, atMs }: ClusterBackup): Promise<void> {
     const { manager } = this;
     await this.during(manager.leave());
     const state = await readImage(each(chunks));
@@ -181,7 +182,7 @@ export class DataCluster extends VolumeCluster {
     const now = this.clock.now();
     this.#newStore(manager.newNodeId(), index);
     const meta = { versionIndex: index, createdMs: now, updatedMs: now };
-    adoptState(state, { ...this.#recordOf(manager), meta }, now);
+    adoptState(state, { ...this.#recordOf(manager), meta }, now, atMs);
     await this.store.restore(index as LogIndex, each(imageChunks(state.freeze())));
     this.failOver();
     await manager.startSkepd();

@@ -1,7 +1,7 @@
 /** A VolumeMachine whose volumes are folders on a disk in memory. A folder is a set of writes. */
 import { dirname } from "node:path";
 import type { Observed, RunnableTask } from "../../agent/runtime/runtime.ts";
-import type { RuntimeVolumes, VolumeSettings } from "../../agent/runtime/runtime-volumes.ts";
+import type { NewVolume, RuntimeVolumes } from "../../agent/runtime/runtime-volumes.ts";
 import type { Disk } from "../../agent/volumes/disk.ts";
 import type { Clock } from "../../shared/clock.ts";
 import {
@@ -34,7 +34,7 @@ const pathOf = (name: string): string => `${BASE}/${name}/_data`;
 
 export class DiskMachine extends VolumeMachine {
   readonly hostname: string;
-  readonly engineVolumes = new Map<string, VolumeSettings>();
+  readonly engineVolumes = new Map<string, NewVolume>();
   /** By name. */
   readonly others = new Map<string, OtherContainer>();
   /** The labels of the tasks' containers. */
@@ -138,7 +138,7 @@ export class DiskMachine extends VolumeMachine {
     return [...tasks, ...others];
   }
 
-  #create(name: string, settings: VolumeSettings): void {
+  #create(name: string, settings: NewVolume): void {
     if (this.engineVolumes.has(name)) return;
     this.engineVolumes.set(name, settings);
     this.#makeFolder(pathOf(name));
@@ -171,6 +171,13 @@ export class DiskMachine extends VolumeMachine {
       const { labels, options } = settings;
       return { labels, options, identity: await this.volumeIdentity(name), hostPath: pathOf(name) };
     },
+    list: (signal) =>
+      Promise.all(
+        [...this.engineVolumes.keys()].map(async (name) => ({
+          name,
+          ...(await this.engine.find(name, signal)),
+        })),
+      ),
     create: async (name, settings) => this.#create(name, settings),
     remove: async (name) => {
       const mounters = this.#mounters(name);
@@ -201,7 +208,7 @@ export class DiskMachine extends VolumeMachine {
       this.#folders.delete(from);
       this.#folders.set(to, folder);
     },
-    survey: async (path) => {
+    measure: async (path) => {
       const writes = this.#folders.get(path)?.writes ?? new Set();
       const lastWriteMs = lastOf(writes)?.atMs ?? 0;
       return { bytes: writes.size * BYTES_PER_WRITE, files: writes.size, lastWriteMs };

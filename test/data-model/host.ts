@@ -103,7 +103,8 @@ export class Host {
     });
     const { topics } = session;
     const { engine: volumes, disk } = machine;
-    const ports = { ...common, topics, volumes, disk, dataRoot: DATA_ROOT };
+    const { unknownTasks } = worker;
+    const ports = { ...common, unknownTasks, topics, volumes, disk, dataRoot: DATA_ROOT };
     const side = startVolumeSide({ ...ports, ...programs.portsOf(machine, clock) });
     const store = new VolumeStore(volumes, DATA_ROOT, disk);
     carryOutOrders(topics, BACKUPS, programs.backups(machine, store, clock), signal);
@@ -118,14 +119,13 @@ export class Host {
     const skepd = this.#skepd;
     this.#skepd = undefined;
     skepd?.life.abort();
-    await skepd?.side.stop(false);
+    await skepd?.side.stop();
   }
 
   /** As `skep leave`, which removes the tasks' containers. The caller must let time pass. */
   async leave(): Promise<void> {
-    const { worker, side, life } = this.#skepd as Skepd;
+    const { worker, life } = this.#skepd as Skepd;
     await worker.removeAll(life.signal);
-    await side.stop(true);
     await this.killSkepd();
   }
 

@@ -165,7 +165,7 @@ export class Operator {
         if (found !== undefined) allow(found.copy.writes);
       } else if (verb === "discard") {
         const copies = await this.copiesOf(name);
-        copies.filter(ids.length > 0 ? isNamed : ({ Role }) => Role !== "current").forEach(doom);
+        copies.filter(ids.length > 0 ? isNamed : ({ Role }) => Role === "old").forEach(doom);
       } else if (verb === "use") {
         const host = this.#hostNamed(rest[names.length]);
         const there = (await this.copiesOf(name)).filter((copy) => copy.host === host);
@@ -173,9 +173,13 @@ export class Operator {
         for (const { folder } of chosen) if (folder !== undefined) allow(folder.writes);
       } else if (verb === "rm") {
         const host = this.#hostNamed(valuesOf("--node")[0]);
-        const copies = (await this.copiesOf(name)).filter((copy) => !host || copy.host === host);
-        copies.forEach(doom);
-        if (!host || copies.some(({ Role }) => Role === "current")) allow(new Set());
+        const named = (await this.copiesOf(name)).filter(
+          (copy) => copy.folder === copy.host?.machine.folderOf(name),
+        );
+        const current = named.find(({ Role }) => Role === "current");
+        const copy = host ? named.find((one) => one.host === host) : (current ?? named[0]);
+        if (copy !== undefined) doom(copy);
+        if (copy !== undefined && copy === (current ?? copy)) allow(new Set());
       }
     }
     return asks;
