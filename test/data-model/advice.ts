@@ -1,7 +1,9 @@
 /** The third invariant: the first command in a waiting task's error brings it the newest data. */
 import type { ApiService, ApiTask } from "../../cli/commands/api-types.ts";
+import { MOVES_PATH } from "../../cli/commands/follow-move.ts";
 import { MIGRATING_PATH, type MigratingService } from "../../shared/migration/api.ts";
-import { type Copy, describe, lastOf, type Writes } from "./ledger.ts";
+import type { MoveReport } from "../../shared/volumes/move-report.ts";
+import { type Copy, lastOf } from "./ledger.ts";
 import { type Operator, SERVICE } from "./operator.ts";
 
 /** A restart, a move or a restore that nothing holds up is over within this time. */
@@ -54,41 +56,81 @@ function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[
   );
 }
 
+/** Skep can't foresee what people run beside it, so a refusal that names such a thing is advice too. */
+function clearOwnObstacle(operator: Operator, refusal: string): boolean {
+  const [, name, what = ""] =
+    /(host-\w): (container visitor|it has another volume)/.exec(refusal) ?? [];
+  const machine = operator.cluster.host(name)?.machine;
+  if (machine === undefined) return false;
+  const empty = operator.volumes.filter((one) => machine.folderOf(one)?.writes.size === 0);
+  if (what.includes("volume") && empty.length === 0) return false;
+  operator.transcript.push(`${name}$ docker rm -f visitor; docker volume rm ${empty.join(" ")}`);
+  machine.others.delete("visitor");
+  for (const volume of empty) void machine.engine.remove(volume);
+  return true;
+}
+
+/** Returns the task's error, and the command that it leads to, once nothing happens any more. */
+async function awaitAdvice(operator: Operator): Promise<[string, string | undefined] | undefined> {
+  let reason = await watch(operator);
+  if (reason !== undefined && (await adviceIn(operator, reason)) === undefined) {
+    operator.note("an hour passes");
+    operator.cluster.clock.freeze(LIMITS_MS);
+    await operator.cluster.run(1);
+    reason = await watch(operator);
+  }
+  if (reason === undefined) return undefined;
+  operator.note(`the task says: ${reason}`);
+  return [reason, await adviceIn(operator, reason)];
+}
+
 /** Waits as a patient person would, then does what Skep says, and judges the outcome. */
 export async function followAdvice(operator: Operator): Promise<void> {
   const { cluster, volumes } = operator;
   const { ledger, hosts, clock } = cluster;
-  let reason = await watch(operator);
-  if (reason !== undefined && (await adviceIn(operator, reason)) === undefined) {
-    operator.note("an hour passes");
-    clock.freeze(LIMITS_MS);
-    await cluster.run(1);
-    reason = await watch(operator);
-  }
-  if (reason === undefined) return;
-  operator.note(`the task says: ${reason}`);
-  const command = await adviceIn(operator, reason);
-  if (command === undefined) {
-    return ledger.violate("advice", "a task waits without advice", reason);
-  }
-  // Writes that the operator has left behind, by an earlier restore or forget, do not count.
-  const newest = volumes.map((volume): Writes => {
-    const head = ledger.headOf(volume);
-    const left = survivorsOf(operator).flatMap(({ writes }) => [...writes]);
-    return new Set(left.filter((write) => head.has(write)));
-  });
+  let wait = await awaitAdvice(operator);
+  if (wait === undefined) return;
   const askedMs = clock.now();
-  const isBefore = ({ atMs }): boolean => atMs < askedMs;
-  const { exitCode, text } = await operator.type(command);
-  if (exitCode !== 0) return ledger.violate("advice", "the advice fails", text.trim());
-  await cluster.run(1);
-  const next = await watch(operator);
-  if (next !== undefined) return ledger.violate("advice", "the wait goes on", next);
+  const left = survivorsOf(operator).flatMap(({ writes }) => [...writes]);
+  const expected = volumes.map((volume) => ({
+    volume,
+    // Writes that the operator has left behind, by an earlier restore or forget, do not count.
+    newest: lastOf(left.filter((write) => ledger.headOf(volume).has(write))),
+    chosen: ledger.choicesFor(volume).map(lastOf),
+  }));
+  // The newest data of two volumes may be in two places: a command for each, and one to unite them.
+  for (let commands = 2 * volumes.length - 1; wait !== undefined; commands--) {
+    const [reason, command] = wait;
+    if (commands === 0) return ledger.violate("advice", "the wait goes on", reason);
+    if (!command) return ledger.violate("advice", "a task waits without advice", reason);
+    const line = command.replace(/^skep volume (move|restore|use)/, "$& -d");
+    let failure = await failureOf(operator, line);
+    for (let tries = 0; tries < 2 && failure && clearOwnObstacle(operator, failure); tries++) {
+      failure = await failureOf(operator, line);
+    }
+    if (failure !== undefined) return ledger.violate("advice", "the advice fails", failure);
+    wait = await awaitAdvice(operator);
+  }
   const { machine } = hosts.find((host) => host.machine.running.includes(SERVICE)) ?? {};
-  for (const [at, volume] of volumes.entries()) {
-    const found = [...(machine?.folderOf(volume)?.writes ?? [])].filter(isBefore);
-    if ((lastOf(found)?.number ?? 0) >= (lastOf(newest[at])?.number ?? 0)) continue;
-    const detail = `${volume} has ${describe(found)}, but ${describe(newest[at])} survive`;
+  for (const { volume, newest, chosen } of expected) {
+    const writes = [...(machine?.folderOf(volume)?.writes ?? [])];
+    const found = lastOf(writes.filter(({ atMs }) => atMs < askedMs));
+    if ((found?.number ?? 0) >= (newest?.number ?? 0) || chosen.includes(found)) continue;
+    const detail = `${volume} has writes up to #${found?.number ?? 0}, but #${newest?.number} survives`;
     ledger.violate("advice", "the advice leaves newer data behind", detail);
   }
+}
+
+/** Runs the command, and watches the move that it begins. Returns the error of either. */
+async function failureOf(operator: Operator, line: string): Promise<string | undefined> {
+  const moves = (): Promise<MoveReport[]> => operator.terminal.api.call(MOVES_PATH);
+  const earlier = (await moves()).map(({ ID }) => ID);
+  const { exitCode, text } = await operator.type(line);
+  if (exitCode !== 0) return text.trim();
+  for (let seconds = 0; seconds < PATIENCE_SECONDS; seconds++) {
+    await operator.cluster.run(1);
+    const move = (await moves()).find(({ ID }) => !earlier.includes(ID));
+    if (move?.Error !== undefined || !move?.CanCancel) return move?.Error;
+  }
+  return undefined;
 }

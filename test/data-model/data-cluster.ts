@@ -170,7 +170,11 @@ export class DataCluster extends VolumeCluster {
   }
 
   backUp(): ClusterBackup {
-    return { chunks: [...this.store.image().chunks()], atMs: this.clock.now(), nodeIds: this.nodes().map(({ id }) => id) };
+    return {
+      chunks: [...this.store.image().chunks()],
+      atMs: this.clock.now(),
+      nodeIds: this.nodes().map(({ id }) => id),
+    };
   }
 
   /** The manager leaves its cluster, and restores the backup as a new node. */

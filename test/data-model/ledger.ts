@@ -91,6 +91,13 @@ export class Ledger {
     return () => void this.#wishes.delete(wish);
   }
 
+  /** The contents that a command has chosen for the volume, and that no task has got yet. */
+  choicesFor(volume: string): readonly Writes[] {
+    return [...this.#wishes].flatMap(({ volume: name, content }) =>
+      name === volume && content !== "any" ? [content] : [],
+    );
+  }
+
   /** Returns a function that takes the permission back. */
   allowDeletion(copy: Copy): () => void {
     const { doomed } = copy;

@@ -167,10 +167,11 @@ export class Operator {
         const copies = await this.copiesOf(name);
         copies.filter(ids.length > 0 ? isNamed : ({ Role }) => Role === "old").forEach(doom);
       } else if (verb === "use") {
-        const host = this.#hostNamed(rest[names.length]);
+        const host = this.#hostNamed(rest[rest.indexOf(names.at(-1)) + 1]);
         const there = (await this.copiesOf(name)).filter((copy) => copy.host === host);
-        const chosen = there.some(isNamed) ? there.filter(isNamed) : there;
-        for (const { folder } of chosen) if (folder !== undefined) allow(folder.writes);
+        const any = [host?.machine.folderOf(name), ...there.map(({ folder }) => folder)];
+        const chosen = there.some(isNamed) ? [there.find(isNamed)?.folder] : any;
+        for (const folder of chosen) if (folder !== undefined) allow(folder.writes);
       } else if (verb === "rm") {
         const host = this.#hostNamed(valuesOf("--node")[0]);
         const named = (await this.copiesOf(name)).filter(
