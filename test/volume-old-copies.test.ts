@@ -39,6 +39,24 @@ describe("the old copy", () => {
     expect([await pass(0), cluster.moves()]).toEqual([0, []]);
   });
 
+  test("is the first advice of `volume ls`, for all volumes of a task whose home is down", async () => {
+    await start();
+    await cluster.update("db", mounting(["data", "logs"]));
+    await cluster.run(6);
+    const commands = () => cluster.list().map(({ Advice }) => Advice?.match(/`.*?`/g));
+    const forget = "`skep volume forget data logs`";
+    await cluster.setState("a", "down");
+    expect(commands()).toEqual([[forget], [forget]]);
+    await cluster.setState("a", "ready");
+    await cluster.move("data", "b");
+    await cluster.runTo("keeping");
+    await cluster.run(4);
+    expect(commands()).toEqual([undefined, undefined]);
+    await cluster.setState("b", "down");
+    const both = [expect.stringContaining("`skep volume use data logs host-a --copy "), forget];
+    expect(commands()).toEqual([both, both]);
+  });
+
   test("goes earlier on request", async () => {
     await start();
     await expect(cluster.ask("discard-old-copies", "data")).rejects.toThrow("has no old copy");

@@ -13,13 +13,14 @@ export function lastBackupText(backup: BackupSummary, now: number): string {
   return [last, ...notes].filter(Boolean).join(", ");
 }
 
-export function backupWarnings({ Name, Backup }: VolumeReport): readonly string[] {
+export function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly string[] {
   const { Error: error, Warning, Restore, Drop, Stopped } = Backup ?? {};
   return [
     Stopped && stopWarning(Name, Stopped, Backup?.Last !== undefined),
     Drop && dropWarning(Name, Drop),
     error && `the last backup of ${Name} did not succeed: ${error}`,
     Warning && `the last backup of ${Name} succeeded, but ${Warning}`,
-    Restore && `if the data of ${Name} are lost for good: \`${Restore}\``,
+    // The advice names the backup too, in its place among the copies.
+    !Advice && Restore && `if the data of ${Name} are lost for good: \`${Restore}\``,
   ].flatMap((warning) => warning || []);
 }

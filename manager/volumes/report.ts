@@ -3,10 +3,11 @@
 import { compareNames } from "../../shared/compare-names.ts";
 import { shownName } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { VolumeHome } from "../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
-import { disputeAdvice, recoveryAdvice } from "./advice.ts";
+import { disputeAdvice, isLost, recoveryAdvice } from "./advice.ts";
 import { awaitsSetAside, copiesOf } from "./copies.ts";
 import { reportCopy } from "./copy-report.ts";
 import { currentHome } from "./current-home.ts";
@@ -51,7 +52,8 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         ...(home?.warning !== undefined && { Warning: home.warning }),
         ...(home?.staysBecause !== undefined && { StaysBecause: home.staysBecause }),
         ...moveOf(view, name),
-        ...copyFieldsOf(view, name, home),
+        ...copyFieldsOf(view, name),
+        ...adviceOf(view, name, home),
         ...(backup !== undefined && { Backup: summaryOf(home, backup, node) }),
       },
     ];
@@ -65,11 +67,7 @@ function unsettledStateOf(view: VolumeView, name: string): string | undefined {
   return `${verb} ${move.targetHostname} (${move.step})`;
 }
 
-function copyFieldsOf(
-  view: VolumeView,
-  name: string,
-  home: VolumeHome | undefined,
-): Pick<VolumeReport, "Copies" | "OldCopies" | "Advice"> {
+function copyFieldsOf(view: VolumeView, name: string): Pick<VolumeReport, "Copies" | "OldCopies"> {
   const copies = copiesOf(view, name);
   if (copies.length === 0) return {};
   const OldCopies = copies
@@ -83,15 +81,37 @@ function copyFieldsOf(
         IsUnique,
       };
     });
-  const dispute = disputeAdvice(view, [name]);
-  const advice = dispute ?? (binds(home) ? recoveryAdvice(view, [home]) : undefined);
   return {
     Copies: copies.map((copy) => reportCopy(view, copy)),
     ...(OldCopies.length > 0 && { OldCopies }),
-    ...(advice && {
-      Advice: dispute ? advice.text : `volume ${name} is out of reach. ${advice.text}`,
-    }),
   };
+}
+
+/** A task on a node that is down has no successor that could advise, so its error points here. */
+function adviceOf(
+  view: VolumeView,
+  name: string,
+  home: VolumeHome | undefined,
+): Pick<VolumeReport, "Advice"> {
+  const dispute = disputeAdvice(view, [name]);
+  if (dispute !== undefined) return { Advice: dispute.text };
+  if (!binds(home) || !isLost(view, home) || shownName(name) !== name) return {};
+  if (view.movesOf(name).some(isUnderWay)) return {};
+  const waiting = view.usersOf(name).filter(({ service }) => view.waits(service.spec));
+  const beside = waiting
+    .flatMap(({ service, slot }) => localVolumesOf(service.spec, service.id, slot))
+    .map((volume) => volume.name);
+  const lost = [...new Set([name, ...beside])]
+    .sort(compareNames)
+    .map((one) => currentHome(view, one))
+    .filter(binds)
+    .filter((one) => isLost(view, one));
+  const names = lost.map(({ id }) => shownName(id)).join(" ");
+  const ways = [
+    recoveryAdvice(view, lost)?.text,
+    waiting.length > 0 && `To start without the data: \`skep volume forget ${names}\`.`,
+  ].filter(Boolean);
+  return ways.length === 0 ? {} : { Advice: `volume ${name} is out of reach. ${ways.join(" ")}` };
 }
 
 function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {

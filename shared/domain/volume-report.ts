@@ -26,7 +26,7 @@ export interface VolumeReport {
   readonly OldCopies?: readonly OldCopyReport[];
   /** Those besides the current one. `skep volume ls` adds that, from GET /skep/v1/volume-copies. */
   readonly Copies?: readonly CopyReport[];
-  /** Names a copy that can stand in for a lost volume, or one that a person must decide about. */
+  /** Says what can stand in for a lost volume, or names a copy that a person must decide about. */
   readonly Advice?: string;
   readonly Backup?: BackupSummary;
 }
