@@ -393,6 +393,8 @@ export class VolumeStore {
   async #removeVacated(name: string, signal: AbortSignal): Promise<void> {
     const found = await this.#inspect(name, signal);
     if (found !== undefined && (await this.#isVacated(found))) {
+      // Docker unmounts a copy's folder before it removes the copy, and fails if that is missing.
+      if (parseCopyName(name) !== undefined) await this.#disk.makeFolder(found.path);
       if (!(await this.#volumes.remove(name, signal))) {
         await this.#disk.makeFolder(found.path);
         const { identity } = (await this.#inspect(name, signal)) ?? found;
