@@ -135,12 +135,22 @@ describe("an update whose task is rejected", () => {
     expect(cluster.nodeOf("s")).toBe(home);
   });
 
+  test("leaves the old task on a node that a mistyped constraint excludes", async () => {
+    const { cluster, status, containers, before } = await running(mounting(["data"]));
+    await cluster.update("s", on("typo"));
+    await cluster.run(25);
+    cluster.failOver();
+    await cluster.run();
+    expect(status().message).toMatch(/\(node.id==typo is not true of it\)$/);
+    expect(containers()).toEqual(before);
+  });
+
   test("fails if the volume is not the one that had the data", async () => {
     const { cluster, status, containers, before } = await running(mounting(["data"]));
     cluster.machine(cluster.nodeOf("s")).volumes.set("data", "created:5");
     await cluster.restart("s");
     await cluster.run(25);
-    expect(status().message).toContain("is not the one that had the data");
+    expect(status().message).toMatch(/is not the one that had the data$/);
     expect(containers()).toEqual(before);
   });
 });

@@ -267,6 +267,19 @@ describe("a move is given up", () => {
     expect(cluster.list()[0]?.Move?.Error).toContain(message);
   });
 
+  test("if the target lacks a device that its report does not cover", async () => {
+    await start();
+    const { TaskTemplate } = mounting(["data"]);
+    const FromLabels = { Devices: ["/srv/stick"] };
+    const ContainerSpec = { ...TaskTemplate.ContainerSpec, FromLabels };
+    await cluster.add("other", {
+      TaskTemplate: { ContainerSpec },
+      Mode: { Replicated: { Replicas: 0 } },
+    });
+    await cluster.move("data", "b");
+    await cluster.expectUndone("host-b: device does not exist: /srv/stick");
+  });
+
   test("if the target lacks a bind mount's path, or has somebody else's volume", async () => {
     await start();
     cluster.machine("a").folders.set("/srv/conf", "filled:1");

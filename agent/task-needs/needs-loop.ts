@@ -45,6 +45,7 @@ async function tryToMeet(
     const auth = need.registryAuth === undefined ? undefined : Buffer.from(need.registryAuth);
     await runtime.pull?.(need.image, auth, signal);
   } else if ((await runtime.folderIdentity?.(need.path, signal)) === MISSING) {
-    throw new TaskRejected(`bind source path does not exist: ${need.path}`);
+    const what = need.isDevice ? "device" : "bind source path";
+    throw new TaskRejected(`${what} does not exist: ${need.path}`);
   }
 }

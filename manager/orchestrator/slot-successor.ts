@@ -97,8 +97,10 @@ export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task
     plan.wake(now + LOOK_AGAIN_MS, slot.key);
     return false;
   }
-  const status = { state: "rejected", timestampMs: now, message: CANNOT_START, err } as const;
-  plan.act(changeTask(next, { status }));
+  // The rest advises how to start without the data, which the old task is still serving.
+  const [reason = err] = err.split(/\. (?=[A-Z`])/);
+  const status = { timestampMs: now, message: CANNOT_START, err: reason };
+  plan.act(changeTask(next, { status: { ...status, state: "rejected" } }));
   return true;
 }
 

@@ -6,6 +6,7 @@ import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import { succeeds } from "../../shared/domain/successor.ts";
 import { levelOf, releasesWith, runsVersion } from "../../shared/feature-level.ts";
 import { groupBy } from "../../shared/group-by.ts";
 import type { BackupOrder, KeepRule } from "../../shared/volumes/backups-topic.ts";
@@ -71,7 +72,10 @@ export function jobsOf(
   return wanting.flatMap(({ service, settings }) => {
     const tasks = groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
     // The only replica of a service that was scaled down may have any slot.
-    const slots = [...tasks].map(([slot, some]) => ({ slot, task: some.find(isLive) }));
+    const slots = [...tasks].map(([slot, some]) => ({
+      slot,
+      task: some.find((one) => isLive(one) && !some.some((old) => succeeds(one, old))),
+    }));
     if (!tasks.has(1)) slots.push({ slot: 1, task: undefined });
     slots.sort((a, b) => Number(!a.task) - Number(!b.task) || a.slot - b.slot);
     return slots.flatMap(({ slot, task }) => {

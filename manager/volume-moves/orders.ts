@@ -1,5 +1,6 @@
 /** Derives the nodes' orders from a stored move. */
 
+import { deviceNeedsOf } from "../../shared/devices/node-devices.ts";
 import { isSystemPath } from "../../shared/domain/folders.ts";
 import { utf8Text } from "../../shared/domain/json-bytes.ts";
 import type { MovedVolume, MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
@@ -147,14 +148,20 @@ export function needOrders(
   return sharersOf(view, namesOf(move)).flatMap(({ service, isActive }) =>
     versionsToRun(service).flatMap((version) => {
       const id = specRevisionId(service.id, version);
-      const { Image: image, Mounts = [] } =
-        tx.get("specRevision", id)?.spec.TaskTemplate?.ContainerSpec ?? {};
+      const {
+        Image: image,
+        Mounts = [],
+        FromLabels,
+      } = tx.get("specRevision", id)?.spec.TaskTemplate?.ContainerSpec ?? {};
       const needs = Mounts.flatMap(({ Type, Source: path = "", BindOptions }): TaskNeed[] => {
         const isGiven = Type === "bind" && BindOptions?.CreateMountpoint !== true;
         return isGiven && !path.includes("{{") && !isSystemPath(path)
           ? [{ kind: "path", path }]
           : [];
       });
+      for (const path of deviceNeedsOf(FromLabels)?.paths ?? []) {
+        needs.push({ kind: "path", path, isDevice: true });
+      }
       const isCurrent = version === service.specVersion;
       const auth = isCurrent ? service.registryAuth : service.previousRegistryAuth;
       if (step === "copying" && image && (isActive || service.schedule !== undefined)) {

@@ -10,8 +10,8 @@ import type { Topic } from "../topic.ts";
 export type TaskNeed =
   /** `registryAuth` is the text of the service's credentials, so no log may show the row. */
   | { readonly kind: "image"; readonly image: string; readonly registryAuth?: string }
-  /** The source of a bind mount that the node does not make by itself. */
-  | { readonly kind: "path"; readonly path: string };
+  /** The source of a bind mount that the node does not make by itself, or a device. */
+  | { readonly kind: "path"; readonly path: string; readonly isDevice?: boolean };
 
 /** The node reports nothing while it works. */
 export interface NeedReport {

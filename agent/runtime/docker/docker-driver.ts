@@ -204,6 +204,7 @@ export class DockerRuntime implements Runtime {
       for (const { network, endpoint } of plan.connect) {
         await this.#connect(id, network, endpoint, signal);
       }
+      await this.#volumes.tryMounts(runnable, containerId, signal);
       // `start` inspects the container anyway.
       return isNew ? observedOfNew(id, containerId) : this.#observe(id, signal);
     });

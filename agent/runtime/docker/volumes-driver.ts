@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { backoffMs } from "../../../shared/backoff.ts";
 import { isLocalDriver } from "../../../shared/domain/local-volumes.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
+import { predecessorIdOf } from "../../../shared/domain/successor.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
@@ -16,6 +17,7 @@ import { hostRoot } from "../../../shared/node/host-root.ts";
 import { parseCopyName } from "../../../shared/volumes/copy-names.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { type RunnableTask, TaskRejected } from "../runtime.ts";
 import type {
   MountedVolume,
   NamedVolume,
@@ -64,6 +66,8 @@ const RETRY = { firstMs: 20, mostMs: 2_000 };
 /** The attempts to remove a volume whose containers are on their way out take about half a minute. */
 const MAX_REMOVALS = 20;
 
+const MOUNT_FAILED = /mounting volume|failed to mount local volume|cannot access path/;
+
 const pathOf = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
 
 /**
@@ -96,6 +100,38 @@ export class EngineVolumes implements RuntimeVolumes {
     return (await this.find(name, signal))?.identity ?? MISSING;
   }
 
+  /**
+   * Lets the engine mount a successor's volumes once, if one has a subpath, or options such as a
+   * server or a device. Otherwise the engine finds their faults at the start, after the old task's stop.
+   * @throws TaskRejected if such a volume can't be mounted
+   */
+  async tryMounts(runnable: RunnableTask, containerId: string, signal: AbortSignal): Promise<void> {
+    if (predecessorIdOf(runnable.task) === undefined) return;
+    const mounts = runnable.spec.TaskTemplate?.ContainerSpec?.Mounts ?? [];
+    let mayFail = false;
+    for (const { Type, Source, VolumeOptions } of mounts) {
+      const volume = Type === "volume" && Source ? await this.#inspect(Source, signal) : undefined;
+      if (volume === undefined) continue;
+      // A plugin may give its volume to one node at a time.
+      if (volume.Driver !== "local") return;
+      mayFail ||= volume.Options?.["device"] !== undefined || VolumeOptions?.Subpath !== undefined;
+    }
+    if (!mayFail) return;
+    // The engine mounts the volumes to look for a file. That it finds none is the good answer.
+    const request = { query: { path: "/.skep-no-such-file" }, expected: [404] };
+    try {
+      await this.#client.call("GET", `/containers/${containerId}/archive`, request, signal);
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      // The route has limits that a start does not have, such as with read-only mounts.
+      if (MOUNT_FAILED.test(error.message)) throw new TaskRejected(error.message, { cause: error });
+    }
+  }
+
+  #inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined> {
+    return this.#client.call("GET", pathOf(name), { expected: [404] }, signal);
+  }
+
   async basePath(signal: AbortSignal): Promise<string> {
     const info = await this.#client.call<{ DockerRootDir: string }>("GET", "/info", {}, signal);
     return `${info.DockerRootDir}/volumes`;
@@ -106,12 +142,7 @@ export class EngineVolumes implements RuntimeVolumes {
   }
 
   async find(name: string, signal: AbortSignal): Promise<RuntimeVolume | undefined> {
-    const volume = await this.#client.call<EngineVolume | undefined>(
-      "GET",
-      pathOf(name),
-      { expected: [404] },
-      signal,
-    );
+    const volume = await this.#inspect(name, signal);
     return volume && (await this.#describe(volume, signal));
   }
 

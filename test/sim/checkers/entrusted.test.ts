@@ -16,7 +16,10 @@ function check(own: Node, others: readonly Task[], version = 1, isNew = false) {
   const state = new State();
   const after: Task = isNew ? OLD : { ...OLD, desiredState: "shutdown" };
   state.put("node", own);
-  state.put("service", service("web", {}, version));
+  state.put(
+    "service",
+    service("web", version > 1 ? { TaskTemplate: { ForceUpdate: 1 } } : {}, version),
+  );
   state.put("specRevision", revision(service("web")));
   for (const one of [after, ...others]) state.put("task", one);
   const change = isNew
@@ -38,6 +41,14 @@ test.each<[string, Node, Task[]]>([
   ["after a long gap", down(50_000), [NEXT]],
 ])("accepts the end of a task %s", (_, own, others) => {
   expect(check(own, others)).toBeUndefined();
+});
+
+test.each([
+  ["preparing", false],
+  ["ready", true],
+])("an update may end a task whose successor is %s: %s", (state, isAllowed) => {
+  const next = task("next", "web", { nodeId: "n2", state, specVersion: 2 });
+  expect(check(node("n1"), [next], 2) === undefined).toBe(isAllowed);
 });
 
 test("rejects a new task of an older spec", () => {

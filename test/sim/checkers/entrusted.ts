@@ -4,7 +4,7 @@
  */
 import type { ChangeBatch, ReadTx } from "../../../manager/store/types.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
+import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import { specOf } from "./orchestration.ts";
 import { Violation } from "./violation.ts";
 
@@ -36,11 +36,16 @@ export function checkEntrusted(
   return undefined;
 }
 
-/** A canary and a hold ask for the previous spec. */
-function isOlder(tx: Tx, { serviceId, specVersion }: Task): boolean {
+/** A canary and a hold ask for the previous spec. A paused update may leave a slot its own. */
+function isOlder(tx: Tx, { id, serviceId, specVersion }: Task): boolean {
   const service = tx.get("service", serviceId);
   const mayBeOlder = (service?.canary ?? service?.hold) !== undefined;
-  return service !== undefined && !mayBeOlder && specVersion < service.specVersion;
+  const keepsOwn =
+    service?.updateStatus?.state.endsWith("paused") &&
+    tx
+      .by("task", "service", serviceId)
+      .some((one) => one.id !== id && one.specVersion === specVersion);
+  return service !== undefined && !mayBeOlder && !keepsOwn && specVersion < service.specVersion;
 }
 
 /** By a removal, scaling, a drain, an update, a job's next run, or the move of a volume. */
@@ -57,7 +62,20 @@ function isAsked(tx: Tx, task: Task): boolean {
   const templates = [specOf(tx, task), service.spec].map((spec) =>
     JSON.stringify(spec?.TaskTemplate),
   );
-  return templates[0] !== templates[1];
+  return templates[0] !== templates[1] && isRelieved(tx, task);
+}
+
+/** An update ends a task only for another one that is prepared. */
+function isRelieved(tx: Tx, task: Task): boolean {
+  return tx
+    .by("task", "service", task.serviceId)
+    .some(
+      (other) =>
+        other.id !== task.id &&
+        (other.slot || other.nodeId) === (task.slot || task.nodeId) &&
+        isWanted(other) &&
+        compareTaskStates(other.status.state, "ready") >= 0,
+    );
 }
 
 /** Another task runs in its place: the one that it stood in for, or after a long gap its own. */
