@@ -150,7 +150,8 @@ describe("an update whose task is rejected", () => {
     cluster.machine(cluster.nodeOf("s")).volumes.set("data", "created:5");
     await cluster.restart("s");
     await cluster.run(25);
-    expect(status().message).toMatch(/is not the one that had the data$/);
+    expect(status().message).toContain("is not the one that had the data");
+    expect(status().message).not.toContain("forget");
     expect(containers()).toEqual(before);
   });
 });

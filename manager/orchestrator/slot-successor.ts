@@ -97,8 +97,9 @@ export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task
     plan.wake(now + LOOK_AGAIN_MS, slot.key);
     return false;
   }
-  // The rest advises how to start without the data, which the old task is still serving.
-  const [reason = err] = err.split(/\. (?=[A-Z`])/);
+  // A start without the data is no way out while the old task serves them.
+  const sentences = err.split(/\. (?=[A-Z`])/);
+  const reason = sentences.filter((one) => !one.includes("skep volume forget")).join(". ");
   const status = { timestampMs: now, message: CANNOT_START, err: reason };
   plan.act(changeTask(next, { status: { ...status, state: "rejected" } }));
   return true;
