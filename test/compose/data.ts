@@ -18,6 +18,8 @@ async function replace(project: Project, service: string): Promise<void> {
   await project.up();
 }
 
+const IMAGE_WITH_VOLUME = { "image/Dockerfile": "FROM skep-test/busybox\nVOLUME /uploads" };
+
 export const DATA: Cases = {
   postgres: {
     long: true,
@@ -81,6 +83,29 @@ export const DATA: Cases = {
       return [await exec(project, "app", "cat /data/note; echo $AGAIN")];
     },
     right: ["kept\n1"],
+  },
+  "image-volume": {
+    files: IMAGE_WITH_VOLUME,
+    see: async (project) => {
+      await project.up();
+      await exec(project, "app", "echo kept > /uploads/note");
+      await replace(project, "app");
+      return [await exec(project, "app", "cat /uploads/note; echo $AGAIN")];
+    },
+    right: ["kept\n1"],
+  },
+  "renewed-volumes": {
+    long: true,
+    files: IMAGE_WITH_VOLUME,
+    see: async (project) => {
+      await project.up();
+      await exec(project, "app", "touch /uploads/old /listed/old /named/old");
+      await project.up("--renew-anon-volumes");
+      await exec(project, "app", "touch /uploads/new /listed/new");
+      await replace(project, "app");
+      return [await exec(project, "app", "echo /uploads/* /listed/* /named/*")];
+    },
+    right: ["/uploads/new /listed/new /named/old"],
   },
   "project-folders": {
     long: true,

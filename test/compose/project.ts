@@ -39,7 +39,7 @@ export abstract class Project {
   }
 
   /** Deploys the folder's files, and returns when the command does. */
-  abstract tryUp(): Promise<CommandResult>;
+  abstract tryUp(...flags: readonly string[]): Promise<CommandResult>;
   abstract remove(): Promise<void>;
   /** Describes the project's state, for a failure's message. */
   abstract describe(): Promise<string>;
@@ -52,8 +52,8 @@ export abstract class Project {
   }
 
   /** The deploy must succeed. Returns all that it printed. */
-  async up(): Promise<string> {
-    const result = await this.tryUp();
+  async up(...flags: readonly string[]): Promise<string> {
+    const result = await this.tryUp(...flags);
     return `${outputOf(this.name, ["up"], result)}\n${result.stderr}`;
   }
 

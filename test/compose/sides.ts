@@ -5,8 +5,8 @@ import { eventually } from "../lib/wait.ts";
 import { Project, WAIT_MS } from "./project.ts";
 
 export class ComposeProject extends Project {
-  override tryUp(): Promise<CommandResult> {
-    return this.#compose("up", "--detach", "--pull", "never", "--timeout", "1");
+  override tryUp(...flags: readonly string[]): Promise<CommandResult> {
+    return this.#compose("up", "--detach", "--pull", "never", "--timeout", "1", ...flags);
   }
 
   override async remove(): Promise<void> {
@@ -39,13 +39,13 @@ export class SkepProject extends Project {
     return outputOf(this.name, ["skep", ...args], await this.skep(...args));
   }
 
-  override tryUp(): Promise<CommandResult> {
-    return this.skep("up");
+  override tryUp(...flags: readonly string[]): Promise<CommandResult> {
+    return this.skep("up", ...flags);
   }
 
   /** Also fails if `skep diff` finds a difference after the deploy. */
-  override async up(): Promise<string> {
-    const said = await super.up();
+  override async up(...flags: readonly string[]): Promise<string> {
+    const said = await super.up(...flags);
     await this.expectNoDiff();
     return said;
   }
