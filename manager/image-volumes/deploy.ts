@@ -11,12 +11,14 @@ import {
   isEngineName,
   isLasting,
   isSingleReplica,
+  keepsImageVolumes,
   originOf,
 } from "../../shared/domain/image-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { SeenVolumes } from "../../shared/domain/stack.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { levelOf } from "../../shared/feature-level.ts";
 import { isUnnamed, mountsOf, targetOf, withMounts } from "../../shared/migration/kept-mounts.ts";
 import { lastingName } from "../../shared/node/lasting-name.ts";
 import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
@@ -77,7 +79,11 @@ export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
     for (const path of open) spec = withLastingMount(spec, path, inFirstSlot(nameAt(path)));
   } else if (open.length > 0 && renewal !== undefined && stored) spec = restarted(spec);
   const added = mountsOf(spec).filter((one) => isLasting(one) && !mountAt(lasting, targetOf(one)));
-  return { spec, stored, notices: keeps ? noticesOf(spec, added) : [] };
+  return {
+    spec,
+    stored,
+    notices: keeps ? [...noticesOf(spec, added), ...olderHomes(tx, added)] : [],
+  };
 }
 
 /** The paths at which the engine would make an anonymous volume. */
@@ -152,6 +158,20 @@ function noticesOf(spec: ServiceSpec, added: readonly Mount[]): readonly string[
     ...(added.some((mount) => originOf(mount) === "image") ? [DISCARD_ADVICE] : []),
   ];
   return [sentences.join(". ")];
+}
+
+/** An older agent removes a container with the anonymous volumes that no other one mounts. */
+function olderHomes(tx: ReadTx, added: readonly Mount[]): readonly string[] {
+  return added.flatMap((mount) => {
+    const name = firstNameOf(mount);
+    const home = isEngineName(name) ? tx.get("volumeHome", name) : undefined;
+    const node = home && tx.get("node", home.nodeId);
+    if (node === undefined || keepsImageVolumes(levelOf(node))) return [];
+    return (
+      `the older Skep on ${hostnameOf(node)} deletes the data at ${targetOf(mount)} with the ` +
+      "service's last container. Upgrade that node before you remove the service or scale it to 0"
+    );
+  });
 }
 
 /** `volumes_from` names a lender's anonymous volume by its usual name, which it may not have. */

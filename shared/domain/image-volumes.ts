@@ -23,7 +23,7 @@ export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
     "their task, as in Swarm.",
 };
 
-/** @param level the lowest feature level among the managers */
+/** @param level the feature level of a node, or the lowest one among the managers */
 export function keepsImageVolumes(level: number): boolean {
   return level >= LEVEL;
 }
