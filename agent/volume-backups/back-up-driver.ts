@@ -36,7 +36,9 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
   onProgress({ state: "opening" });
   const backups: VolumeBackup[] = [];
   for (const volume of order.volumes) backups.push(await VolumeBackup.open(host, volume, signal));
+  const commandMs = host.clock.now();
   const warnings = await runCommand(job, signal);
+  if (order.command) for (const backup of backups) await backup.findDumps(commandMs, signal);
   if (order.taskId) warnings.push(...(await imageVolumeWarnings(host, order.taskId, signal)));
   let pausedMs = 0;
   if (order.pauseMs > 0) pausedMs = await copyWithPause(job, backups, signal);

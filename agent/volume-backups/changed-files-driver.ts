@@ -1,18 +1,48 @@
 /**
- * Makes restic read again each file that may have changed since a flush.
+ * Finds changed files, and makes restic read again each one that may have changed since a flush.
  *
  * restic skips a file whose times are those in the parent snapshot. A write through `mmap` changes
  * these times only if its page was clean, so a file can change after the first pass has read it,
  * and keep its times. But after a flush all pages are clean, so its time is later than the flush.
  */
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { constants, open } from "node:fs/promises";
+import { promisify } from "node:util";
 import type { Instant } from "../../shared/clock.ts";
 import { ClusterError } from "../../shared/errors.ts";
 
 /** File systems round their times down, some to a whole second. */
 const COARSE_TIME_MS = 1_100;
 const FILES_AT_ONCE = 16;
+const DUMP_DEPTH = 3;
+
+function changedSince(sinceMs: Instant): readonly string[] {
+  return ["-xdev", "-type", "f", "-newerct", `@${((sinceMs - COARSE_TIME_MS) / 1000).toFixed(3)}`];
+}
+
+/** Returns the paths, below the folder, of the files near its top that have changed since then. */
+export async function changedNearTop(
+  folder: string,
+  sinceMs: Instant,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const tests = ["-maxdepth", `${DUMP_DEPTH}`, ...changedSince(sinceMs)];
+  return (await findWhileWritten([folder, ...tests, "-printf", "%P\\0"], signal)).split("\0");
+}
+
+/** Returns the output of `find`, which exits with 1 if a file vanishes meanwhile. */
+export async function findWhileWritten(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<string> {
+  try {
+    return (await promisify(execFile)("find", args, { signal, maxBuffer: Infinity })).stdout;
+  } catch (error) {
+    const { code, stdout } = error as { readonly code?: unknown; readonly stdout: string };
+    if (code !== 1) throw error;
+    return stdout;
+  }
+}
 
 /** Call this while no task writes the folder. It changes nothing but the files' `ctime`. */
 export async function markChangedFiles(
@@ -20,8 +50,7 @@ export async function markChangedFiles(
   flushedMs: Instant,
   signal: AbortSignal,
 ): Promise<void> {
-  const since = `@${((flushedMs - COARSE_TIME_MS) / 1000).toFixed(3)}`;
-  const find = spawn("find", [folder, "-xdev", "-type", "f", "-newerct", since, "-print0"], {
+  const find = spawn("find", [folder, ...changedSince(flushedMs), "-print0"], {
     signal,
     stdio: ["ignore", "pipe", "pipe"],
   });

@@ -1,16 +1,18 @@
 /** The steps of one volume's backup in its repository. */
 import { realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import type { Instant } from "../../shared/clock.ts";
 import { isAtOrIn, parseFolderName, titleOf } from "../../shared/domain/folders.ts";
 import type { SizeDrop } from "../../shared/domain/objects.ts";
 import { isSameVolume, MISSING } from "../../shared/domain/volume-identity.ts";
 import { followLinks, hostRoot } from "../../shared/node/host-root.ts";
 import type { KeepRule, Snapshot, VolumeToBackUp } from "../../shared/volumes/backups-topic.ts";
-import { DumpSizes, listedFor } from "../../shared/volumes/dumps.ts";
+import { DumpSizes, listedFor, withWrittenDumps } from "../../shared/volumes/dumps.ts";
 import type { MeasuredSnapshot } from "../../shared/volumes/size-drop.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { folderIdOf } from "../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../volumes/volume-store-driver.ts";
+import { changedNearTop } from "./changed-files-driver.ts";
 import { judgeSnapshot, repositoryFault, type Verdict } from "./decisions.ts";
 import { FEW_RETRIES, Restic, ResticError, type ResticHost, SHORT_CALL } from "./restic-driver.ts";
 import {
@@ -50,6 +52,8 @@ export class VolumeBackup {
   #lastPass: ResticMessage = {};
   #history: readonly MeasuredSnapshot[] = [];
   #unfinished: readonly string[] = [];
+  /** The files that changed while the command ran. */
+  #written: readonly string[] = [];
   #appliesRule = false;
 
   private constructor(host: BackupHost, volume: VolumeToBackUp, restic: Restic, path: string) {
@@ -95,6 +99,11 @@ export class VolumeBackup {
     this.#history = history;
     this.#parent = history.findLast(({ series }) => series === this.#volume.series)?.id;
     await restic.unlock(this.#volume.deadHosts, signal);
+  }
+
+  /** Call this right after the command, which began at that time. */
+  async findDumps(sinceMs: Instant, signal: AbortSignal): Promise<void> {
+    this.#written = await changedNearTop(this.path, sinceMs, signal);
   }
 
   /** Makes an unfinished snapshot. */
@@ -160,7 +169,7 @@ export class VolumeBackup {
 
   /** Reads the snapshot and not the volume, where the task may have replaced a folder with a link. */
   async #measureDumps(snapshot: string, signal: AbortSignal): Promise<Record<string, number>> {
-    const { dumps = [] } = this.#volume;
+    const dumps = withWrittenDumps(this.#volume.dumps ?? [], this.#written);
     if (dumps.length === 0) return {};
     const sizes = new DumpSizes(dumps);
     const onLine = (line: string): boolean => {

@@ -1,9 +1,14 @@
 /** Finds volumes whose backups fail, don't run or have shrunk. */
+
+import { parseFolderName } from "../../shared/domain/folders.ts";
 import type { VolumeBackup } from "../../shared/domain/objects.ts";
 import { groupBy } from "../../shared/group-by.ts";
 import { acceptCommand } from "../../shared/volumes/backup-words.ts";
 import { dropText } from "../../shared/volumes/size-drop.ts";
 import { overdueMs } from "../volume-backups/due.ts";
+import type { CopiesView } from "../volume-copies/copies-loop.ts";
+import { reportsCopies } from "../volumes/copies.ts";
+import { binds } from "../volumes/home.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import {
   gistOf,
@@ -18,12 +23,12 @@ import {
 
 const OVERDUE_MS = 3_600_000;
 
-export function backupFindings(scene: Scene): readonly Finding[] {
+export function backupFindings(scene: Scene, copies?: CopiesView): readonly Finding[] {
   const records = [...scene.tx.all("volumeBackup")];
   return [
     ...failureFindings(scene),
     ...records.flatMap((record) => dropFinding(scene, record) ?? []),
-    ...records.flatMap((record) => lapseFinding(scene, record) ?? []),
+    ...records.flatMap((record) => lapseFinding(scene, record, copies) ?? []),
   ];
 }
 
@@ -65,9 +70,21 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
   };
 }
 
-function lapseFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
+/** True after `docker volume rm` on the home. `skep volume rm` removes the record itself. */
+function isRemoved({ tx }: Scene, name: string, copies: CopiesView | undefined): boolean {
+  const home = tx.get("volumeHome", name);
+  if (!binds(home) || parseFolderName(name) !== undefined) return false;
+  const list = reportsCopies(tx.get("node", home.nodeId)) && copies?.holdings.get(home.nodeId);
+  return !!list && !list.get(name)?.copies.some(({ role }) => role === "other");
+}
+
+function lapseFinding(
+  scene: Scene,
+  record: VolumeBackup,
+  copies: CopiesView | undefined,
+): Finding | undefined {
   const { id, lapse, last } = record;
-  if (lapse === undefined) return undefined;
+  if (lapse === undefined || isRemoved(scene, id, copies)) return undefined;
   return {
     ...aboutVolume(scene, "backup-lapse", id),
     title: `Volume ${namesOf([id])} is ${last === undefined ? "not" : "no longer"} backed up`,

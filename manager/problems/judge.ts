@@ -9,6 +9,7 @@ import { EDGE_REPORTS } from "../http/edge-reports.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
+import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
 import { backupFindings } from "./backups.ts";
 import {
   clusterCertificateFindings,
@@ -182,7 +183,7 @@ export class Judge {
       ...siteCertificateFindings(scene, sites),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),
-      ...backupFindings(scene),
+      ...backupFindings(scene, views.read(COPIES_VIEW)),
       ...receiverFindings(scene),
       ...versionFindings(scene, nodes),
     ];

@@ -26,6 +26,7 @@ import { hasUncheckedPipe } from "./pipefail.ts";
 const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
   "a volume with a home that it may write: a local named volume of one replica, or one with {{.Task.Slot}} in its name";
+const NOW_MANUAL = "its backups now run only when you ask for one with `skep volume backup`";
 const UNCHECKED_PIPE =
   "skep.backup.command starts another shell for a pipeline, and a failure of its first parts would go unnoticed. Begin that shell's line with `set -o pipefail;`";
 
@@ -63,6 +64,7 @@ export function checkBackups(
     ...leftOut
       .filter((mount) => !known.includes(mount))
       .map((mount) => `${spec.Name}: its backups leave out ${mount}`),
+    ...(before && isNewSchedule && expression === MANUAL ? [`${spec.Name}: ${NOW_MANUAL}`] : []),
     ...(isNewPipe ? [`${spec.Name}: ${UNCHECKED_PIPE}`] : []),
     ...repositoryWarnings(tx, spec, stored, names),
   ];

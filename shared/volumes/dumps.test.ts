@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DumpSizes, dumpsOf } from "./dumps.ts";
+import { DumpSizes, dumpsOf, withWrittenDumps } from "./dumps.ts";
 
 test.each([
   ["pg_dumpall -U postgres -f /data/dump.sql", ["dump.sql"]],
@@ -14,6 +14,11 @@ test.each([
 
 test("finds a dump in a mount of a part of the volume", () => {
   expect(dumpsOf(["save", "/data/dump"], [["/data", "db"]])).toEqual(["db/dump"]);
+});
+
+test("takes the files that a script has written for dumps if their names look so", () => {
+  const changed = ["named/a.gz", "base/16384", "db-wal", "log/old.gz", "all.sql", "db-2026-03.zst"];
+  expect(withWrittenDumps(["named"], changed)).toEqual(["named", "all.sql", "db-*"]);
 });
 
 test("measures a file, a whole folder, and the newest match of a pattern", () => {

@@ -12,6 +12,10 @@ export const MAX_DUMP_LENGTH = 200;
 const WORD = /(>\s*["']?)?([^\s"'<>;|&()=,]+)/g;
 /** A log may well shrink. */
 const LOG = /2>+\s*[^\s;|&]+|[^\s;|&]+\.log\b(?!\.)/g;
+/** The other characters could not be stored in a snapshot's tag. */
+const DUMP_FILE = /^[\w@+:./-]+\.(sql|dump|dmp|bak|backup|archive|rdb|tar|t?gz|bz2|xz|zst|zip)$/;
+/** The next dump will have another date. */
+const DATED = /\d{4}.*/;
 /** From one of these on, only the shell knows the path. */
 const EXPANDED = /[$`*?[{\\].*/;
 
@@ -42,6 +46,28 @@ export function dumpsOf(
   return [...new Set(usable)].slice(0, MAX_DUMPS);
 }
 
+/**
+ * Adds the dumps of a command that is a script, and so names no path. Other files may change
+ * meanwhile too, so only the usual endings count.
+ *
+ * @param changed the paths of the files that have changed while the command ran
+ */
+export function withWrittenDumps(
+  named: readonly string[],
+  changed: readonly string[],
+): readonly string[] {
+  const written = changed
+    .filter((path) => DUMP_FILE.test(path) && !/\blogs?\b/.test(path))
+    .filter((path) => !named.some((dump) => isIn(dump, path)))
+    .map((path) => path.replace(DATED, "*"))
+    .filter((dump) => dump !== "*" && dump.length <= MAX_DUMP_LENGTH);
+  return [...named, ...[...new Set(written)].sort().slice(0, MAX_DUMPS)];
+}
+
+function isIn(dump: string, path: string): boolean {
+  return `${path}/`.startsWith(dump.endsWith("*") ? dump.slice(0, -1) : `${dump}/`);
+}
+
 /** Returns the file or folder whose listing holds the dump. Empty means the volume's top. */
 export function listedFor(dump: string): string {
   return dump.endsWith("*") ? dump.slice(0, Math.max(0, dump.lastIndexOf("/"))) : dump;
@@ -65,8 +91,7 @@ export class DumpSizes {
 
   add({ path, bytes, changedMs }: ListedFile): void {
     for (const [dump, matches] of this.#matches) {
-      const start = dump.endsWith("*") ? dump.slice(0, -1) : `${dump}/`;
-      if (!`${path}/`.startsWith(start)) continue;
+      if (!isIn(dump, path)) continue;
       const match = path.split("/", dump.split("/").length).join("/");
       const sum = matches.get(match) ?? { bytes: 0, changedMs };
       matches.set(match, {

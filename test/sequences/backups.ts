@@ -8,8 +8,7 @@ import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 const IMAGE = "skep-test/busybox";
 const IDLE = ["sh", "-c", "trap exit TERM; while :; do sleep 0.2; done"];
 
-/** The service, its volume and the folder of its backups have one name. Resolves with that folder. */
-async function deploy(stage: Stage, name: string, labels: object = {}, ...flags: string[]) {
+async function createSecrets(stage: Stage, name: string) {
   const folder = join(stage.hosts.folder, `${name}-backups`);
   mkdirSync(folder);
   for (const [secret, text] of Object.entries({ url: folder, password: "sesame" })) {
@@ -17,12 +16,17 @@ async function deploy(stage: Stage, name: string, labels: object = {}, ...flags:
     writeFileSync(file, text);
     await stage.manager.dockerOk("secret", "create", `${name}-${secret}`, file);
   }
-  const all = {
-    "skep.backup": "manual",
+  const labels = {
     "skep.backup.repository": `${name}-url`,
     "skep.backup.password": `${name}-password`,
-    ...labels,
   };
+  return { folder, labels };
+}
+
+/** The service and its volume have one name. Resolves with the folder of the backups. */
+async function deploy(stage: Stage, name: string, more: object = {}, ...flags: string[]) {
+  const { folder, labels } = await createSecrets(stage, name);
+  const all = { "skep.backup": "manual", ...labels, ...more };
   await stage.manager.dockerOk(
     ...["service", "create", "-d", "--name", name, "--mount", `source=${name},target=/data`],
     ...Object.entries(all).flatMap((label) => ["--label", label.join("=")]),
@@ -82,6 +86,18 @@ export const BACKUPS: Sequences = {
     },
   },
 
+  "script-dump": {
+    title: "the dump of a script is measured too",
+    async play(stage) {
+      await deploy(stage, "script", { [COMMAND]: "sh /tmp/script" });
+      await stage.exec("script", `${FILL}; echo '${PIPELINE}' > /tmp/script`);
+      await ok(backUp(stage, "script"));
+      await stage.exec("script", "rm /tmp/source");
+      const output = await ok(backUp(stage, "script"));
+      assert.match(output, /dump\.gz has 20 B/);
+    },
+  },
+
   D10: {
     title: "a repository that is gone fails each backup, until the operator asks for a new one",
     async play(stage) {
@@ -128,6 +144,32 @@ export const BACKUPS: Sequences = {
       assert.match(await ok(back), problem);
       await status(stage, problem);
       await ok(backUp(stage, "--accept-stop", "stopped"));
+      await status(stage, problem, false);
+    },
+  },
+
+  "renamed-volume": {
+    title: "a deploy that renames a volume warns, and its removal ends the problem",
+    async play(stage) {
+      const labels = { "skep.backup": "manual", ...(await createSecrets(stage, "shop")).labels };
+      const up = (volume: string) => {
+        const db = {
+          image: IMAGE,
+          command: IDLE,
+          volumes: [`${volume}:/data`],
+          deploy: { labels },
+        };
+        const folder = stage.project("shop", { services: { db }, volumes: { [volume]: {} } });
+        return ok(stage.skepIn(folder, "up"));
+      };
+      await up("old");
+      const { host } = await stage.container("shop_db");
+      await ok(backUp(stage, "shop_old"));
+      const problem = /olume shop_old is no longer backed up/;
+      assert.match(await up("new"), problem);
+      await status(stage, problem);
+      await host.engine("container", "prune", "-f");
+      await host.engine("volume", "rm", "shop_old");
       await status(stage, problem, false);
     },
   },
