@@ -93,8 +93,7 @@ export const BACKUPS: Sequences = {
       await stage.exec("script", `${FILL}; echo '${PIPELINE}' > /tmp/script`);
       await ok(backUp(stage, "script"));
       await stage.exec("script", "rm /tmp/source");
-      const output = await ok(backUp(stage, "script"));
-      assert.match(output, /dump\.gz has 20 B/);
+      assert.match(await ok(backUp(stage, "script")), /dump\.gz has 20 B/);
     },
   },
 
