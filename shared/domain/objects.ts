@@ -11,7 +11,6 @@ export type {
   AcmeFailure,
   AcmeOrder,
   AcmeUse,
-  BackupLapse,
   BackupOutcome,
   BackupRun,
   BackupSecrets,
