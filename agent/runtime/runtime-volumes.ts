@@ -58,10 +58,10 @@ export interface RuntimeVolumes {
   remove(name: string, signal: AbortSignal): Promise<boolean>;
   users(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]>;
   /**
-   * Names a container of the task's service that may write the volume, and that another node has
-   * started. Absent if no other node can have used the runtime.
+   * Names a container of the task's service that may write the volume, and that another node or
+   * a Docker Swarm has started. Absent if no other node can have used the runtime.
    */
-  otherNodesWriter?(name: string, task: Task, signal: AbortSignal): Promise<string | undefined>;
+  otherNodesWriter?(name: string, task: Task, signal: AbortSignal): Promise<VolumeUser | undefined>;
   /** The volumes that a task may write, also those of its image. Absent where tasks have no image. */
   mountedBy?(taskId: string, signal: AbortSignal): Promise<readonly MountedVolume[]>;
 }

@@ -127,15 +127,20 @@ export class TaskVolumes {
     return first && faultText(first.name, first.fault, node.hostname, first.advice, names);
   }
 
-  /** A machine that has lost its data root is a new node, and no skepd ends the old one's tasks. */
+  /**
+   * A machine that has lost its data root is a new node, and no skepd ends the old one's tasks. A
+   * cluster that was restored from a backup may not know that the service has gone back to a Swarm.
+   */
   async #leftoverReason(task: Task, signal: AbortSignal): Promise<string | undefined> {
     const { runtime, node } = this.#host;
     for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
       if (!oneWriter || parseFolderName(name) !== undefined) continue;
       const leftover = await runtime.volumes?.otherNodesWriter?.(name, task, signal);
       if (leftover === undefined) continue;
-      const remedy = `If an earlier node has left it, stop it on ${node.hostname}`;
-      return `waits for the end of ${leftover}, which may still write ${titleOf(name)}. ${remedy}`;
+      const remedy = leftover.isTask
+        ? `If an earlier node has left it, stop it on ${node.hostname}`
+        : `A Docker Swarm runs it. Run \`skep migrate back ${task.serviceName}\`, or scale it to 0 there`;
+      return `waits for the end of ${leftover.title}, which may still write ${titleOf(name)}. ${remedy}`;
     }
     return undefined;
   }

@@ -37,6 +37,16 @@ export class DiskMachine extends VolumeMachine {
   readonly engineVolumes = new Map<string, NewVolume>();
   /** By name. */
   readonly others = new Map<string, OtherContainer>();
+  /** The task loop finds a runtime's volumes under this name. Only the Swarm's others have labels. */
+  override readonly volumes = Object.assign(new Map<string, string>(), {
+    otherNodesWriter: async (name: string) => {
+      const [id] =
+        [...this.others].find(
+          ([, one]) => one.isRunning && one.labels && one.volumes.includes(name),
+        ) ?? [];
+      return id && { title: `container ${id}`, isTask: false, mayWrite: true };
+    },
+  });
   /** The labels of the tasks' containers. */
   readonly labels = new Map<TaskId, Readonly<Record<string, string>>>();
   readonly #folders = new Map<string, Folder>();

@@ -253,8 +253,8 @@ export class EngineVolumes implements RuntimeVolumes {
     name: string,
     task: Task,
     signal: AbortSignal,
-  ): Promise<string | undefined> {
-    const label = [TASK_LABEL, `com.docker.swarm.service.name=${task.serviceName}`];
+  ): Promise<VolumeUser | undefined> {
+    const label = [`com.docker.swarm.service.name=${task.serviceName}`];
     const request = { query: { filters: JSON.stringify({ label }) } };
     const running = await this.#client.call<readonly ListedContainer[]>(
       "GET",
@@ -267,7 +267,8 @@ export class EngineVolumes implements RuntimeVolumes {
         Labels?.[NODE_LABEL] !== task.nodeId &&
         Mounts?.some(({ Name, RW }) => Name === name && RW !== false),
     );
-    return writer && titleOf(writer);
+    const isTask = writer?.Labels?.[TASK_LABEL] !== undefined;
+    return writer && { title: titleOf(writer), isTask, mayWrite: true };
   }
 
   #containers(signal: AbortSignal): Promise<readonly ListedContainer[]> {

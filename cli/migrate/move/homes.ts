@@ -10,6 +10,7 @@ import {
   faultText,
   MISSING,
   markedIdentity,
+  UNMARKED,
 } from "../../../shared/domain/volume-identity.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import type { SeenHome } from "../../../shared/migration/api.ts";
@@ -109,7 +110,9 @@ export function faultOfHome(facts: Facts, name: string): string | undefined {
 
 function identityOf({ Labels, CreatedAt = "" }: EngineVolume): string {
   const creator = Labels?.[CREATOR_LABEL];
-  return creator === undefined ? createdIdentity(Date.parse(CreatedAt)) : markedIdentity(creator);
+  if (creator !== undefined) return markedIdentity(creator);
+  const createdMs = Date.parse(CreatedAt);
+  return Number.isFinite(createdMs) ? createdIdentity(createdMs) : UNMARKED;
 }
 
 /** All that either spec mounts, in any slot that the member has or had. */

@@ -21,11 +21,16 @@ import { countUp, neededTasks, stateOf } from "./waits.ts";
 
 /** A node that does not answer may run a task that nobody can stop. */
 export function troubleOfNodes(facts: Facts): string | undefined {
+  // A machine that has joined again, as after a restore of the cluster, answers as its new node.
+  const answering = facts.nodes.flatMap(({ hostname, trouble }) => (trouble ? [] : hostname));
+  const silent = facts.nodes.filter(
+    ({ hostname, swarmId }) => swarmId !== undefined || !answering.includes(hostname),
+  );
   return (
     firstOf(facts.swarmNodes, (node) =>
       node.Status.State === "ready" ? undefined : `${hostnameOf(node)} is down in the Swarm`,
     ) ??
-    firstOf(facts.nodes, ({ hostname, trouble }) => trouble && `${hostname} ${trouble}`) ??
+    firstOf(silent, ({ hostname, trouble }) => trouble && `${hostname} ${trouble}`) ??
     firstOf(facts.swarmNodes, (node) =>
       nodeOf(facts, node.ID) ? undefined : `${hostnameOf(node)} has not joined Skep's cluster`,
     )
