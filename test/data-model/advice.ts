@@ -111,7 +111,10 @@ export async function followAdvice(operator: Operator): Promise<void> {
     if (failure !== undefined) return ledger.violate("advice", "the advice fails", failure);
     wait = await awaitAdvice(operator);
   }
-  const { machine } = hosts.find((host) => host.machine.running.includes(SERVICE)) ?? {};
+  // After `skep migrate back` the Swarm runs the service. Only its other containers have labels.
+  const runs = ({ machine: { running, others } }: (typeof hosts)[number]): boolean =>
+    running.includes(SERVICE) || [...others.values()].some((one) => one.isRunning && one.labels);
+  const { machine } = hosts.find(runs) ?? {};
   for (const { volume, newest, chosen } of expected) {
     const writes = [...(machine?.folderOf(volume)?.writes ?? [])];
     const found = lastOf(writes.filter(({ atMs }) => atMs < askedMs));
