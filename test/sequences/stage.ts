@@ -73,6 +73,11 @@ export class Stage {
     return this.hosts.node(number - 1);
   }
 
+  /** The hosts whose skepd runs. Right after a power cut, `pid` still names the dead process. */
+  get #running(): readonly Host[] {
+    return this.hosts.nodes.filter((host) => host.isOn && host.pid !== undefined);
+  }
+
   get isShifted(): boolean {
     return this.#shiftMs > 0;
   }
@@ -156,7 +161,7 @@ export class Stage {
   /** Restarts each running skepd with a later `Date`. A host that is off gets it when it boots. */
   async daysLater(days: number): Promise<void> {
     this.#shiftMs += days * DAY_MS;
-    const running = this.hosts.nodes.filter((host) => host.pid !== undefined);
+    const running = this.#running;
     await Promise.all(running.map((host) => host.stop()));
     for (const host of this.hosts.nodes) {
       host.environment = [`NODE_OPTIONS=--require=${SHIFT_DATE}`, `SHIFT_DATE_MS=${this.#shiftMs}`];
@@ -170,9 +175,7 @@ export class Stage {
     await eventually("the nodes are ready", SOON_MS, async () => {
       const format = "{{.Hostname}} {{.Status}}";
       const lines = (await this.manager.dockerOk("node", "ls", "--format", format)).split("\n");
-      return this.hosts.nodes.every(
-        ({ pid, name }) => pid === undefined || lines.includes(`${name} Ready`),
-      );
+      return this.#running.every(({ name }) => lines.includes(`${name} Ready`));
     });
   }
 
