@@ -9,7 +9,7 @@ import type { Host } from "../lib/hosts.ts";
 import { eventually } from "../lib/wait.ts";
 import { ok, refused, type Sequence, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
-const MOUNTS = ["--mount", "source=a,target=/a", "--mount", "source=b,target=/b"];
+const MOUNTS = ["--mount", "source=rows,target=/a", "--mount", "source=wal,target=/b"];
 
 const volumesOn = async (host: Host): Promise<string> =>
   (await host.engine("volume", "ls", "-q"))
@@ -40,13 +40,13 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   await stage.manager.dockerOk(...create, "--constraint", pin, ...task);
   await stage.exec("db", "echo 1 > /a/first; echo 1 > /b/first");
   await stage.manager.dockerOk("service", "update", "--quiet", "--constraint-rm", pin, "db");
-  await ok(stage.skep("volume", "move", "a", "host-3"));
+  await ok(stage.skep("volume", "move", "rows", "host-3"));
   await stage.exec("db", "touch /a/second /b/second");
-  await hasVolumes(second, "a.old b.old");
+  await hasVolumes(second, "rows.old wal.old");
 
   await second.dockerOk("volume", "prune", "-af");
   if (engine !== "podman") await second.engine("system", "prune", "-f", "--volumes");
-  assert.equal(await volumesOn(second), "a.old b.old");
+  assert.equal(await volumesOn(second), "rows.old wal.old");
   const listed = await ok(stage.skep("volume", "ls"));
   assert.match(
     listed,
@@ -56,31 +56,31 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   // A container can read an old copy, and what it writes there is in no other copy.
   const [old = ""] = (await second.engine("volume", "ls", "-q")).split("\n").sort();
   await second.engine("run", "--rm", "-v", `${old}:/a`, BUSYBOX_IMAGE, "cp", "/a/first", "/a/late");
-  const asked = await onTerminal(stage, "n", "volume discard a");
+  const asked = await onTerminal(stage, "n", "volume discard rows");
   assert.match(asked, /old \w+ on host-2 .*exist nowhere else.*nothing was changed/s);
-  assert.doesNotMatch(await onTerminal(stage, "y", "volume discard b"), /nowhere else/);
-  await hasVolumes(second, "a.old");
+  assert.doesNotMatch(await onTerminal(stage, "y", "volume discard wal"), /nowhere else/);
+  await hasVolumes(second, "rows.old");
 
   // The other volume of the task moves along.
-  await ok(stage.skep("volume", "use", "a", "host-2"));
+  await ok(stage.skep("volume", "use", "rows", "host-2"));
   await stage.container("db", second);
   assert.equal(await files(), "/a/first /a/late /b/first /b/second");
-  await hasVolumes(third, "a.old b.old");
+  await hasVolumes(third, "rows.old wal.old");
 
-  assert.match(await refused(stage.skep("volume", "rm", "a")), /in use by service db/);
+  assert.match(await refused(stage.skep("volume", "rm", "rows")), /in use by service db/);
   await stage.removeServices();
-  await second.engine("create", "--name=holder", "-v", "a:/a", BUSYBOX_IMAGE, "true");
+  await second.engine("create", "--name=holder", "-v", "rows:/a", BUSYBOX_IMAGE, "true");
   await eventually("only the container keeps the volume", SOON_MS, async () =>
-    /a container mounts volume a/.test(await refused(stage.skep("volume", "rm", "a"))),
+    /a container mounts volume rows/.test(await refused(stage.skep("volume", "rm", "rows"))),
   );
   await second.engine("rm", "holder");
-  assert.match(await ok(stage.skep("volume", "rm", "a")), /a copy of a stays: old \w+ on host-3/);
-  assert.deepEqual([await volumesOn(second), await volumesOn(third)], ["b", "a.old b.old"]);
+  assert.match(await ok(stage.skep("volume", "rm", "rows")), /a copy of rows stays: old \w+ on host-3/);
+  assert.deepEqual([await volumesOn(second), await volumesOn(third)], ["wal", "rows.old wal.old"]);
 
   await third.engine("volume", "create", "homeless");
   await ok(stage.skep("volume", "rm", "homeless"));
-  await ok(stage.skep("volume", "discard", "a"));
-  await hasVolumes(third, "b.old");
+  await ok(stage.skep("volume", "discard", "rows"));
+  await hasVolumes(third, "wal.old");
 }
 
 /** The manager's data root is lost while its engine and the database run on. */
