@@ -34,6 +34,7 @@ describe("volume prune", () => {
     );
     const none = anonymous({});
     expect(planVolumePrune(NEW, OLD, new URLSearchParams())).toEqual(none);
+    expect(planVolumePrune(NEW, NEW, new URLSearchParams(), true)).toEqual(none);
     expect(planVolumePrune(NEW, OLD, query({ all: ["false"] }))).toEqual(none);
   });
 

@@ -40,14 +40,16 @@ export type VolumePrune =
 
 /**
  * Since 1.42 `volume prune` spares named volumes unless `all` is set. Older engines would delete
- * them.
+ * them, and so would Podman 5, whatever version it speaks.
  */
 export function planVolumePrune(
   asked: ApiVersion | undefined,
   engine: ApiVersion,
   query: URLSearchParams,
+  isPodman = false,
 ): VolumePrune {
-  if (asked === undefined || isBefore(asked, "1.42") || !isBefore(engine, "1.42")) {
+  const sparesNamed = !isBefore(engine, "1.42") && !isPodman;
+  if (asked === undefined || isBefore(asked, "1.42") || sparesNamed) {
     return { kind: "engine", query: undefined };
   }
   const given = givenFiltersOf(query, VOLUME_PRUNE_FILTERS);

@@ -19,6 +19,7 @@ export interface EnginePing {
   readonly version: ApiVersion;
   readonly builderVersion: string;
   readonly experimental: string;
+  readonly isPodman: boolean;
 }
 
 const PING_TIMEOUT_MS = 5_000;
@@ -113,6 +114,7 @@ export class Upstream {
       version,
       builderVersion: header("builder-version"),
       experimental: header("docker-experimental") || "false",
+      isPodman: header("libpod-api-version") !== "",
     };
   }
 

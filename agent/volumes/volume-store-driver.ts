@@ -260,7 +260,7 @@ export class VolumeStore {
 
   /** Deletes the volume or one of its copies, with what this node has noted about that. */
   async delete(volume: string, name: string, signal: AbortSignal): Promise<void> {
-    if (!(await this.#volumes.remove(name, signal)))
+    if (!(await this.#remove(name, signal)))
       throw refusal(`a container mounts volume ${name}. Remove that container`);
     await this.#removeVacated(volume, signal);
     await this.#dropRecords(name);
@@ -375,6 +375,13 @@ export class VolumeStore {
     return made;
   }
 
+  /** Docker unmounts a copy's folder before it removes the copy, and fails if that is missing. */
+  async #remove(name: string, signal: AbortSignal): Promise<boolean> {
+    const copy = parseCopyName(name) && (await this.#inspect(name, signal));
+    if (copy && copy.identity !== EXTERNAL) await this.#disk.makeFolder(copy.path);
+    return this.#volumes.remove(name, signal);
+  }
+
   async #requireUnused(name: string, signal: AbortSignal): Promise<void> {
     const [user] = await this.#volumes.users(name, signal);
     if (user !== undefined) throw refusal(`${user.title} still runs with volume ${name}. Stop it`);
@@ -384,18 +391,15 @@ export class VolumeStore {
   async #isVacated({ name, identity, path, folderId }: VolumeFolder): Promise<boolean> {
     const record = await this.records.read("vacated", name);
     if (record === undefined || identity === EXTERNAL) return false;
-    return (
-      folderId === undefined || (record.identity === identity && (await this.#disk.isEmpty(path)))
-    );
+    const isSame = record.identity === identity || parseCopyName(name) !== undefined;
+    return folderId === undefined || (isSame && (await this.#disk.isEmpty(path)));
   }
 
   /** An engine keeps a volume that a stopped container mounts. That volume stays, empty. */
   async #removeVacated(name: string, signal: AbortSignal): Promise<void> {
     const found = await this.#inspect(name, signal);
     if (found !== undefined && (await this.#isVacated(found))) {
-      // Docker unmounts a copy's folder before it removes the copy, and fails if that is missing.
-      if (parseCopyName(name) !== undefined) await this.#disk.makeFolder(found.path);
-      if (!(await this.#volumes.remove(name, signal))) {
+      if (!(await this.#remove(name, signal))) {
         await this.#disk.makeFolder(found.path);
         const { identity } = (await this.#inspect(name, signal)) ?? found;
         await this.records.write("vacated", name, { identity });

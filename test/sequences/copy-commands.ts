@@ -44,7 +44,13 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   await stage.exec("db", "touch /a/second /b/second");
   await hasVolumes(second, "rows.old wal.old");
 
-  await second.dockerOk("volume", "prune", "-af");
+  await second.engine("volume", "create", "unused");
+  await second.dockerOk("volume", "prune", "-f");
+  // The CLI of Docker 20.10 has no `--all`, and means that without it.
+  if (engine !== "docker-20") {
+    assert.equal(await volumesOn(second), "rows.old unused wal.old");
+    await second.dockerOk("volume", "prune", "-af");
+  }
   if (engine !== "podman") await second.engine("system", "prune", "-f", "--volumes");
   assert.equal(await volumesOn(second), "rows.old wal.old");
   const listed = await ok(stage.skep("volume", "ls"));

@@ -1,9 +1,8 @@
 /** Runs `docker volume prune`, also on engines that can't spare named volumes. */
-import type { ApiVersion } from "../../../shared/docker-api.ts";
 import { ClusterError } from "../../../shared/errors.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { sendJson } from "../../http/messages-driver.ts";
-import type { Upstream } from "../../http/upstream-driver.ts";
+import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import { anonymousVolumes } from "../anonymous-volumes.ts";
 import { loweredTarget, planVolumePrune, sparingOldCopies } from "../lowering.ts";
 import type { Exchange } from "./exchange.ts";
@@ -11,10 +10,10 @@ import type { Exchange } from "./exchange.ts";
 export async function pruneVolumes(
   exchange: Exchange,
   engine: Upstream,
-  version: ApiVersion,
+  { version, isPodman }: EnginePing,
 ): Promise<void> {
   const { incoming, response, target, query, signal } = exchange;
-  const plan = planVolumePrune(target.version, version, query);
+  const plan = planVolumePrune(target.version, version, query, isPodman);
   const to = (path: string, parameters = ""): string =>
     loweredTarget(target.version, path, parameters, version);
   if (plan.kind === "engine") {
