@@ -59,8 +59,8 @@ export function planVolumePrune(
 }
 
 /**
- * Podman would prune the old copies of moved volumes, and Docker those that 0.3.0 has made. A second
- * `label!` would make the client's own one spare less, so such a request stays as it is.
+ * Podman would prune the old copies of moved volumes, and Docker those that 0.3.0 has made. A
+ * second `label!` would make the client's own one spare less, so such a request stays as it is.
  */
 export function sparingOldCopies(text: string): string {
   const query = new URLSearchParams(text);

@@ -24,6 +24,8 @@ const COPIES = "/skep/v1/volume-copies";
 const POLL_MS = 50;
 /** A large volume is measured in the background, and a later list shows its size. */
 const SURVEY_MS = 2_000;
+/** Before a question, because only a measurement finds late writes in an old copy. */
+const THOROUGH_MS = 60_000;
 
 interface UseOptions {
   readonly copy?: readonly string[];
@@ -102,11 +104,12 @@ async function use(
 export async function surveyCopies(
   context: CliContext,
   volume?: string,
+  waitMs: number = SURVEY_MS,
 ): Promise<CopySurvey | undefined> {
   const { signal } = context;
   const ask = (refresh: string): Promise<CopySurvey> =>
     context.api().call(COPIES, { query: { volume, refresh }, signal });
-  const until = performance.now() + SURVEY_MS;
+  const until = performance.now() + waitMs;
   try {
     let survey = await ask("1");
     while (!survey.IsDone && performance.now() < until) {
@@ -170,7 +173,8 @@ function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
 async function discard(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
   let ids = options.copy;
   if (asks(context, options)) {
-    const survey = await surveyCopies(context, name);
+    const survey = await surveyCopies(context, name, THOROUGH_MS);
+    if (survey?.IsDone === false) warn(context, "a node still measures, and may find later writes");
     const all = survey?.Volumes[0]?.Copies ?? [];
     const named = ids?.map((typed) => all.find((copy) => isNamedBy(copy, typed)));
     const old = all.filter(({ Role, State }) => Role === "old" && State !== "not yet set aside");

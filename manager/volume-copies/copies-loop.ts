@@ -122,6 +122,8 @@ export class CopiesLoop implements CopiesView {
     this.#measurements.keepOnly(new Set(targets.map(({ key }) => key)));
     for (const target of targets) {
       if (volume !== undefined && target.volume !== volume) continue;
+      // A person who names the volume is about to delete something.
+      if (volume !== undefined) this.#measurements.forget(target.key);
       this.#measurements.begin(target, now);
       this.#awaited.add(target.nodeId);
     }

@@ -11,7 +11,7 @@ import type { Questions } from "./questions.ts";
 /** A node spends at most a twentieth of its time on a volume that somebody keeps listing. */
 const REST_FACTOR = 20;
 /** A measurement that took less is repeated at every request. */
-const CHEAP_MS = 250;
+const CHEAP_MS = 2_000;
 
 export interface Target extends CopyAddress {
   /** A copy's id, or the key of a home. */

@@ -78,7 +78,7 @@ function whoHas(copies: readonly VolumeCopy[]): string {
 }
 
 /**
- * For the volumes of one task. Returns undefined unless one of them is lost, and has a copy or a backup.
+ * For one task's volumes. Returns undefined unless a lost one has a copy or a backup.
  *
  * @param now undefined for a text without ages, which stays true
  */

@@ -104,8 +104,8 @@ export function isHeldByMove(tx: ReadTx, task: Task): boolean {
 }
 
 /**
- * After a restore of the cluster, any node may have newer data than a home. Returns until when tasks
- * wait for the nodes that have not yet said so; undefined if they need not wait.
+ * After a restore of the cluster, any node may have newer data than a home. Returns until when
+ * tasks wait for the nodes that have not yet said so; undefined if they need not wait.
  */
 export function awaitsNodesUntil(view: VolumeView, now: Instant): Instant | undefined {
   const atMs = view.restored?.atMs;

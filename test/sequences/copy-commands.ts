@@ -80,7 +80,10 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
     /a container mounts volume rows/.test(await refused(stage.skep("volume", "rm", "rows"))),
   );
   await second.engine("rm", "holder");
-  assert.match(await ok(stage.skep("volume", "rm", "rows")), /a copy of rows stays: old \w+ on host-3/);
+  assert.match(
+    await ok(stage.skep("volume", "rm", "rows")),
+    /a copy of rows stays: old \w+ on host-3/,
+  );
   assert.deepEqual([await volumesOn(second), await volumesOn(third)], ["wal", "rows.old wal.old"]);
 
   await third.engine("volume", "create", "homeless");
