@@ -23,7 +23,8 @@ async function holding(Spec) {
     await cluster.store.update((tx) => action(tx, cluster.clock.now(), context));
     await cluster.run(10);
   };
-  const hold = (spec, more = {}) => act(holdService({ Spec: spec, SwarmID: "theirs", SwarmDigest: "d", ...more }));
+  const hold = (spec, more = {}) =>
+    act(holdService({ Spec: spec, SwarmID: "theirs", SwarmDigest: "d", ...more }));
   await hold(Spec);
   return {
     cluster,

@@ -12,7 +12,13 @@ import { completeSpec, labelsOf, type ManagerFeature } from "../feature.ts";
 import { isSame } from "../is-same.ts";
 import { nameKey } from "../store/schema.ts";
 
-const HELD = object({ Spec: anything, SwarmID: string, SwarmDigest: string, RegistryAuth: string, IsWhole: boolean });
+const HELD = object({
+  Spec: anything,
+  SwarmID: string,
+  SwarmDigest: string,
+  RegistryAuth: string,
+  IsWhole: boolean,
+});
 
 export function holdService(document: unknown): ClusterAct {
   const { Spec, SwarmID, SwarmDigest, RegistryAuth = "", IsWhole } = conform(document, HELD, "");
