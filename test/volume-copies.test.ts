@@ -1,0 +1,157 @@
+/** The copies of volumes, with the real managers, agents and `skep` on simulated disks. */
+import { afterEach, describe, expect, test } from "vitest";
+import { Operator, SERVICE, type Setup, STACK } from "./data-model/operator.ts";
+
+const DAY_MS = 86_400_000;
+
+let operator: Operator;
+
+async function start(setup: Setup = "plain"): Promise<void> {
+  operator = await Operator.start(setup);
+}
+
+afterEach(() => expect(operator.cluster.ledger.violations).toEqual([]));
+
+const host = (letter: string) => operator.cluster.host(letter);
+const volumesOn = (letter: string): string =>
+  [...host(letter).machine.engineVolumes.keys()]
+    .map((name) => name.replace(/\.[^.]+$/, ""))
+    .sort()
+    .join(" ");
+const writers = (): string =>
+  operator.cluster.hosts.flatMap(({ letter, machine }) => (machine.written.length ? letter : [])).join();
+const errors = (): string => operator.cluster.reasonOf(SERVICE);
+
+async function ok(line: string): Promise<string> {
+  const { exitCode, text } = await operator.type(line);
+  expect(exitCode, text).toBe(0);
+  await operator.sleep(3);
+  return text;
+}
+
+async function refused(line: string): Promise<string> {
+  const { exitCode, text } = await operator.type(line);
+  expect(exitCode, text).not.toBe(0);
+  return text;
+}
+
+async function pass(days: number): Promise<void> {
+  operator.cluster.clock.freeze(days * DAY_MS);
+  await operator.sleep(15);
+}
+
+describe("an old copy", () => {
+  test("goes after its week, also when the volume has moved on", async () => {
+    await start();
+    await ok("skep volume move data host-c");
+    await pass(4);
+    await ok("skep volume move data host-a");
+    await pass(2);
+    expect([volumesOn("b"), volumesOn("c")]).toEqual(["data.old", "data.old"]);
+    await pass(2);
+    expect([volumesOn("b"), volumesOn("c")]).toEqual(["", "data.old"]);
+    await pass(4);
+    expect([volumesOn("a"), volumesOn("c")]).toEqual(["data", ""]);
+  });
+
+  test("stays if its successor is deleted while no task looks", async () => {
+    await start();
+    await ok("skep volume move data host-c");
+    await ok(`skep stack rm ${STACK}`);
+    host("c").machine.prune(() => true);
+    await pass(8);
+    expect([volumesOn("b"), volumesOn("c")]).toEqual(["data.old", ""]);
+    expect(await ok("skep volume ls")).toContain("has writes that exist nowhere else");
+  });
+
+  test("stays if somebody has written to it", async () => {
+    await start();
+    await ok("skep volume move data host-c");
+    const old = (await operator.copiesOf("data")).find(({ Role }) => Role === "old");
+    old.folder.lastWriteMs = operator.cluster.clock.now();
+    await pass(8);
+    expect(volumesOn("b")).toBe("data.old");
+    expect(await ok("skep volume ls")).toContain("host-b (until you delete it)");
+  });
+
+  test("is discarded without those of the volumes that moved with it", async () => {
+    await start("two-volumes");
+    await ok("skep volume move data host-c");
+    expect(await refused("skep volume discard data --copy ffff")).toMatch(/"ffff": expected one of \w+$/);
+    await ok("skep volume discard logs");
+    expect(volumesOn("b")).toBe("data.old");
+  });
+});
+
+test("`use` goes back and forth, and no timer takes what it has set aside", async () => {
+  await start();
+  await ok("skep volume move data host-c");
+  expect(await refused("skep volume use data host-a")).toContain("volume data is gone");
+  await ok("skep volume use data host-b");
+  await pass(30);
+  expect([writers(), volumesOn("b"), volumesOn("c")]).toEqual(["b", "data", "data.old"]);
+  await ok("skep volume use data host-c");
+  expect([writers(), volumesOn("b"), volumesOn("c")]).toEqual(["c", "data.old", "data"]);
+  expect(await ok("skep volume use data host-c")).toContain("stays on host-c");
+});
+
+test("`rm` deletes an unused volume and its home, and leaves its old copy listed", async () => {
+  await start();
+  await ok("skep volume move data host-c");
+  expect(await refused("skep volume rm data")).toContain(`in use by service ${SERVICE}`);
+  await ok(`skep stack rm ${STACK}`);
+  expect(await refused("skep volume rm data --node host-a")).toContain("host-a does not have");
+  await ok("skep volume rm data");
+  await pass(8);
+  expect([volumesOn("b"), volumesOn("c"), operator.cluster.homes()]).toEqual(["data.old", "", {}]);
+  expect(await ok("skep volume ls")).toMatch(/^data .*old \w+ on host-b/m);
+  expect(await refused("skep volume rm data")).toContain("no node that is ready has");
+});
+
+describe("after a restore of the cluster", () => {
+  async function restoreAfter(change: () => Promise<unknown>): Promise<void> {
+    const backup = operator.cluster.backUp();
+    await operator.sleep(1);
+    await change();
+    await operator.cluster.restore(backup);
+    await operator.sleep(20);
+  }
+  const containers = (letter: string) => [...host(letter).machine.containers.keys()];
+
+  test("nothing is disputed if nothing has moved since the backup", async () => {
+    await start();
+    await ok("skep volume move data host-c");
+    const before = containers("c");
+    await restoreAfter(async () => {});
+    expect([containers("c"), operator.cluster.list()[0]?.State]).toEqual([before, "ready"]);
+  });
+
+  test("a task that an update has replaced at its home gives way to the backup's", async () => {
+    await start();
+    await restoreAfter(() => operator.deploy(1).then(() => operator.sleep(8)));
+    expect([writers(), errors(), host("b").machine.mostWriters]).toEqual(["b", "", 1]);
+    expect(operator.cluster.tasks(SERVICE).at(-1)?.status.state).toBe("running");
+  });
+
+  test.each([
+    ["host-c", "c", "data.old logs.old", "data logs"],
+    ["host-b", "b", "data logs", "data.old logs.old"],
+  ])("a moved task runs on until you choose %s", async (node, letter, onB, onC) => {
+    await start("two-volumes");
+    let running: readonly string[] = [];
+    await restoreAfter(async () => {
+      await ok("skep volume move data host-c");
+      running = containers("c");
+    });
+    await host("c").killSkepd();
+    await host("c").startSkepd();
+    await operator.sleep(10);
+    expect([writers(), containers("c")]).toEqual(["c", running]);
+    expect(errors()).toMatch(/`skep volume use data logs host-c`.*`skep volume use data logs host-b`/);
+    await ok(`skep volume use data logs ${node}`);
+    await operator.sleep(5);
+    expect([writers(), volumesOn("b"), volumesOn("c")]).toEqual([letter, onB, onC]);
+    expect(containers("c")).not.toContain(running[0]);
+    expect(operator.cluster.list().map(({ State }) => State)).toEqual(["ready", "ready"]);
+  });
+});
