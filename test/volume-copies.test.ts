@@ -19,7 +19,9 @@ const volumesOn = (letter: string): string =>
     .sort()
     .join(" ");
 const writers = (): string =>
-  operator.cluster.hosts.flatMap(({ letter, machine }) => (machine.written.length ? letter : [])).join();
+  operator.cluster.hosts
+    .flatMap(({ letter, machine }) => (machine.written.length ? letter : []))
+    .join();
 const errors = (): string => operator.cluster.reasonOf(SERVICE);
 
 async function ok(line: string): Promise<string> {
@@ -68,7 +70,7 @@ describe("an old copy", () => {
     await start();
     await ok("skep volume move data host-c");
     const old = (await operator.copiesOf("data")).find(({ Role }) => Role === "old");
-    old.folder.lastWriteMs = operator.cluster.clock.now();
+    operator.cluster.ledger.write("data", old.folder);
     await pass(8);
     expect(volumesOn("b")).toBe("data.old");
     expect(await ok("skep volume ls")).toContain("host-b (until you delete it)");
@@ -77,7 +79,9 @@ describe("an old copy", () => {
   test("is discarded without those of the volumes that moved with it", async () => {
     await start("two-volumes");
     await ok("skep volume move data host-c");
-    expect(await refused("skep volume discard data --copy ffff")).toMatch(/"ffff": expected one of \w+$/);
+    expect(await refused("skep volume discard data --copy ffff")).toMatch(
+      /"ffff": expected one of \w+$/,
+    );
     await ok("skep volume discard logs");
     expect(volumesOn("b")).toBe("data.old");
   });
@@ -147,7 +151,9 @@ describe("after a restore of the cluster", () => {
     await host("c").startSkepd();
     await operator.sleep(10);
     expect([writers(), containers("c")]).toEqual(["c", running]);
-    expect(errors()).toMatch(/`skep volume use data logs host-c`.*`skep volume use data logs host-b`/);
+    expect(errors()).toMatch(
+      /`skep volume use data logs host-c`.*`skep volume use data logs host-b`/,
+    );
     await ok(`skep volume use data logs ${node}`);
     await operator.sleep(5);
     expect([writers(), volumesOn("b"), volumesOn("c")]).toEqual([letter, onB, onC]);
