@@ -6,6 +6,7 @@ import { rolledBackService } from "../manager/orchestrator/next-spec.ts";
 import { deployStack } from "../manager/stacks/deploy.ts";
 import { rollBackStack } from "../manager/stacks/rollback.ts";
 import { DutyViews } from "../manager/topics/duty-views.ts";
+import { withLastingMounts, withPresentVolumes } from "../manager/volumes/lasting-mounts.ts";
 import { firstNameOf } from "../shared/domain/image-volumes.ts";
 import { newId } from "../shared/ids.ts";
 import { mountsOf } from "../shared/migration/kept-mounts.ts";
@@ -287,6 +288,34 @@ describe("a service that runs with an anonymous volume", () => {
     await cluster.run(30);
     const inUse = ["a", "b", "c"].flatMap((node) => cluster.machine(node).volumesInUse());
     expect(inUse.toSorted()).toEqual(["", "", ANONYMOUS]);
+  });
+
+  test.each(["keep", "renew"])("in another slot gets a new volume too: %s", async (mode) => {
+    const { cluster, deploy, running, service, up, volumes } = await oldShop(db({ Replicas: 3 }));
+    const inUse = () => ["a", "b", "c"].flatMap((node) => cluster.machine(node).volumesInUse());
+    const first = running()[0].nodeId;
+    await cluster.setState(first, "down");
+    await deploy();
+    await cluster.setState(first, "ready");
+    await cluster.run(8);
+    await up(db({ Image: "db:2" }), { mode });
+    const [name] = volumes();
+    expect([running()[0].slot > 1, inUse()]).toEqual([true, [name]]);
+    await up(db({ Image: "db:3" }));
+    const scaled = { ...service().spec, Mode: { Replicated: { Replicas: 3 } } };
+    await cluster.update("shop_db", withLastingMounts(scaled, scaled));
+    await cluster.run(20);
+    expect(inUse().toSorted()).toEqual(["", "", name]);
+    const back = withPresentVolumes(scaled, service().spec);
+    expect(mountsOf(back)).toEqual(mountsOf(service().spec));
+  });
+
+  test("holds up no deploy that leaves it unchanged while its node does not answer", async () => {
+    const { adopt, ids, up, volumes } = await oldShop();
+    const before = ids();
+    expect([await up(db(), { Volumes: null }), ids(), volumes()]).toEqual(["", before, []]);
+    await adopt();
+    expect([ids(), volumes()]).toEqual([before, [ANONYMOUS]]);
   });
 
   test.each([

@@ -21,7 +21,7 @@ import { isWanted } from "../../shared/domain/task-state.ts";
 import { levelOf } from "../../shared/feature-level.ts";
 import { isUnnamed, mountsOf, targetOf, withMounts } from "../../shared/migration/kept-mounts.ts";
 import { lastingName } from "../../shared/node/lasting-name.ts";
-import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
+import { isSameSpec, keepUnchanged } from "../../shared/stacks/same-spec.ts";
 import { compareSpecs } from "../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import {
@@ -76,7 +76,8 @@ export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
   const declared = seen.Paths ?? lasting.filter((one) => originOf(one) === "image").map(targetOf);
   const open = openPaths(spec, declared);
   if (open.length > 0 && keeps && (renewal !== undefined || getsNewTask(tx, stored, spec))) {
-    for (const path of open) spec = withLastingMount(spec, path, inFirstSlot(nameAt(path)));
+    const inOwnSlot = isInOtherSlot(tx, stored) ? (name: string) => name : inFirstSlot;
+    for (const path of open) spec = withLastingMount(spec, path, inOwnSlot(nameAt(path)));
   } else if (open.length > 0 && renewal !== undefined && stored) spec = restarted(spec);
   const added = mountsOf(spec).filter((one) => isLasting(one) && !mountAt(lasting, targetOf(one)));
   return {
@@ -84,6 +85,13 @@ export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
     stored,
     notices: keeps ? [...noticesOf(spec, added), ...olderHomes(tx, added)] : [],
   };
+}
+
+/** True after a scaling down that has removed the first slot, because its task did not run. */
+function isInOtherSlot(tx: ReadTx, stored: Service | undefined): boolean {
+  const tasks = stored === undefined ? [] : tx.by("task", "service", stored.id);
+  const slots = tasks.filter((task) => task.desiredState !== "remove").map(({ slot }) => slot);
+  return slots.length > 0 && !slots.includes(1);
 }
 
 /** The paths at which the engine would make an anonymous volume. */
@@ -96,7 +104,9 @@ function openPaths(spec: ServiceSpec, declared: readonly string[]): readonly str
 function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service {
   const named = mountsOf(spec).filter((mount) => !isPlaceholder(spec, mount));
   const wanted = withMounts(spec, named);
-  checkSeen(tx, stored, openPaths(wanted, seen.Paths ?? []), seen);
+  // The task of an unchanged service keeps its volumes, so the next deploy may adopt them.
+  const open = isSameSpec(stored.spec, spec) ? [] : openPaths(wanted, seen.Paths ?? []);
+  checkSeen(tx, stored, open, seen);
   return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
 }
 

@@ -3,6 +3,7 @@ import {
   covers,
   discardsImageVolumes,
   firstNameOf,
+  hasLastingMounts,
   isEngineName,
   isLasting,
   isSingleReplica,
@@ -11,6 +12,7 @@ import {
   originOf,
 } from "../../shared/domain/image-volumes.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 import {
   isKept,
@@ -71,7 +73,7 @@ export function withLastingMount(spec: ServiceSpec, path: string, Source: string
  */
 export function withLastingMounts(spec: ServiceSpec, stored: ServiceSpec | undefined): ServiceSpec {
   const had = mountsOf(stored ?? {}).filter((mount) => isLasting(mount) || isKept(mount));
-  if (had.length === 0) return spec;
+  if (had.length === 0 && !hasLastingMounts(spec)) return spec;
   const given = mountsOf(spec).map((mount) => {
     const isAnonymous = isUnnamed(mount) || isPlaceholder(spec, mount);
     const old = isAnonymous ? mountAt(had, targetOf(mount)) : undefined;
@@ -97,7 +99,8 @@ function isDiscarded(spec: ServiceSpec, mount: Mount): boolean {
 /** The volume of a replica that ran in another slot has its plain name, which suits every slot. */
 function unshared(spec: ServiceSpec, mount: Mount): Mount {
   const { Source = "" } = mount;
-  const isShared = isLasting(mount) && isEngineName(Source) && !isSingleReplica(spec);
+  const isPlain = isLasting(mount) && !Source.includes("{{");
+  const isShared = isPlain && !isPerNode(spec) && !isSingleReplica(spec);
   return isShared ? { ...mount, Source: inFirstSlot(Source) } : mount;
 }
 
