@@ -168,3 +168,21 @@ test("the label warns where it can move nothing", async () => {
     "web: skep.volume=follow moves nothing, because none of its volumes has a home",
   ]);
 });
+
+test.each([
+  ["no node meets its constraint", "typo", /no node can take it/],
+  ["the new node lacks the image", "b", /No such image/],
+])("an update fails if %s, and the task survives that and a crash", async (_, id, reason) => {
+  await start({ db: mounting(["data"], FOLLOW) });
+  const status = () => cluster.store.view((tx) => tx.by("service", "name", "db")[0].updateStatus);
+  cluster.machine("b").lacksImages = true;
+  await cluster.update("db", on(`node.id==${id}`));
+  await cluster.run(15);
+  expect(status().state).toBe("updating");
+  await cluster.run(15);
+  expect(status()).toMatchObject({ state: "paused", message: expect.stringMatching(reason) });
+  expect(cluster.tasks("db")).toMatchObject([{ status: { state: "running" } }]);
+  cluster.machine("a").endAll(1);
+  await cluster.run();
+  expect([status().state, cluster.nodeOf("db"), cluster.wrong]).toEqual(["paused", "a", []]);
+});

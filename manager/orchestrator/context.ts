@@ -2,7 +2,7 @@
 
 import type { Instant } from "../../shared/clock.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
-import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/ids.ts";
@@ -37,6 +37,8 @@ export interface PlanContext extends FailoverContext {
   readonly isAwaited?: (service: Service) => boolean;
   /** True if a move of its volumes stops the service's task when that must leave its node. */
   readonly leavesByMove?: (service: Service) => boolean;
+  /** Returns the home of a volume that can't make that move. */
+  readonly stuckHomeOf?: (service: Service) => VolumeHome | undefined;
   /** True if some task of the cluster is about to give up what it holds. */
   readonly isRoomComing?: () => boolean;
 }

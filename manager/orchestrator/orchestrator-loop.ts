@@ -157,6 +157,7 @@ export class OrchestratorLoop {
       waitsForVolumes,
       isAwaited: (service) => this.#view.isAwaited(service),
       leavesByMove: (service) => this.#view.followers.takeAlong(service),
+      stuckHomeOf: (service) => this.#view.stuckHomeOf(service),
       isRoomComing: () => {
         isRoomComing ??= this.#view.isRoomComing();
         return isRoomComing;

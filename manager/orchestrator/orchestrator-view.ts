@@ -1,9 +1,10 @@
 /** The orchestrators' view of the store. No I/O, no clock. */
 import { awaitsCompletion, dependenciesOf } from "../../shared/domain/after-labels.ts";
-import type { Cluster, Node, Service, Task } from "../../shared/domain/objects.ts";
+import type { Cluster, Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "../volumes/followers.ts";
+import { homedVolumesOf } from "../volumes/policy.ts";
 import { deepEqual } from "./dirty.ts";
 import { ServiceView } from "./service-view.ts";
 import { freesRoom } from "./slot-successor.ts";
@@ -15,6 +16,8 @@ export class OrchestratorView {
   readonly dirty: Set<ServiceId> = new Set();
   readonly dirtyNodes: Set<string> = new Set();
   readonly followers: Followers = new Followers();
+  /** The homes whose volumes should follow their services, and can't. */
+  readonly #stuck = new Map<string, VolumeHome>();
   historyLimit: number | undefined;
   waitsForVolumes = false;
 
@@ -22,6 +25,7 @@ export class OrchestratorView {
     for (const table of ["cluster", "node", "specRevision", "service", "task"] as const) {
       for (const after of tx.all(table)) this.apply({ table, kind: "create", after } as Change);
     }
+    for (const home of tx.all("volumeHome")) this.#putHome(home.id, home);
     for (const view of this.services.values()) view.orderTasks();
   }
 
@@ -52,6 +56,9 @@ export class OrchestratorView {
         break;
       case "cluster":
         if (change.after !== undefined) this.#putCluster(change.after);
+        break;
+      case "volumeHome":
+        this.#putHome((change.after ?? change.before).id, change.after);
         break;
       default:
         break;
@@ -94,6 +101,21 @@ export class OrchestratorView {
       }
     }
     return false;
+  }
+
+  /** Returns the home of one of the service's volumes that can't move. */
+  stuckHomeOf(service: Service): VolumeHome | undefined {
+    if (this.#stuck.size === 0) return undefined;
+    return homedVolumesOf(service).flatMap(({ name }) => this.#stuck.get(name) ?? [])[0];
+  }
+
+  #putHome(name: string, home: VolumeHome | undefined): void {
+    if (home?.staysBecause === undefined) {
+      this.#stuck.delete(name);
+      return;
+    }
+    this.#stuck.set(name, home);
+    for (const view of this.services.values()) if (view.update) this.dirty.add(view.id);
   }
 
   maybeForget(view: ServiceView): void {

@@ -22,7 +22,7 @@ import { isPaused } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 
 /** A script may still be labelling a node, or an agent restarting. */
-const REFUSAL_MS = 20_000;
+export const REFUSAL_MS = 20_000;
 /** The longest wait for something that another task is about to give up. */
 const MAX_ROOM_WAIT_MS = 600_000;
 const LOOK_AGAIN_MS = 5_000;

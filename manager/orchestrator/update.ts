@@ -29,7 +29,7 @@ import {
   updateRulesOf,
 } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
-import { CANNOT_START, isAtWork } from "./slot-successor.ts";
+import { CANNOT_START, isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
 
@@ -89,7 +89,7 @@ export function planUpdate(
   settleInFlight(input, touched);
   if (maybeTimeOut(input, touched)) return;
   startSlots(input, staleKeys);
-  if (maybeGiveUp(input)) return;
+  if (maybeGiveUp(input) || maybeFailMove(input)) return;
   if (service.updateStatus === undefined) {
     setStatus(plan, service, "updating", "update in progress");
   } else if (isHeldBack(service)) {
@@ -184,6 +184,19 @@ function maybeGiveUp({ plan, service, run }: Input): boolean {
   const [, because] = [...run.refused].find(([key]) => plan.view.stale.has(key)) ?? [];
   if (because !== undefined) failUpdate(plan, service, because, "pause");
   return because !== undefined;
+}
+
+/** Fails an update that waits for a move which can't happen, like one whose task gets no node. */
+function maybeFailMove(input: Input): boolean {
+  const { plan, service, rules, run } = input;
+  const { now, leadingSince, stuckHomeOf } = plan.context;
+  const home = stuckHomeOf?.(service);
+  if (home === undefined || !run.queue.some((key) => awaitsMove(input, key))) return false;
+  const since = Math.max(service.meta.updatedMs, home.meta.updatedMs, leadingSince);
+  const failsAt = Math.min(since, now) + (rules.timeoutMs ?? REFUSAL_MS);
+  if (now < failsAt) plan.wake(failsAt);
+  else failUpdate(plan, service, `because ${home.staysBecause}`);
+  return now >= failsAt;
 }
 
 /**
