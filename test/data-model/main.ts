@@ -34,6 +34,7 @@ if (values.play !== undefined) {
 let failed = 0;
 for (let seed = Number(first); seed <= Number(last); seed++) {
   const failure = await playSeed(seed, invariants);
+  if (seed % 100 === 0) console.log(`played up to seed ${seed}`);
   if (failure === undefined) continue;
   failed++;
   console.log(

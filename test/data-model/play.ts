@@ -28,7 +28,7 @@ const THEMES: readonly (readonly Step["action"][])[] = [
   ["deploy", "update", "rollback", "scale", "stack-rm"],
   ["move", "cancel", "drain"],
   ["backup", "backup", "restore", "restore"],
-  ["forget", "discard", "discard-copy", "advice"],
+  ["forget", "discard", "discard-copy"],
   ["use", "use-copy", "rm", "scale"],
   ["prune", "docker-run", "docker-run", "docker-rm"],
   ["backup-cluster", "restore-cluster"],
@@ -45,7 +45,7 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
   const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
   const setup = setups[rng.below(setups.length)] as Setup;
   const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
-  const actions = ["move", "move", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
+  const actions = ["move", "move", "advice", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
   const step = fc.record({
     action: fc.constantFrom(...actions),
     place: fc.constantFrom("home", "away", ...PLACES),
@@ -61,17 +61,16 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
 
 /**
  * Checks the invariants after every step. Advice can only be judged by following it, so wherever a
- * task begins to wait, the steps so far are played again on another cluster, which then follows it.
+ * task waits, the steps so far are played again on another cluster, which then follows it.
  */
 export async function play(
   sequence: Sequence,
   invariants: readonly Invariant[] = INVARIANTS,
 ): Promise<Failure | undefined> {
-  const waits: number[] = [];
-  let failure = await playOnce(sequence, invariants, (count) => waits.push(count));
-  for (const count of invariants.includes("advice") ? waits : []) {
-    if (failure !== undefined || count === sequence.steps.length) break;
-    failure = await playOnce({ ...sequence, steps: sequence.steps.slice(0, count) }, invariants);
+  const waits: (readonly Step[])[] = [];
+  let failure = await playOnce(sequence, invariants, (steps) => waits.push(steps));
+  for (const steps of invariants.includes("advice") ? waits : []) {
+    failure ??= await playOnce({ ...sequence, steps }, invariants);
   }
   return failure;
 }
@@ -79,7 +78,7 @@ export async function play(
 async function playOnce(
   sequence: Sequence,
   invariants: readonly Invariant[],
-  onWait: (count: number) => void = () => {},
+  onWait: (steps: readonly Step[]) => void = () => {},
 ): Promise<Failure | undefined> {
   const operator = await Operator.start(sequence.setup);
   const { cluster, transcript } = operator;
@@ -95,7 +94,7 @@ async function playOnce(
     if (hasActed) acted.push(step);
     const failure = failureAfter(at + 1);
     if (failure !== undefined) return failure;
-    if (hasActed && (await reasonToWait(operator)) !== undefined) onWait(at + 1);
+    if (hasActed && (await reasonToWait(operator))) onWait([...acted]);
   }
   await followAdvice(operator);
   return failureAfter(sequence.steps.length);
