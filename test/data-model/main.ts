@@ -7,7 +7,7 @@ const { values } = parseArgs({
   options: {
     seeds: { type: "string", default: "1-1000" },
     only: { type: "string" },
-    play: { type: "string" },
+    play: { type: "string", multiple: true },
     "no-shrink": { type: "boolean", default: false },
   },
 });
@@ -26,9 +26,12 @@ const [, first, last = first] =
   refuse(`--seeds: "${values.seeds}": expected a number, or a range like 1-100`);
 
 if (values.play !== undefined) {
-  const failure = await play(parseSequence(values.play), invariants);
-  console.log(failure === undefined ? "The invariants hold." : formatFailure(failure));
-  process.exit(failure === undefined ? 0 : 1);
+  for (const text of values.play) {
+    const failure = await play(parseSequence(text), invariants);
+    console.log(failure === undefined ? `The invariants hold: ${text}` : formatFailure(failure));
+    if (failure !== undefined) process.exitCode = 1;
+  }
+  process.exit();
 }
 
 let failed = 0;

@@ -140,12 +140,22 @@ export class Operator {
     const outcome = await this.terminal.skep(words);
     this.#record(line, outcome);
     if (outcome.exitCode !== 0) for (const undo of takeBack) undo();
+    else this.#allowSnapshots(outcome.text);
     return outcome;
+  }
+
+  /** A detached restore says which snapshots it takes, before any task gets them. */
+  #allowSnapshots(printed: string): void {
+    const { ledger, programs } = this.cluster;
+    for (const [, volume, id] of printed.matchAll(/^(\w+): snapshot (\w+), taken/gm)) {
+      const found = programs.snapshots.find(({ snapshot }) => snapshot.id.startsWith(id));
+      if (found !== undefined) ledger.allowStart(volume, found.copy.writes);
+    }
   }
 
   /** Each function notes one wish in the ledger, and returns a function that takes it back. */
   async #asksOf([verb, ...rest]: readonly string[]): Promise<(() => () => void)[]> {
-    const { ledger, programs } = this.cluster;
+    const { ledger } = this.cluster;
     const valuesOf = (flag: string): string[] => rest.filter((_, at) => rest[at - 1] === flag);
     const names = rest.filter((word) => this.volumes.includes(word));
     const ids = valuesOf("--copy");
@@ -154,16 +164,10 @@ export class Operator {
     const doom = ({ folder }: ListedCopy): void => {
       if (folder !== undefined) asks.push(() => ledger.allowDeletion(folder));
     };
-    for (const [at, name] of names.entries()) {
+    for (const name of names) {
       const allow = (content): void => void asks.push(() => ledger.allowStart(name, content));
       if (verb === "forget") allow("any");
-      else if (verb === "restore") {
-        const id = valuesOf("--snapshot")[at]?.replace("latest", "") ?? "";
-        const found = programs.snapshots.findLast(
-          ({ location, snapshot }) => location.endsWith(`/${name}`) && snapshot.id.startsWith(id),
-        );
-        if (found !== undefined) allow(found.copy.writes);
-      } else if (verb === "discard") {
+      else if (verb === "discard") {
         const copies = await this.copiesOf(name);
         copies.filter(ids.length > 0 ? isNamed : ({ Role }) => Role === "old").forEach(doom);
       } else if (verb === "use") {
