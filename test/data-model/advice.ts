@@ -10,6 +10,8 @@ import { type Operator, SERVICE } from "./operator.ts";
 const PATIENCE_SECONDS = 25;
 /** Each step of a move that holds tasks has a time limit below this. */
 const LIMITS_MS = 3_600_000;
+/** A node needs this long to notice what a prune has deleted. */
+const RELIST_MS = 60_000;
 const COMMAND = /`((?:skep|docker) [^`]+)`/g;
 const SHOWS = /^skep volume (ls|moves|snapshots)\b/;
 
@@ -21,6 +23,9 @@ export async function reasonToWait({ cluster, terminal }: Operator): Promise<str
   if (service?.Spec.Mode?.Replicated?.Replicas !== 1) return undefined;
   const [migrating] = await api.call<MigratingService[]>(MIGRATING_PATH);
   if (migrating !== undefined && migrating.Migration.stage !== "serving") return undefined;
+  // The Swarm serves the data meanwhile, and `skep migrate` does nothing while a node is down.
+  const isAnyDown = cluster.nodes().some(({ status }) => status.state === "down");
+  if (terminal.swarm?.isWanted && isAnyDown) return undefined;
   const tasks = (await api.call<ApiTask[]>("/tasks"))
     .filter(({ ServiceID }) => ServiceID === service.ID)
     .filter(({ DesiredState }) => ["ready", "running"].includes(DesiredState));
@@ -28,8 +33,14 @@ export async function reasonToWait({ cluster, terminal }: Operator): Promise<str
 }
 
 /** A command that only shows something is no advice yet, but its output may have some. */
-async function adviceIn({ terminal }: Operator, reason: string): Promise<string | undefined> {
-  const commandsIn = (text: string): string[] => [...text.matchAll(COMMAND)].map(([, one]) => one);
+async function adviceIn(operator: Operator, reason: string): Promise<string | undefined> {
+  const { terminal, cluster } = operator;
+  // Restored managers say that only the repository knows of backups, and a person looks there.
+  const isVoid = (command: string): boolean =>
+    /^skep volume restore (?!.*--snapshot)/.test(command) &&
+    cluster.programs.snapshots.length === 0;
+  const commandsIn = (text: string): string[] =>
+    [...text.matchAll(COMMAND)].map(([, one]) => one).filter((one) => !isVoid(one));
   for (const command of commandsIn(reason)) {
     if (!SHOWS.test(command)) return command;
     const { text } = await terminal.skep(command.split(" ").slice(1));
@@ -73,6 +84,12 @@ function clearOwnObstacle(operator: Operator, refusal: string): boolean {
 /** Returns the task's error, and the command that it leads to, once nothing happens any more. */
 async function awaitAdvice(operator: Operator): Promise<[string, string | undefined] | undefined> {
   let reason = await watch(operator);
+  if (reason !== undefined && operator.cluster.clock.now() < operator.prunedMs + RELIST_MS) {
+    operator.note("a minute passes");
+    operator.cluster.clock.freeze(RELIST_MS);
+    await operator.cluster.run(3);
+    reason = await watch(operator);
+  }
   if (reason !== undefined && (await adviceIn(operator, reason)) === undefined) {
     operator.note("an hour passes");
     operator.cluster.clock.freeze(LIMITS_MS);
@@ -103,7 +120,7 @@ export async function followAdvice(operator: Operator): Promise<void> {
     const [reason, command] = wait;
     if (commands === 0) return ledger.violate("advice", "the wait goes on", reason);
     if (!command) return ledger.violate("advice", "a task waits without advice", reason);
-    const line = command.replace(/^skep volume (move|restore|use)/, "$& -d");
+    const line = command.replace(/skep volume (move|restore|use)/, "$& -d");
     let failure = await failureOf(operator, line);
     for (let tries = 0; tries < 2 && failure && clearOwnObstacle(operator, failure); tries++) {
       failure = await failureOf(operator, line);
@@ -111,10 +128,7 @@ export async function followAdvice(operator: Operator): Promise<void> {
     if (failure !== undefined) return ledger.violate("advice", "the advice fails", failure);
     wait = await awaitAdvice(operator);
   }
-  // After `skep migrate back` the Swarm runs the service. Only its other containers have labels.
-  const runs = ({ machine: { running, others } }: (typeof hosts)[number]): boolean =>
-    running.includes(SERVICE) || [...others.values()].some((one) => one.isRunning && one.labels);
-  const { machine } = hosts.find(runs) ?? {};
+  const { machine } = hosts.find((host) => host.machine.written.length > 0) ?? {};
   for (const { volume, newest, chosen } of expected) {
     const writes = [...(machine?.folderOf(volume)?.writes ?? [])];
     const found = lastOf(writes.filter(({ atMs }) => atMs < askedMs));
@@ -128,8 +142,10 @@ export async function followAdvice(operator: Operator): Promise<void> {
 async function failureOf(operator: Operator, line: string): Promise<string | undefined> {
   const moves = (): Promise<MoveReport[]> => operator.terminal.api.call(MOVES_PATH);
   const earlier = (await moves()).map(({ ID }) => ID);
-  const { exitCode, text } = await operator.type(line);
-  if (exitCode !== 0) return text.trim();
+  for (const command of line.split(" && ")) {
+    const { exitCode, text } = await operator.type(command);
+    if (exitCode !== 0) return text.trim();
+  }
   for (let seconds = 0; seconds < PATIENCE_SECONDS; seconds++) {
     await operator.cluster.run(1);
     const move = (await moves()).find(({ ID }) => !earlier.includes(ID));

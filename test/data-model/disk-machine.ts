@@ -1,6 +1,6 @@
 /** A VolumeMachine whose volumes are folders on a disk in memory. A folder is a set of writes. */
 import { dirname } from "node:path";
-import type { Observed, RunnableTask } from "../../agent/runtime/runtime.ts";
+import type { Observed, RunnableTask, Runtime } from "../../agent/runtime/runtime.ts";
 import type { NewVolume, RuntimeVolumes } from "../../agent/runtime/runtime-volumes.ts";
 import type { Disk } from "../../agent/volumes/disk.ts";
 import type { Clock } from "../../shared/clock.ts";
@@ -37,16 +37,6 @@ export class DiskMachine extends VolumeMachine {
   readonly engineVolumes = new Map<string, NewVolume>();
   /** By name. */
   readonly others = new Map<string, OtherContainer>();
-  /** The task loop finds a runtime's volumes under this name. Only the Swarm's others have labels. */
-  override readonly volumes = Object.assign(new Map<string, string>(), {
-    otherNodesWriter: async (name: string) => {
-      const [id] =
-        [...this.others].find(
-          ([, one]) => one.isRunning && one.labels && one.volumes.includes(name),
-        ) ?? [];
-      return id && { title: `container ${id}`, isTask: false, mayWrite: true };
-    },
-  });
   /** The labels of the tasks' containers. */
   readonly labels = new Map<TaskId, Readonly<Record<string, string>>>();
   readonly #folders = new Map<string, Folder>();
@@ -61,6 +51,14 @@ export class DiskMachine extends VolumeMachine {
     this.#clock = clock;
     this.#ledger = ledger;
     this.stopMs = 500;
+  }
+
+  /** A VolumeMachine has its identities under the name that a Runtime has for its volumes. */
+  get runtime(): Runtime {
+    return new Proxy(this, {
+      get: (machine, key) =>
+        key === "volumes" ? machine.engine : (machine[key]?.bind?.(machine) ?? machine[key]),
+    });
   }
 
   folderAt(path: string): Folder | undefined {
@@ -195,6 +193,12 @@ export class DiskMachine extends VolumeMachine {
       for (const { id } of mounters) this.containers.delete(id as TaskId);
       this.#remove(name);
       return true;
+    },
+    otherNodesWriter: async (name) => {
+      const writer = [...this.others].find(
+        ([, { volumes, labels, isRunning }]) => isRunning && labels && volumes.includes(name),
+      );
+      return writer && { title: `container ${writer[0]}`, isTask: false, mayWrite: true };
     },
     users: async (name) =>
       this.#mounters(name)

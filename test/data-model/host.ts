@@ -71,6 +71,7 @@ export class Host {
   async startSkepd(): Promise<void> {
     const { rng, programs, connect } = this.#ports;
     const { machine, nodeId } = this;
+    const { runtime } = machine;
     const life = new AbortController();
     const { signal } = life;
     setMaxListeners(0, signal);
@@ -82,7 +83,7 @@ export class Host {
       flush: async () => {},
     };
     const names = { hostname: this.name, os: "linux", architecture: "x86_64" };
-    const worker = new TaskWorker({ ...common, nodeId, node: names, runtime: machine, db });
+    const worker = new TaskWorker({ ...common, nodeId, node: names, runtime, db });
     const description = {
       ...node(this.letter, { runtime: "docker" }).description,
       engineId: `${this.letter}-${this.#disks}`,
@@ -108,7 +109,7 @@ export class Host {
     const side = startVolumeSide({ ...ports, ...programs.portsOf(machine, clock) });
     const store = new VolumeStore(volumes, DATA_ROOT, disk);
     carryOutOrders(topics, BACKUPS, programs.backups(machine, store, clock), signal);
-    followNeeds({ topics, runtime: machine, clock }, signal);
+    followNeeds({ topics, runtime, clock }, signal);
     this.#skepd = { life, worker, side };
     await worker.start(signal);
     void session.run(signal);

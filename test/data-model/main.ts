@@ -2,6 +2,7 @@
 import { parseArgs } from "node:util";
 import { INVARIANTS, type Invariant } from "./ledger.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
+import { ACTIONS, type Step } from "./steps.ts";
 
 const { values } = parseArgs({
   options: {
@@ -27,16 +28,19 @@ const [, first, last = first] =
 
 if (values.play !== undefined) {
   for (const text of values.play) {
-    const failure = await play(parseSequence(text), invariants);
+    const failure = await play(parseSequence(text), { invariants });
     console.log(failure === undefined ? `The invariants hold: ${text}` : formatFailure(failure));
     if (failure !== undefined) process.exitCode = 1;
   }
   process.exit();
 }
 
+// An action that is always refused tests nothing.
+const counts = new Map(Object.keys(ACTIONS).map((action) => [action, 0]));
+const onActed = ({ action }: Step): void => void counts.set(action, (counts.get(action) ?? 0) + 1);
 let failed = 0;
 for (let seed = Number(first); seed <= Number(last); seed++) {
-  const failure = await playSeed(seed, invariants);
+  const failure = await playSeed(seed, { invariants, onActed });
   if (seed % 100 === 0) console.log(`played up to seed ${seed}`);
   if (failure === undefined) continue;
   failed++;
@@ -44,5 +48,6 @@ for (let seed = Number(first); seed <= Number(last); seed++) {
     `seed ${seed}: ${formatFailure(values["no-shrink"] ? failure : await shrink(failure))}\n`,
   );
 }
+console.log(`steps that took effect: ${[...counts].map((pair) => pair.join(" ")).join(", ")}`);
 console.log(`${Number(last) - Number(first) + 1} sequences, ${failed} failed`);
 process.exit(failed === 0 ? 0 : 1);

@@ -42,6 +42,7 @@ export interface ListedCopy {
 
 export class Operator {
   readonly transcript: string[] = [];
+  prunedMs = 0;
   readonly cluster: DataCluster;
   readonly terminal: Terminal;
   readonly setup: Setup;
@@ -161,7 +162,7 @@ export class Operator {
     const ids = valuesOf("--copy");
     const isNamed = ({ ID }: ListedCopy): boolean => ids.some((id) => ID.startsWith(id));
     const asks: (() => () => void)[] = [];
-    const doom = ({ folder }: ListedCopy): void => {
+    const doom = ({ folder }: Pick<ListedCopy, "folder">): void => {
       if (folder !== undefined) asks.push(() => ledger.allowDeletion(folder));
     };
     for (const name of names) {
@@ -177,14 +178,11 @@ export class Operator {
         const chosen = there.some(isNamed) ? [there.find(isNamed)?.folder] : any;
         for (const folder of chosen) if (folder !== undefined) allow(folder.writes);
       } else if (verb === "rm") {
-        const host = this.#hostNamed(valuesOf("--node")[0]);
-        const named = (await this.copiesOf(name)).filter(
-          (copy) => copy.folder === copy.host?.machine.folderOf(name),
-        );
-        const current = named.find(({ Role }) => Role === "current");
-        const copy = host ? named.find((one) => one.host === host) : (current ?? named[0]);
-        if (copy !== undefined) doom(copy);
-        if (copy !== undefined && copy === (current ?? copy)) allow(new Set());
+        const current = (await this.copiesOf(name)).find(({ Role }) => Role === "current")?.host;
+        const holder = this.cluster.hosts.find((one) => one.isOn && one.machine.folderOf(name));
+        const host = this.#hostNamed(valuesOf("--node")[0]) ?? current ?? holder;
+        doom({ folder: host?.machine.folderOf(name) });
+        if (host === (current ?? host)) allow(new Set());
       }
     }
     return asks;

@@ -19,6 +19,12 @@ export interface Failure {
   readonly transcript: readonly string[];
 }
 
+export interface PlayOptions {
+  readonly invariants?: readonly Invariant[];
+  /** Hears each step that was not refused. */
+  readonly onActed?: (step: Step) => void;
+}
+
 /** A move is over within this time, so shorter pauses put the next step into its middle. */
 const CALM_SECONDS = 8;
 const MAX_STEPS = 50;
@@ -45,7 +51,13 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
   const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
   const setup = setups[rng.below(setups.length)] as Setup;
   const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
-  const actions = ["move", "move", "advice", ...themes.flat(), ...(setup === "swarm" ? MIGRATION : [])];
+  const actions = [
+    "move",
+    "move",
+    "advice",
+    ...themes.flat(),
+    ...(setup === "swarm" ? MIGRATION : []),
+  ];
   const step = fc.record({
     action: fc.constantFrom(...actions),
     place: fc.constantFrom("home", "away", ...PLACES),
@@ -65,10 +77,13 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
  */
 export async function play(
   sequence: Sequence,
-  invariants: readonly Invariant[] = INVARIANTS,
+  { invariants = INVARIANTS, onActed }: PlayOptions = {},
 ): Promise<Failure | undefined> {
   const waits: (readonly Step[])[] = [];
-  let failure = await playOnce(sequence, invariants, (steps) => waits.push(steps));
+  let failure = await playOnce(sequence, invariants, (acted, isWaiting) => {
+    onActed?.(acted.at(-1) as Step);
+    if (isWaiting) waits.push([...acted]);
+  });
   for (const steps of invariants.includes("advice") ? waits : []) {
     failure ??= await playOnce({ ...sequence, steps }, invariants);
   }
@@ -78,7 +93,7 @@ export async function play(
 async function playOnce(
   sequence: Sequence,
   invariants: readonly Invariant[],
-  onWait: (steps: readonly Step[]) => void = () => {},
+  onActed: (acted: readonly Step[], isWaiting: boolean) => void = () => {},
 ): Promise<Failure | undefined> {
   const operator = await Operator.start(sequence.setup);
   const { cluster, transcript } = operator;
@@ -94,7 +109,7 @@ async function playOnce(
     if (hasActed) acted.push(step);
     const failure = failureAfter(at + 1);
     if (failure !== undefined) return failure;
-    if (hasActed && (await reasonToWait(operator))) onWait([...acted]);
+    if (hasActed) onActed(acted, Boolean(await reasonToWait(operator)));
   }
   await followAdvice(operator);
   return failureAfter(sequence.steps.length);
@@ -102,10 +117,10 @@ async function playOnce(
 
 export async function playSeed(
   seed: number,
-  invariants: readonly Invariant[] = INVARIANTS,
+  options: PlayOptions = {},
 ): Promise<Failure | undefined> {
   const [sequence] = fc.sample(sequencesOf(seed), { seed, numRuns: 1, unbiased: true });
-  return await play(sequence, invariants).catch((cause) => {
+  return await play(sequence, options).catch((cause) => {
     throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
   });
 }

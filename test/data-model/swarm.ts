@@ -89,7 +89,8 @@ export class Swarm {
     const volumeOf = (Name: string) => {
       const { labels: Labels } = machine.engineVolumes.get(Name) ?? {};
       if (Labels === undefined) throw new CliError(EXIT.notFound, `no such volume: ${Name}`);
-      return { Name, Driver: "local", Labels };
+      const CreatedAt = new Date(machine.folderOf(Name)?.changedMs ?? 0).toISOString();
+      return { Name, Driver: "local", Labels, CreatedAt };
     };
     if (["/networks", "/configs", "/secrets"].includes(path)) return [];
     if (/^\/(containers|images)\/.+\/json$/.test(path)) return { Config: {} };
