@@ -48,6 +48,23 @@ test("a home that is well gets no advice, and one that has lost the volume needs
   expect(commandsIn(advice)).toEqual([OLD, "skep volume restore data --snapshot 1a2b3c4d"]);
 });
 
+test("restored managers name no snapshot, because theirs may be gone or not the last", () => {
+  const records = recordsWith({ down: "b", backupMs: 300 });
+  const commandsAfter = (atMs) => {
+    const backupOf = () => {
+      const record = records.backupOf("data");
+      return { ...record, last: { ...record.last, endedMs: 301 } };
+    };
+    const restored = { ...records, backupOf, restored: { backupMs: 1, atMs } };
+    return commandsIn(recoveryAdvice(restored, [{ ...HOME, isRestored: true }]));
+  };
+  expect(commandsAfter(400)).toEqual([
+    "skep volume snapshots data",
+    "skep volume restore data --home-is-off",
+  ]);
+  expect(commandsAfter(200)).toEqual([RESTORE]);
+});
+
 test("a dispute offers the copy that a container uses, and then the home's", () => {
   const copies = [copy({ isDisputed: true }), copy({ ...ON_C, isDisputed: true, isInUse: true })];
   expect(commandsIn(disputeAdvice(recordsWith({ copies }), ["data"]))).toEqual([

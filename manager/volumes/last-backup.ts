@@ -41,7 +41,17 @@ export function noteRestore(tx: WriteTx, name: string, { id, takenMs, bytes }: M
 
 interface BackedUp {
   readonly home: VolumeHome;
-  readonly last: GoodBackup;
+  /** Undefined if only the repository knows which snapshot is the last. */
+  readonly last: GoodBackup | undefined;
+}
+
+type BackupRecords = Pick<VolumeRecords, "backupOf" | "restored">;
+
+/** Restored managers know of no snapshot since their backup, and those that they know may be gone. */
+function mayHaveLaterBackup(records: BackupRecords, home: VolumeHome): boolean {
+  const record = home.isRestored === true ? records.backupOf(home.id) : undefined;
+  if (record === undefined || record.drop !== undefined) return false;
+  return (record.last?.endedMs ?? 0) < (records.restored?.atMs ?? 0);
 }
 
 /**
@@ -53,10 +63,12 @@ function restoreCommand(all: readonly BackedUp[], node: Node | undefined): strin
   const isDown = node?.status.state === "down";
   const isLost = node === undefined || isDown || all.some(({ home }) => home.fault !== undefined);
   if (!isLost || volumes.length === 0) return undefined;
+  const ids = volumes.flatMap(({ last }) => (last ? shortSnapshotId(last.snapshot) : []));
   return [
     "skep volume restore",
     ...volumes.map(({ home }) => home.id),
-    ...volumes.map(({ last }) => `--snapshot ${shortSnapshotId(last.snapshot)}`),
+    // Without ids the command takes the newest snapshots, and asks if there is any doubt.
+    ...(ids.length === volumes.length ? ids.map((id) => `--snapshot ${id}`) : []),
     ...(isDown ? ["--home-is-off"] : []),
   ].join(" ");
 }
@@ -101,31 +113,35 @@ export interface BackupAdvice {
  */
 export function backupAdvice(
   homes: readonly VolumeHome[],
-  records: Pick<VolumeRecords, "backupOf">,
+  records: BackupRecords,
   node: Node | undefined,
   now?: Instant,
 ): BackupAdvice | undefined {
-  const saved = homes.flatMap((home) => {
+  const saved = homes.flatMap((home): readonly BackedUp[] => {
+    if (mayHaveLaterBackup(records, home)) return [{ home, last: undefined }];
     const last = lastBackupOf(home, records.backupOf(home.id));
     return last === undefined ? [] : [{ home, last }];
   });
   if (saved.length === 0) return undefined;
   const others = homes.filter((one) => !saved.some(({ home }) => home === one));
   const lacking = others.map(({ id }) => shownName(id)).join(", ");
-  const takenMs = Math.min(...saved.map(({ last }) => last.takenMs));
+  const takenMs = Math.min(...saved.map(({ last }) => last?.takenMs ?? 0));
+  const isKnown = saved.every(({ last }) => last !== undefined);
   const ageMs = (now ?? takenMs) - takenMs;
   // Each new text is a write of the task, so the age does not count seconds.
   const age = ageMs < MINUTE_MS ? "less than a minute" : formatAge(ageMs);
   const command = restoreCommand(saved, node);
   const when = node?.status.state === "down" ? "If the node is off for good" : "To restore it";
   const sentences = [
-    `The last backup is ${now === undefined ? `from ${formatMinute(takenMs)}` : `${age} old`}.`,
+    isKnown
+      ? `The last backup is ${now === undefined ? `from ${formatMinute(takenMs)}` : `${age} old`}.`
+      : `The restored managers don't know the last backup; \`skep volume snapshots ${shownName(saved[0]?.home.id ?? "")}\` shows it.`,
     saved.some(({ home }) => records.backupOf(home.id)?.drop) && "Later snapshots are far smaller.",
     lacking && `There is none of ${lacking}.`,
     command && `${when}: \`${command}\`.`,
   ];
   return {
     text: sentences.filter(Boolean).join(" "),
-    ...(now !== undefined && { until: takenMs + Math.max(MINUTE_MS, nextAge(ageMs)) }),
+    ...(now !== undefined && isKnown && { until: takenMs + Math.max(MINUTE_MS, nextAge(ageMs)) }),
   };
 }

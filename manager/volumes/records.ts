@@ -1,5 +1,6 @@
 /** What the store says about a volume. A `VolumeView` answers the same from memory. */
 import type {
+  Cluster,
   VolumeBackup,
   VolumeCopy,
   VolumeHome,
@@ -10,6 +11,7 @@ import type { NodeOf } from "./home.ts";
 
 export interface VolumeRecords {
   readonly nodeOf: NodeOf;
+  readonly restored: Cluster["restored"];
   homeOf(name: string): VolumeHome | undefined;
   backupOf(name: string): VolumeBackup | undefined;
   movesOf(name: string): readonly VolumeMove[];
@@ -20,6 +22,9 @@ export interface VolumeRecords {
 export function recordsOf(tx: ReadTx): VolumeRecords {
   return {
     nodeOf: (id) => tx.get("node", id),
+    get restored() {
+      return [...tx.all("cluster")][0]?.restored;
+    },
     homeOf: (name) => tx.get("volumeHome", name),
     backupOf: (name) => tx.get("volumeBackup", name),
     movesOf: (name) => tx.by("volumeMove", "volume", name),
