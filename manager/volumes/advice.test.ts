@@ -48,6 +48,14 @@ test("a home that is well gets no advice, and one that has lost the volume needs
   expect(commandsIn(advice)).toEqual([OLD, "skep volume restore data --snapshot 1a2b3c4d"]);
 });
 
+test("the advice first activates a drained node that has the copy", () => {
+  const records = recordsWith({ down: "b", copies: [copy({})] });
+  const nodeOf = (id) => ({ ...records.nodeOf(id), spec: { Availability: "drain" } });
+  expect(commandsIn(recoveryAdvice({ ...records, nodeOf }, [HOME]))).toEqual([
+    `docker node update --availability active host-a && ${OLD}`,
+  ]);
+});
+
 test("restored managers name no snapshot, because theirs may be gone or not the last", () => {
   const records = recordsWith({ down: "b", backupMs: 300 });
   const commandsAfter = (atMs) => {

@@ -60,10 +60,16 @@ function onFirstNode(copies: readonly VolumeCopy[]): readonly VolumeCopy[] {
   return copies.filter(({ nodeId }) => nodeId === copies[0]?.nodeId);
 }
 
-function useCommand(copies: readonly VolumeCopy[]): string {
+/** A node is often drained because its volumes have moved away, and it takes no task then. */
+function useCommand(records: VolumeRecords, copies: readonly VolumeCopy[]): string {
   const ids = copies.flatMap(({ role, id }) => (role === "other" ? [] : ["--copy", id]));
   const names = copies.map(({ volume }) => volume);
-  return ["skep volume use", ...names, ...copies.slice(0, 1).map(nodeWord), ...ids].join(" ");
+  const node = copies.slice(0, 1).map(nodeWord);
+  const isIdle = copies.some(
+    ({ nodeId }) => records.nodeOf(nodeId)?.spec.Availability !== "active",
+  );
+  const first = isIdle ? ["docker node update --availability active", ...node, "&&"] : [];
+  return [...first, "skep volume use", ...names, ...node, ...ids].join(" ");
 }
 
 /** Like `host-2 has an old copy of data (1.20 GiB, last written 2026-03-01 04:00 UTC)`. */
@@ -99,7 +105,8 @@ export function recoveryAdvice(
   const isSafe = copies.length > 0 && copies.every((copy) => isTheVolume(records, copy));
   const when =
     node?.status.state === "down" && !isSafe ? "If the node is off for good" : "To use that";
-  const ofCopies = copies.length > 0 && `${whoHas(copies)}. ${when}: \`${useCommand(copies)}\`.`;
+  const ofCopies =
+    copies.length > 0 && `${whoHas(copies)}. ${when}: \`${useCommand(records, copies)}\`.`;
   const ofBackups = backupAdvice(lost, records, node, now);
   const away = onFirstNode(all.flatMap(([first]) => (first && !best.includes(first) ? first : [])));
   const sentences = [
@@ -110,7 +117,7 @@ export function recoveryAdvice(
   return {
     text: sentences.join(" "),
     ...(ofBackups?.until !== undefined && { until: ofBackups.until }),
-    ...(isSafe && { safeCommand: useCommand(copies) }),
+    ...(isSafe && { safeCommand: useCommand(records, copies) }),
   };
 }
 
@@ -138,6 +145,6 @@ export function disputeAdvice(
     : `To start without it: \`skep volume forget ${listed}\``;
   const cause = `${whoHas(copies)}, which is newer than the backup that the cluster was restored from.`;
   if (!isUsable(records, first)) return { text: `${cause} That node is not ready. ${otherwise}.` };
-  const safeCommand = useCommand(copies);
+  const safeCommand = useCommand(records, copies);
   return { text: `${cause} To go on with it: \`${safeCommand}\`. ${otherwise}.`, safeCommand };
 }
