@@ -24,7 +24,7 @@ export async function reasonToWait({ cluster, terminal }: Operator): Promise<str
   const [migrating] = await api.call<MigratingService[]>(MIGRATING_PATH);
   if (migrating !== undefined && migrating.Migration.stage !== "serving") return undefined;
   // The Swarm serves the data meanwhile, and `skep migrate` does nothing while a node is down.
-  const isAnyDown = cluster.nodes().some(({ status }) => status.state === "down");
+  const isAnyDown = cluster.hosts.some(({ isOn }) => !isOn);
   if (terminal.swarm?.isWanted && isAnyDown) return undefined;
   const tasks = (await api.call<ApiTask[]>("/tasks"))
     .filter(({ ServiceID }) => ServiceID === service.ID)

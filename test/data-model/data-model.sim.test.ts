@@ -1,0 +1,32 @@
+/** Plays a few seeds of the model, and the sequences that once broke an invariant. */
+import { expect, test } from "vitest";
+import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
+
+test.each([
+  "plain: move away, destroy, jump",
+  "anywhere: move away, destroy, jump",
+  "plain: backup, off, restore, jump, on",
+  "plain: backup-cluster, move away, restore-cluster",
+  "plain: rejoin",
+  "plain: backup, docker-run, restore, prune",
+  "plain: drain",
+  "plain: move c, drain b, off c",
+  "two-volumes: move away, backup, off",
+  "swarm: migrate-move, move away, crash home 0 0, migrate-back",
+  "swarm: migrate-move, backup-cluster, migrate-back, restore-cluster",
+  "plain: backup-cluster, backup, destroy, restore-cluster",
+  "plain: backup, backup-cluster, backup, backup, restore-cluster, destroy",
+])("no data are lost in %s", async (text) => {
+  const [sequence, acted] = [parseSequence(text), []];
+  const failure = await play(sequence, { onActed: (step) => acted.push(step) });
+  expect(failure && formatFailure(failure)).toBeUndefined();
+  expect(acted).toEqual(sequence.steps);
+});
+
+test.each(Array.from({ length: 16 }, (_, at) => at + 1))(
+  "no data are lost in the sequence of seed %i",
+  async (seed) => {
+    const failure = await playSeed(seed);
+    expect(failure && formatFailure(await shrink(failure))).toBeUndefined();
+  },
+);
