@@ -71,12 +71,12 @@ function oldCopyOn(stage: Stage, host: Host): Promise<Copy> {
   });
 }
 
-/** Gives timers their chance, and prunes through skepd and at the engine. */
-async function keepsOldCopy(stage: Stage, host: Host): Promise<Copy> {
+/** Gives timers their chance, and prunes. Only skepd's socket spares a copy that 0.3.0 has made. */
+async function keepsOldCopy(stage: Stage, host: Host, madeBy?: "0.3.0"): Promise<Copy> {
   const copy = await oldCopyOn(stage, host);
   await host.runOk("sleep", QUIET_S);
   await host.dockerOk("volume", "prune", "-af");
-  await host.engine("volume", "prune", "-af");
+  if (madeBy === undefined) await host.engine("volume", "prune", "-af");
   assert.equal((await oldCopyOn(stage, host)).ID, copy.ID);
   return copy;
 }
@@ -306,7 +306,7 @@ export const COPIES: Sequences = {
 
       const { id } = await stage.container("db", third);
       await stage.upgrade(second);
-      const copy = await keepsOldCopy(stage, second);
+      const copy = await keepsOldCopy(stage, second, "0.3.0");
       assert.equal((await stage.container("db")).id, id);
       await use(stage, copy);
       assert.equal(await files(stage), "1 2 3");
@@ -324,7 +324,7 @@ export const COPIES: Sequences = {
       await ok(stage.releasedSkep("0.3.0", "/", "volume", "move", "vol", "host-3"));
       await write(stage, "second");
       for (const host of stage.hosts.nodes) await stage.upgrade(host);
-      await use(stage, await keepsOldCopy(stage, stage.host(2)));
+      await use(stage, await keepsOldCopy(stage, stage.host(2), "0.3.0"));
       assert.equal(await files(stage), "first");
       await oldCopyOn(stage, stage.host(3));
     },
