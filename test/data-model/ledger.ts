@@ -43,7 +43,7 @@ export function lastOf(writes: Iterable<Write>): Write | undefined {
   return last;
 }
 
-export function describe(writes: Iterable<Write>): string {
+function describe(writes: Iterable<Write>): string {
   const all = [...writes];
   return all.length === 0 ? "no writes" : `${all.length} writes up to #${lastOf(all)?.number}`;
 }

@@ -153,7 +153,7 @@ export async function shrink(failure: Failure): Promise<Failure> {
 }
 
 /** Like `plain: move away 0 8, off home 0 2.5`. */
-export function formatSequence({ setup, steps }: Sequence): string {
+function formatSequence({ setup, steps }: Sequence): string {
   const words = steps.map((one) => [one.action, one.place, one.variant, one.seconds].join(" "));
   return `${setup}: ${words.join(", ")}`;
 }
