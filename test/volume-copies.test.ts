@@ -1,6 +1,9 @@
 /** The copies of volumes, with the real managers, agents and `skep` on simulated disks. */
+
 import { afterEach, describe, expect, test } from "vitest";
 import { Operator, SERVICE, type Setup, STACK } from "./data-model/operator.ts";
+import { parseSequence } from "./data-model/play.ts";
+import { take } from "./data-model/steps.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -42,6 +45,14 @@ async function pass(days: number): Promise<void> {
   await operator.sleep(15);
 }
 
+/** Takes the model's steps, as in `npm run data-model -- --play`. */
+async function played(text: string): Promise<void> {
+  const { setup, steps } = parseSequence(text);
+  await start(setup);
+  const scene = { operator };
+  for (const step of steps) await take(scene, step);
+}
+
 describe("an old copy", () => {
   test("goes after its week, also when the volume has moved on", async () => {
     await start();
@@ -76,6 +87,12 @@ describe("an old copy", () => {
     expect(await ok("skep volume ls")).toContain("host-b (until you delete it)");
   });
 
+  test("is offered by a machine that has left and joined again", async () => {
+    await played("plain: move c, rejoin b 1 20, destroy c 0 40");
+    await ok(/`(skep volume use .+?)`/.exec(await ok("skep volume ls"))?.[1]);
+    expect(writers()).toBe("b");
+  });
+
   test("is discarded without those of the volumes that moved with it", async () => {
     await start("two-volumes");
     await ok("skep volume move data host-c");
@@ -97,6 +114,14 @@ test("`use` goes back and forth, and no timer takes what it has set aside", asyn
   await ok("skep volume use data host-c");
   expect([writers(), volumesOn("b"), volumesOn("c")]).toEqual(["c", "data.old", "data"]);
   expect(await ok("skep volume use data host-c")).toContain("stays on host-c");
+});
+
+test("a home and another volume of its name on that node are both measured", async () => {
+  await played("plain: scale home 0, prune b, docker-run b 1, docker-rm b 0 70");
+  await ok("skep volume ls");
+  expect(await operator.terminal.api.call("/skep/v1/volume-copies")).toMatchObject({
+    IsDone: true,
+  });
 });
 
 test("`rm` deletes an unused volume and its home, and leaves its old copy listed", async () => {
@@ -135,6 +160,23 @@ describe("after a restore of the cluster", () => {
     await restoreAfter(() => operator.deploy(1).then(() => operator.sleep(8)));
     expect([writers(), errors(), host("b").machine.mostWriters]).toEqual(["b", "", 1]);
     expect(operator.cluster.tasks(SERVICE).at(-1)?.status.state).toBe("running");
+  });
+
+  test("a task that was given up after the backup counts as ended", async () => {
+    await played("plain: backup, backup-cluster, off b 0 40, restore c 0 20, on, restore-cluster");
+    await ok("skep volume use data host-c");
+    expect(writers()).toBe("c");
+  });
+
+  test("a service that fails over keeps its moved container too", async () => {
+    await played("anywhere: backup-cluster, move c, restore-cluster home 0 30");
+    expect([writers(), operator.cluster.list()[0]?.State]).toEqual(["c", "disputed"]);
+  });
+
+  test("a copy that was rejected raises no dispute when its machine joins again", async () => {
+    const decided = "backup-cluster, move c, restore-cluster home 0 20, use b 0 30";
+    await played(`plain: ${decided}, rejoin c 0 20, crash b 0 30`);
+    expect([writers(), operator.cluster.list()[0]?.State]).toEqual(["b", "ready"]);
   });
 
   test.each([

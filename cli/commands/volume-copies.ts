@@ -220,9 +220,14 @@ async function awaitDeletion(
   const ask = (): Promise<DeletionProgress> =>
     context.api().call(`${COPIES}/${ID}/deletion`, { signal });
   for (;;) {
-    const { IsDone, Error: error } = await askPatiently(context, "see `skep volume ls`", ask);
+    const {
+      IsDone,
+      IsDeferred,
+      Error: error,
+    } = await askPatiently(context, "see `skep volume ls`", ask);
     if (error !== undefined)
       throw new CliError(EXIT.failed, escapedLine(`cannot delete ${Name} on ${Node}: ${error}`));
+    if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
     if (IsDone) return;
   }
 }

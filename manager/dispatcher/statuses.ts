@@ -5,7 +5,7 @@ import { copyTask } from "../../shared/domain/gen/objects.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
 import type { FoundVolume, Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 import { noteVolumes } from "../volumes/reports.ts";
@@ -67,9 +67,13 @@ export function applyStatuses(
   { nodeId, updates }: Pick<StatusBatch, "nodeId" | "updates">,
   now: Instant,
 ): void {
-  for (const { taskId, status, skipped = [], volumes } of updates) {
+  for (const { taskId, status: reported, skipped = [], volumes } of updates) {
     const task = tx.get("task", taskId);
-    if (task === undefined || task.nodeId !== nodeId || !counts(task.status, status)) continue;
+    if (task === undefined || task.nodeId !== nodeId) continue;
+    // Managers that were restored from a backup may not know that they have given the task up.
+    const hasEnded = reported.state === "orphaned" && !isTerminal(task.status.state);
+    const status: TaskStatus = hasEnded ? { ...reported, state: "shutdown" } : reported;
+    if (!counts(task.status, status)) continue;
     const after = copyTask(task);
     after.status = ownStatus(task, status, now);
     const milestones = milestonesAfter(task, [...skipped, status], now);

@@ -47,9 +47,7 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   const { view, task, needs } = input;
   const held = holdReason(view.volumes, task);
   if (held !== undefined) return { kind: "wait", reason: held };
-  const heardBy = needs.some(({ waits }) => waits)
-    ? awaitsNodesUntil(view.volumes, now)
-    : undefined;
+  const heardBy = needs.length > 0 ? awaitsNodesUntil(view.volumes, now) : undefined;
   if (heardBy !== undefined) {
     const reason = "waits a moment for the nodes to report their volumes to the restored cluster";
     return { kind: "wait", reason, until: heardBy };

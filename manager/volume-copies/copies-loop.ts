@@ -23,7 +23,7 @@ import {
   storesCopies,
 } from "../volumes/copies.ts";
 import { decideDeletion } from "../volumes/deletion.ts";
-import { binds, forgotten } from "../volumes/home.ts";
+import { binds, forgotten, isAt } from "../volumes/home.ts";
 import { holdsTasks } from "../volumes/moving.ts";
 import { recordsOf } from "../volumes/records.ts";
 import {
@@ -67,6 +67,7 @@ export class CopiesLoop implements CopiesView {
   readonly #measurements = new Measurements();
   /** The nodes whose lists may differ from the records, and the volumes for which any node's may. */
   readonly #dirtyNodes = new Set<NodeId>();
+  readonly #changedNodes = new Set<NodeId>();
   readonly #dirtyVolumes = new Set<string>();
   /** A client waits for these nodes' lists. */
   readonly #awaited = new Set<NodeId>();
@@ -144,7 +145,7 @@ export class CopiesLoop implements CopiesView {
   }
 
   #apply({ table, before, after }: Change): boolean {
-    if (table === "node") this.#dirtyNodes.add((after ?? before).id);
+    if (table === "node") this.#changedNodes.add((after ?? before).id);
     else if (table === "volumeCopy") this.#dirtyVolumes.add((after ?? before).volume);
     else if (table === "volumeHome") this.#dirtyVolumes.add((after ?? before).id);
     else if (table === "volumeMove")
@@ -155,6 +156,11 @@ export class CopiesLoop implements CopiesView {
 
   #plan(tx: ReadTx, now: Instant): readonly Write[] {
     const stores = storesCopies(tx);
+    for (const nodeId of this.#changedNodes) {
+      this.#dirtyNodes.add(nodeId);
+      for (const { volume } of tx.by("volumeCopy", "node", nodeId)) this.#dirtyVolumes.add(volume);
+    }
+    this.#changedNodes.clear();
     const volumes = [...this.#dirtyVolumes];
     this.#dirtyVolumes.clear();
     if (volumes.length > 0 || stores !== this.#stores) {
@@ -240,13 +246,14 @@ export class CopiesLoop implements CopiesView {
     const held = [...(this.holdings.get(nodeId) ?? [])].filter(([, one]) => one.hasUnknownTask);
     if (held.length === 0) this.#withUnknownTasks.delete(nodeId);
     if (node === undefined || held.length === 0 || unheardRestore(tx, node) !== undefined) return;
+    const { nodeOf } = recordsOf(tx);
     for (const [volume] of held) {
       const isForced = tx
         .by("volumeMove", "volume", volume)
         .some((move) => holdsTasks(move) && move.stoppedMs !== undefined);
       const isKept = tx
         .by("volumeCopy", "volume", volume)
-        .some(({ isDisputed, isInUse }) => isDisputed && isInUse);
+        .some((copy) => copy.isDisputed && copy.role === "other" && isAt(copy, nodeId, nodeOf));
       if (isForced || !isKept)
         this.#questions.ask(nodeId, { action: "release", volume, isForced }, now, {
           everyMs: RETRY_MS,

@@ -90,7 +90,8 @@ export class Questions {
   }
 }
 
+/** A home and another copy may have one name on one node. A key has at most 300 characters. */
 function keyOf(request: CopyRequest): string {
-  const subject = "name" in request ? request.name : "volume" in request ? request.volume : "";
-  return `${request.action}/${subject}`;
+  if ("name" in request) return `${request.action}/${request.name} ${request.identity.slice(-30)}`;
+  return `${request.action}/${"volume" in request ? request.volume : ""}`;
 }

@@ -18,7 +18,7 @@ import {
 import { parseCopyName } from "../../shared/volumes/copy-names.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isHomesCopy, newCopy } from "../volumes/copies.ts";
-import { binds, isAt } from "../volumes/home.ts";
+import { binds, isAt, isReachable } from "../volumes/home.ts";
 import { isUnderWay, leavesCopyOn } from "../volumes/moving.ts";
 import { needsHome } from "../volumes/policy.ts";
 import { recordsOf, type VolumeRecords } from "../volumes/records.ts";
@@ -26,6 +26,8 @@ import { VolumeView } from "../volumes/volume-view.ts";
 
 /** Bounds what one node can add to the store. */
 const MAX_RECORDS_PER_NODE = 500;
+/** Machines that the backup lacks join again within this time. Later ones dispute nothing. */
+const REJOIN_MS = 7 * 24 * 3_600_000;
 
 export type Holdings = ReadonlyMap<string, Holding>;
 
@@ -75,9 +77,22 @@ function belongsToMove(
 
 export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly CopyChange[] {
   const records = recordsOf(tx);
-  const own = tx.by("volumeCopy", "node", node.id);
-  const mayDispute = disputeTest(tx, node);
-  const changes = own.flatMap((copy): CopyChange | never[] => {
+  const restoredMs = [...tx.all("cluster")][0]?.restored?.atMs ?? 0;
+  // A node that has joined since can have no task that the managers have forgotten.
+  const hasTaskOn = (holding: Holding | undefined, { role }: Pick<FoundCopy, "role">): boolean =>
+    holding?.hasUnknownTask === true && role === "other" && node.meta.createdMs < restoredMs;
+  const inherited = [...holdings].flatMap(([volume, holding]) =>
+    records.recordedCopiesOf(volume).filter((copy) => {
+      if (copy.nodeId === node.id || !isAt(copy, node.id, records.nodeOf)) return false;
+      const isOurTask = copy.isDisputed && !copy.isInUse && hasTaskOn(holding, copy);
+      return isOurTask || !isReachable(records.nodeOf(copy.nodeId));
+    }),
+  );
+  const own = [...tx.by("volumeCopy", "node", node.id), ...inherited];
+  const mayDispute = disputeTest(tx, node, restoredMs);
+  const changes = own.flatMap((stored): CopyChange | never[] => {
+    // Another node of the same engine takes a record over, as when a machine has joined again.
+    const copy = stored.nodeId === node.id ? stored : { ...stored, ...placeOf(node) };
     const { volume, name, identity } = copy;
     const holding = holdings.get(volume);
     const found = holding?.copies.find((one) => one.name === name && one.identity === identity);
@@ -85,7 +100,7 @@ export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly 
     // The answer to the order that carries out a fate ends that record.
     if (isGone && copy.fate === undefined && !belongsToMove(records, volume, node.id, copy))
       return { kind: "remove", copy };
-    const hasTask = holding?.hasUnknownTask === true && copy.role === "other";
+    const hasTask = hasTaskOn(holding, copy);
     if (found !== undefined && !isGone && mayDispute(volume, found, hasTask)) {
       const { size: _, ...unmeasured } = copy;
       return { kind: "update", copy: { ...unmeasured, isDisputed: true, isInUse: hasTask } };
@@ -93,20 +108,23 @@ export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly 
     const next = {
       ...copy,
       isTorn: found?.isTorn ?? copy.isTorn,
-      isInUse: copy.isInUse && hasTask,
+      isInUse: (copy.isInUse || copy.isDisputed) && hasTask,
     };
     const isSame = next.isTorn === copy.isTorn && next.isInUse === copy.isInUse;
-    return isSame ? [] : { kind: "update", copy: next };
+    return isSame && copy === stored ? [] : { kind: "update", copy: next };
   });
   const added = [...holdings].flatMap(([volume, holding]) =>
     holding.copies.flatMap((found) => {
-      const hasTask = holding.hasUnknownTask && found.role === "other";
-      return recordFor(records, node, volume, found, hasTask, mayDispute) ?? [];
+      return recordFor(records, node, volume, found, hasTaskOn(holding, found), mayDispute) ?? [];
     }),
   );
   const room = Math.max(0, MAX_RECORDS_PER_NODE - own.length);
   const chosen = added.sort((a, b) => Number(b.isInUse) - Number(a.isInUse)).slice(0, room);
   return [...changes, ...chosen.map((copy): CopyChange => ({ kind: "create", copy }))];
+}
+
+function placeOf(node: Node): Pick<VolumeCopy, "nodeId" | "hostname"> {
+  return { nodeId: node.id, hostname: hostnameOf(node) };
 }
 
 type DisputeTest = (volume: string, found: FoundCopy, hasTask: boolean) => boolean;
@@ -122,7 +140,7 @@ function recordFor(
 ): VolumeCopy | undefined {
   const { nodeOf } = records;
   const home = records.homeOf(volume);
-  const place = { nodeId: node.id, hostname: hostnameOf(node) };
+  const place = placeOf(node);
   if (isHomesCopy(home, { ...found, ...place }, nodeOf)) return undefined;
   const known = records.recordedCopiesOf(volume);
   const isThis = (copy: VolumeCopy): boolean =>
@@ -137,17 +155,16 @@ function recordFor(
 }
 
 /** A dispute ends again if the copy turns out to have no write after the backup (measured.ts). */
-function disputeTest(tx: ReadTx, node: Node): DisputeTest {
-  if (unheardRestore(tx, node) === undefined) return () => false;
+function disputeTest(tx: ReadTx, node: Node, restoredMs: number): DisputeTest {
+  const isNewcomer = node.meta.createdMs > restoredMs + REJOIN_MS;
+  if (isNewcomer || unheardRestore(tx, node) === undefined) return () => false;
   let view: VolumeView | undefined;
   return (volume, { role, identity }, hasTask) => {
     if (role === "incoming") return false;
     const home = tx.get("volumeHome", volume);
     const isOpen = binds(home) ? home.isRestored === true : role === "old" || isMarked(identity);
-    if (!isOpen && !hasTask) return false;
+    if (hasTask || !isOpen) return hasTask;
     view ??= VolumeView.of(tx);
-    const mounters = view.mountersOf(volume);
-    if (mounters.some(({ service, volume }) => !needsHome(service.spec, volume))) return hasTask;
-    return mounters.length === 0 || mounters.some(({ service }) => view?.waits(service.spec));
+    return view.mountersOf(volume).every((one) => needsHome(one.service.spec, one.volume));
   };
 }

@@ -7,7 +7,7 @@ import type { ClusterAction } from "../api/action.ts";
 import { copiesOf, isHomesCopy, reportsCopies } from "../volumes/copies.ts";
 import { reportCopy, sizeFields } from "../volumes/copy-report.ts";
 import { currentHome } from "../volumes/current-home.ts";
-import { binds, engineOf, isAt } from "../volumes/home.ts";
+import { binds, engineOf, isAt, isReachable } from "../volumes/home.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { COPIES_VIEW, type CopiesView } from "./copies-loop.ts";
 import { targetOfHome, withMeasurement } from "./measured.ts";
@@ -91,6 +91,8 @@ export const showDeletion: ClusterAction =
   (tx, _now, { subject, views }) => {
     const error = views.read(COPIES_VIEW)?.failureOf(subject);
     const copy = tx.get("volumeCopy", subject);
+    if (copy?.fate !== undefined && !isReachable(tx.get("node", copy.nodeId)))
+      return { answer: { IsDone: true, IsDeferred: true } satisfies DeletionProgress };
     const isPending = copy?.fate !== undefined && (error === undefined || copy.role === "other");
     const failure = copy === undefined ? error : (error ?? "the managers' log says why");
     return {

@@ -85,11 +85,13 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
     const message = `volume ${name} is on its way to ${move.targetHostname}; ${remedy}`;
     refuse("", message, "FAILED_PRECONDITION");
   }
-  settleDisputes(tx, name);
   const stay = copiesOf(view, name).map(
     ({ hostname }) => `${hostname} keeps a copy of ${name}; \`skep volume ls\` shows it`,
   );
-  if (home === undefined || home.nodeId === "") return stay;
+  if (home === undefined || home.nodeId === "") {
+    settleDisputes(tx, name);
+    return stay;
+  }
   for (const use of view.usesOf(name)) {
     const task = tx.get("task", use.task.id);
     if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
@@ -99,6 +101,7 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
     else endTask(tx, task, name, now);
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
+  settleDisputes(tx, name);
   if (home.fault !== undefined) return stay;
   return [
     `nothing was deleted: a task that is placed on ${home.hostname} finds ${shownName(name)} there`,

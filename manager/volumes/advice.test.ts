@@ -78,5 +78,10 @@ test("a dispute offers the copy that a container uses, and then the home's", () 
   expect(commandsIn(disputeAdvice(recordsWith({ copies }), ["data"]))).toEqual([
     "skep volume use data host-c",
     "skep volume use data host-b",
+    "skep volume forget data",
   ]);
+  const withoutC = disputeAdvice(recordsWith({ copies, down: "c" }), ["data"]);
+  expect(withoutC).toEqual({
+    text: expect.stringMatching(/^host-c has a copy .* can't offer that/),
+  });
 });

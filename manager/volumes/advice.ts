@@ -108,9 +108,8 @@ export function recoveryAdvice(
   const ofCopies =
     copies.length > 0 && `${whoHas(copies)}. ${when}: \`${useCommand(records, copies)}\`.`;
   const ofBackups = backupAdvice(lost, records, node, now);
-  const away = onFirstNode(all.flatMap(([first]) => (first && !best.includes(first) ? first : [])));
   const sentences = [
-    away.length > 0 && `${whoHas(away)}, but can't offer that now.`,
+    awayText(all, best),
     ...(newest.length > 0 ? [ofCopies, ofBackups?.text] : [ofBackups?.text, ofCopies]),
   ].filter(Boolean);
   if (sentences.length === 0) return undefined;
@@ -126,25 +125,45 @@ export function disputeAdvice(
   records: VolumeRecords,
   names: readonly string[],
 ): Advice | undefined {
-  const disputed = names.flatMap((name) => {
-    const own = records.recordedCopiesOf(name).filter(({ isDisputed }) => isDisputed);
-    const rank = (copy: VolumeCopy): number => Number(isUsable(records, copy));
-    const newer = (a: VolumeCopy, b: VolumeCopy): number =>
-      dataTimeOf(records, b) - dataTimeOf(records, a);
-    return own.sort((a, b) => rank(b) - rank(a) || newer(a, b)).slice(0, 1);
-  });
-  const copies = onFirstNode(disputed);
-  const [first] = copies;
+  const all = names.map((name) =>
+    records
+      .recordedCopiesOf(name)
+      .filter(({ isDisputed }) => isDisputed)
+      .sort((a, b) => dataTimeOf(records, b) - dataTimeOf(records, a)),
+  );
+  const best = all.flatMap((own) => own.find((one) => isUsable(records, one)) ?? own.slice(0, 1));
+  const [first] = best;
   if (first === undefined) return undefined;
   const home = records.homeOf(first.volume);
+  // One command takes only volumes that have the same home.
+  const copies = onFirstNode(best).filter(
+    ({ volume }) => (records.homeOf(volume)?.nodeId ?? "") === (home?.nodeId ?? ""),
+  );
   const listed = copies.map(({ volume }) => volume).join(" ");
-  const hasOther =
+  const away = awayText(all, best);
+  const isReady = isUsable(records, first);
+  const isRival =
     binds(home) && home.nodeId !== first.nodeId && canAnswer(records.nodeOf(home.nodeId));
-  const otherwise = hasOther
-    ? `To go on with the data on ${home.hostname}: \`skep volume use ${listed} ${nodeWord(home)}\``
-    : `To start without it: \`skep volume forget ${listed}\``;
-  const cause = `${whoHas(copies)}, which is newer than the backup that the cluster was restored from.`;
-  if (!isUsable(records, first)) return { text: `${cause} That node is not ready. ${otherwise}.` };
-  const safeCommand = useCommand(records, copies);
-  return { text: `${cause} To go on with it: \`${safeCommand}\`. ${otherwise}.`, safeCommand };
+  const sentences = [
+    away,
+    `${whoHas(copies)}, which is newer than the backup that the cluster was restored from.`,
+    isReady ? `To go on with it: \`${useCommand(records, copies)}\`.` : "That node is not ready.",
+    isRival &&
+      `To go on with the data on ${home.hostname}: \`skep volume use ${listed} ${nodeWord(home)}\`.`,
+    `To start without it: \`skep volume forget ${listed}\`.`,
+  ];
+  // Tasks may have written at a home that has not set the volume aside.
+  const hasLeft = all.flat().some(({ role, nodeId }) => role === "old" && nodeId === home?.nodeId);
+  const isSafe = isReady && away === undefined && (!isRival || hasLeft);
+  const text = sentences.filter(Boolean).join(" ");
+  return { text, ...(isSafe && { safeCommand: useCommand(records, copies) }) };
+}
+
+/** Names the newest copies that are not offered. Each list is one volume's, newest first. */
+function awayText(
+  all: readonly (readonly VolumeCopy[])[],
+  offered: readonly VolumeCopy[],
+): string | undefined {
+  const away = onFirstNode(all.flatMap(([one]) => (one && !offered.includes(one) ? one : [])));
+  return away.length === 0 ? undefined : `${whoHas(away)}, but can't offer that now.`;
 }

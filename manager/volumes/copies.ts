@@ -143,6 +143,11 @@ export function passHolding(tx: WriteTx, before: VolumeHome, after: VolumeHome |
 
 /** Call it when a person has said which data the volume's tasks shall use. */
 export function settleDisputes(tx: WriteTx, name: string): void {
+  const stored = tx.get("volumeHome", name);
+  if (stored?.isRestored) {
+    const { isRestored: _, ...home } = stored;
+    tx.update("volumeHome", home);
+  }
   for (const copy of tx.by("volumeCopy", "volume", name)) {
     if (!copy.isDisputed) continue;
     // Under the volume's own name, a later task could take the losing copy for the volume.

@@ -61,7 +61,7 @@ function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): stri
   for (const copy of records.recordedCopiesOf(name)) {
     const { hostname, role, fate } = copy;
     if (copy.isInUse && isReachable(records.nodeOf(copy.nodeId)))
-      return `waits for the end of a container on ${hostname}, which may still write volume ${name}`;
+      return `waits for the end of a container on ${hostname}, which may still write volume ${name}. If it never ends: \`docker node rm --force ${copy.nodeId}\``;
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
       return `waits until ${hostname} has put away its copy of volume ${name}`;
   }

@@ -34,6 +34,8 @@ export interface DeletionReport {
 
 export interface DeletionProgress {
   readonly IsDone: boolean;
+  /** The node is down, and deletes the copy when it returns. */
+  readonly IsDeferred?: boolean;
   readonly Error?: string | undefined;
 }
 
