@@ -129,6 +129,17 @@ describe("volumes without a home", () => {
     expect(cluster.homes()).toEqual({});
   });
 
+  test("a volume with NFS options gets no home by an update that fails", async () => {
+    const cluster = await VolumeCluster.start();
+    for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.set("data", "external");
+    await cluster.create("db", mounting(["data"]));
+    await cluster.run();
+    for (const id of ["a", "b", "c"]) cluster.machine(id).lacksImages = true;
+    await cluster.restart("db");
+    await cluster.run();
+    expect(cluster.list()).toMatchObject([{ State: "not local" }]);
+  });
+
   test("a volume that somebody made with NFS options fails over", async () => {
     const cluster = await VolumeCluster.start();
     for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.set("data", "external");

@@ -18,13 +18,14 @@ export function currentHome(view: VolumeView, name: string): VolumeHome | undefi
   const uses = view.usesOf(name).filter(({ task }) => task.nodeId !== "");
   const homed = uses.filter((use) => view.isHomed(use));
   const home = confirmed(view, view.homes.get(name), uses);
-  if (home?.identity === EXTERNAL) return home;
+  const isNeeded = (): boolean => uses.length > 0 || view.usersOf(name).length > 0;
+  // Once nothing uses such a volume, a plain one may take its name.
+  if (home?.identity === EXTERNAL) return isNeeded() ? home : undefined;
   if (binds(home)) return followed(view, home, homed);
   const task = founderOf(homed, home === undefined);
   if (task !== undefined) return adopted(view, name, task, home);
   if (home === undefined) return labelledHome(view, name);
-  const isNeeded = uses.length > 0 || view.usersOf(name).length > 0;
-  return isNeeded ? home : undefined;
+  return isNeeded() ? home : undefined;
 }
 
 /** The node on which the deploy saw the folder. */
@@ -48,7 +49,11 @@ function confirmed(
   uses: readonly Use[],
 ): VolumeHome | undefined {
   if (home === undefined || home.used) return home;
-  const there = uses.map(({ task }) => task).filter(({ nodeId }) => isAt(home, nodeId, nodeOf));
+  // A predecessor that runs on has found that the volume is not local.
+  const wasExternal = home.former?.identity === EXTERNAL;
+  const there = uses
+    .map(({ task }) => task)
+    .filter((task) => isAt(home, task.nodeId, nodeOf) && !(wasExternal && hasRun(task)));
   // For a task without checks, whose report does not confirm its home.
   if (there.some((task) => isLive(task) && hasRun(task))) return { ...home, used: true };
   // Nobody knows how far an orphaned task got.
