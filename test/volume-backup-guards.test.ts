@@ -1,11 +1,13 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
 import { beforeEach, describe, expect, test } from "vitest";
+import { newCopy } from "../manager/volumes/copies.ts";
 import {
   act,
   backUp,
   cluster,
   deploy,
   elect,
+  HOUR_MS,
   LABELS,
   ordered,
   problems,
@@ -177,8 +179,66 @@ test("a volume with mount options is refused by name as soon as its node has see
     `volume data at /v0, ${why}`,
   );
   await act("accept-backup-change", { Name: "data", Change: "stop" });
-  await cluster.run();
+  await cluster.restart("db");
+  await cluster.run(30);
   expect(problems()).toEqual([]);
+});
+
+test("a volume that had mount options is backed up once it is a plain one", async () => {
+  for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.set("data", "external");
+  await deploy();
+  await cluster.remove("db");
+  await cluster.run(30);
+  for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.delete("data");
+  await deploy();
+  await backUp();
+  expect([problems(), summary().Last.Snapshot]).toEqual([[], SNAPSHOT]);
+});
+
+describe("no backup is made of a home's copy that may be outdated", () => {
+  test("while the Swarm has the service", async () => {
+    const toStage = async (stage: string) => {
+      await cluster.store.update((tx) => {
+        const migration = { swarmId: "s", swarmDigest: "d", stage, places: [] };
+        tx.update("service", { ...tx.by("service", "name", "db")[0], migration });
+      });
+      await cluster.run();
+    };
+    await deploy();
+    await backUp();
+    await toStage("held");
+    expect(problems()).toEqual([expect.stringContaining("the Docker Swarm runs db")]);
+    await act("accept-backup-change", { Name: "data", Change: "stop" });
+    await expect(backUp()).rejects.toThrow("the Docker Swarm runs db");
+    await toStage("serving");
+    await backUp();
+  });
+
+  test("while the task runs on another node, because another service holds the home", async () => {
+    const home = await deploy({ "skep.volume": "anywhere" });
+    await backUp();
+    await cluster.create("reader", mounting(["data"]));
+    await cluster.run();
+    const Placement = { Constraints: [`node.id!=${home}`] };
+    await cluster.update("db", { TaskTemplate: { Placement } });
+    await cluster.run(30);
+    const why = `db.1 runs on host-${cluster.nodeOf("db")}`;
+    await expect(backUp()).rejects.toThrow(why);
+    await cluster.clock.advance(24 * HOUR_MS);
+    expect(problems()).toEqual([expect.stringContaining(why)]);
+  });
+
+  test("while a restored cluster doubts it", async () => {
+    await deploy();
+    await backUp();
+    await act("back-up-volume", { Name: "data" });
+    const copy = { id: "c", volume: "data", name: "data", nodeId: "c", hostname: "host-c" };
+    const disputed = newCopy({ ...copy, role: "other", isDisputed: true }, () => undefined);
+    await cluster.store.update((tx) => tx.create("volumeCopy", disputed));
+    await cluster.run(1);
+    expect(ordered()).toEqual([]);
+    await expect(backUp()).rejects.toThrow("host-c has a copy of volume data that may be newer");
+  });
 });
 
 test("the writable mounts that a backup leaves out are named", async () => {

@@ -17,8 +17,16 @@ import { checkManagersKnow } from "../store/managers-level.ts";
 import type { ReadTx } from "../store/types.ts";
 import { accessOf } from "../volumes/repository-access.ts";
 import { warningOf } from "./event.ts";
-import { type BackupJob, findJob, nodeOf, obstacleOf, orderOf, requireLevel } from "./jobs.ts";
-import { isNotLocal, NOT_LOCAL } from "./lapse.ts";
+import {
+  type BackupJob,
+  findJob,
+  isLeftToSwarm,
+  nodeOf,
+  obstacleOf,
+  orderOf,
+  requireLevel,
+} from "./jobs.ts";
+import { askedFor, isNotLocal, NOT_LOCAL, whyNotBackedUp } from "./lapse.ts";
 import { leftOutMounts } from "./left-out.ts";
 import { BACKUPS_VIEW } from "./listings.ts";
 import { GUARDS_LEVEL } from "./place.ts";
@@ -39,7 +47,10 @@ const LIST = object({
 function jobOf(tx: ReadTx, name: string): BackupJob {
   const job = findJob(tx, name);
   if (job !== undefined) return job;
-  const reason = isNotLocal(tx, name) ? NOT_LOCAL : tx.get("volumeBackup", name)?.lapse?.reason;
+  const asker = askedFor(tx, tx.all("service")).get(name);
+  const inSwarm = asker && isLeftToSwarm(tx, asker) ? whyNotBackedUp(tx, asker, name) : undefined;
+  const lapse = inSwarm ?? tx.get("volumeBackup", name)?.lapse?.reason;
+  const reason = isNotLocal(tx, name) ? NOT_LOCAL : lapse;
   if (reason !== undefined) {
     refuse("", `cannot back up ${titleOf(name)}, because ${reason}`, "FAILED_PRECONDITION");
   }

@@ -92,6 +92,8 @@ function concerns(
       return services.size > 0 || before?.series !== after?.series;
     case "volumeMove":
       return services.size > 0 && before?.step !== after?.step;
+    case "volumeCopy":
+      return services.size > 0 && after?.isDisputed === true;
     case "node":
       return services.size > 0 && before?.status.state !== after?.status.state;
     case "task":

@@ -7,14 +7,16 @@ import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volu
 import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 import { succeeds } from "../../shared/domain/successor.ts";
+import { slotName } from "../../shared/domain/task-name.ts";
 import { levelOf, releasesWith, runsVersion } from "../../shared/feature-level.ts";
 import { groupBy } from "../../shared/group-by.ts";
+import { isHeldForMigration } from "../../shared/migration/stage.ts";
 import type { BackupOrder, KeepRule } from "../../shared/volumes/backups-topic.ts";
 import { dumpsOf } from "../../shared/volumes/dumps.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isLive } from "../volumes/current-home.ts";
-import { binds, isAt, isReachable } from "../volumes/home.ts";
+import { binds, hasRun, isAt, isOnEveryNode, isReachable } from "../volumes/home.ts";
 import { lastBackupOf } from "../volumes/last-backup.ts";
 import { isUnderWay } from "../volumes/moving.ts";
 import { needsHome } from "../volumes/policy.ts";
@@ -54,6 +56,14 @@ export function volumeOfMount(
   return localVolumesOf(alone, id, slot)[0];
 }
 
+/**
+ * Skep can't pause the Swarm's tasks, and they may go on with another node's volume. While a manager
+ * is older, no lapse could say that the backups have stopped.
+ */
+export function isLeftToSwarm(tx: ReadTx, service: Pick<Service, "migration">): boolean {
+  return isHeldForMigration(service) && storesGuards(tx);
+}
+
 /** A volume that several services want backed up belongs to the oldest of them. */
 export function jobsOf(
   tx: ReadTx,
@@ -62,7 +72,7 @@ export function jobsOf(
   const wanting = [...services]
     .flatMap((service) => {
       const settings = settingsOf(service.spec);
-      return settings === undefined ? [] : [{ service, settings }];
+      return settings === undefined || isLeftToSwarm(tx, service) ? [] : [{ service, settings }];
     })
     .sort(
       ({ service: a }, { service: b }) =>
@@ -127,8 +137,27 @@ export function requireLevel(node: Node): void {
   refuse("", `${runs}. Backups need ${releasesWith(level)}`, "FAILED_PRECONDITION");
 }
 
-/** Throws a ClusterError if a secret is missing or faulty. */
+/** The snapshot of an outdated copy would count as the newest one, and push out those with newer data. */
+function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
+  const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
+  for (const home of homes) {
+    const title = titleOf(home.id);
+    const rival = tx.by("volumeCopy", "volume", home.id).find(({ isDisputed }) => isDisputed);
+    if (rival !== undefined) {
+      const remedy = "Choose one first; `skep volume ls` says how";
+      deny(`${rival.hostname} has a copy of ${title} that may be newer. ${remedy}`);
+    }
+    const node = task && hasRun(task) ? tx.get("node", task.nodeId) : undefined;
+    if (task === undefined || node === undefined || isOnEveryNode(home)) continue;
+    if (isAt(home, node.id, (id) => tx.get("node", id))) continue;
+    const away = `${slotName(task)} runs on ${hostnameOf(node)} with other data than ${title} has at its home`;
+    deny(`${away}, ${home.hostname}. Run all services of the volume on one node`);
+  }
+}
+
+/** Throws a ClusterError if a secret is missing or faulty, or a home may lack the newest data. */
 export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
+  refuseOutdated(tx, job);
   const { service, settings, slot, homes } = job;
   const { pauseMs, command: argv } = settings;
   const secrets = secretsOfService(tx, service.spec);

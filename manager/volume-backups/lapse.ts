@@ -11,10 +11,10 @@ import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
 import { BACKUP_LABEL_NAME } from "../../shared/volumes/backup-secrets.ts";
 import type { ReadTx } from "../store/types.ts";
 import { needsHome } from "../volumes/policy.ts";
-import { volumesToBackUp } from "./jobs.ts";
+import { isLeftToSwarm, volumesToBackUp } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
 
-type Described = Pick<Service, "id" | "spec">;
+type Described = Pick<Service, "id" | "spec" | "migration">;
 
 export const NOT_LOCAL =
   "it was made with a plugin or with mount options, and Skep backs up only plain local volumes";
@@ -23,13 +23,13 @@ export function isNotLocal(tx: ReadTx, name: string): boolean {
   return tx.get("volumeHome", name)?.identity === EXTERNAL;
 }
 
-/** Returns the volumes that a service asks backups of in vain, each with that service. */
-export function askedInVain(tx: ReadTx, services: Iterable<Service>): ReadonlyMap<string, Service> {
+/** Returns the volumes that a service asks backups of, each with that service. */
+export function askedFor(tx: ReadTx, services: Iterable<Service>): ReadonlyMap<string, Service> {
   const rows = [...services].flatMap((service) => {
     if (settingsOf(service.spec) === undefined) return [];
     const slots = new Set([1, ...tx.by("task", "service", service.id).map(({ slot }) => slot)]);
     const names = [...slots].flatMap((slot) => volumesToBackUp(service, slot));
-    return names.filter((name) => isNotLocal(tx, name)).map((name) => [name, service] as const);
+    return names.map((name) => [name, service] as const);
   });
   return new Map(rows);
 }
@@ -45,6 +45,10 @@ function ownerOf(tx: ReadTx, { id: name, serviceId }: VolumeBackup): Service | u
   );
 }
 
+export function isAccepted(record: VolumeBackup | undefined): boolean {
+  return record?.schedule === "" && record.lapse === undefined;
+}
+
 /**
  * For a volume without a job. Returns undefined if the end of its backups is intended.
  *
@@ -55,20 +59,22 @@ export function lapseOf(
   record: VolumeBackup | undefined,
   asker: Service | undefined,
 ): { readonly owner: Service; readonly reason: string } | undefined {
-  const isAccepted = record?.schedule === "" && record.lapse === undefined;
-  if (isAccepted) return undefined;
+  if (isAccepted(record)) return undefined;
   if (asker !== undefined) return { owner: asker, reason: NOT_LOCAL };
   const owner = record?.last && ownerOf(tx, record);
   return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };
 }
 
-export function whyNotBackedUp(tx: ReadTx, { id, spec }: Described, name: string): string {
+export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): string {
+  const { id, spec } = service;
   const { Name } = spec;
   if (settingsOf(spec) === undefined) return `${Name} has no label ${BACKUP_LABEL_NAME}`;
   const volume = localVolumesOf(spec, id, 1).find((one) => one.name === name);
   if (volume === undefined) return `no replica of ${Name} mounts it as a local volume or folder`;
   if (!volume.writes) return `${Name} mounts it read-only`;
   if (!needsHome(spec, volume)) return severalTasks(spec);
+  if (isLeftToSwarm(tx, service))
+    return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
   return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
 }
 

@@ -18,7 +18,7 @@ import {
   orderOf,
   requireLevel,
 } from "./jobs.ts";
-import { askedInVain, lapseOf } from "./lapse.ts";
+import { askedFor, isAccepted, isNotLocal, lapseOf } from "./lapse.ts";
 import { storesGuards } from "./place.ts";
 import { type Ending, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
@@ -65,7 +65,7 @@ export function planBackups(
     if ("action" in next) orders.push({ run, order: next });
     else writes.push({ kind: "end", runId, names, ending: next });
   }
-  const askers = askedInVain(tx, storesGuards(tx) ? services : []);
+  const askers = askedFor(tx, storesGuards(tx) ? services : []);
   for (const name of new Set([...records.map(({ id }) => id), ...askers.keys()])) {
     const write = jobOf.has(name) ? undefined : planWithoutJob(tx, name, askers.get(name));
     if (write !== undefined) writes.push(write);
@@ -92,8 +92,9 @@ export function planBackups(
 function planWithoutJob(
   tx: ReadTx,
   name: string,
-  asker: Service | undefined,
+  wanting: Service | undefined,
 ): BackupWrite | undefined {
+  const asker = isNotLocal(tx, name) ? wanting : undefined;
   const before = tx.get("volumeBackup", name);
   const { run, schedule, last, lapse: known } = before ?? {};
   if (run !== undefined) return undefined;
@@ -105,8 +106,11 @@ function planWithoutJob(
   }
   // The last backup of a removed stack's volume stays known as long as the volume does.
   const isOfUse = last !== undefined && tx.get("volumeHome", name)?.series === last.series;
-  // Without its record, a volume that is asked for in vain would be a problem again.
-  if (!isOfUse && asker === undefined) return before && { kind: "remove", name, before };
+  // Without its record, a volume that is asked for in vain would be a problem again. Each new task
+  // finds out anew what kind of volume it is.
+  const holdsAcceptance = wanting !== undefined && last === undefined && isAccepted(before);
+  if (!isOfUse && !holdsAcceptance && asker === undefined)
+    return before && { kind: "remove", name, before };
   return schedule === "" && known === undefined ? undefined : ended;
 }
 

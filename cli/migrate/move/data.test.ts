@@ -1,6 +1,7 @@
 /** Which data and which spec the side that takes over gets. Skep's homes are given by hand. */
 import { describe, expect, test } from "vitest";
 import { drive, moveGroup } from "./group-loop.ts";
+import { planLines } from "./plan-text.ts";
 import { specDigest } from "./swarm-spec.ts";
 import { FakeClusters, spec } from "./testing.ts";
 import { homesFor, refusalOfMove } from "./to-skep.ts";
@@ -55,6 +56,11 @@ describe("the way back", () => {
     world.member("db").skep.tasks = [];
     const facts = factsOf(world, [home("data", "c")], { b: ["data"], c: ["data"] });
     expect([refusalOfBack(facts, false), hostsBack(facts)]).toEqual([undefined, ["c"]]);
+  });
+
+  test("says that it ends the backups", async () => {
+    const world = await inSkep({ ...DB, Labels: { "skep.backup": "@daily" } });
+    expect(planLines(world.look(), "swarm").join()).toContain("no longer backed up");
   });
 
   test("finds each slot's own volume after a scale-down", async () => {

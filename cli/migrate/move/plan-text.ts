@@ -1,6 +1,7 @@
 /** Tells a person what a move, or the way back, is about to do with each service. */
 import type { Migration } from "../../../shared/domain/objects.ts";
 import { isKept, mountsOf } from "../../../shared/migration/kept-mounts.ts";
+import { BACKUP_LABEL_NAME } from "../../../shared/volumes/backup-secrets.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import { type ClusterName, type Facts, type Member, nodeOf, TITLES } from "./facts.ts";
 import { holdersOf, homeOf, storesOf } from "./homes.ts";
@@ -12,8 +13,13 @@ export function planLines(facts: Facts, to: ClusterName): readonly string[] {
   const width = Math.max(...facts.members.map(({ name }) => name.length));
   return facts.members.map((member) => {
     const plan = to === "skep" ? planOf(facts, member) : planBack(facts, member);
-    return `  ${member.name.padEnd(width)}  ${fateOf(facts, member, plan, to)}`;
+    return `  ${member.name.padEnd(width)}  ${fateOf(facts, member, plan, to)}${backupsOf(member, to)}`;
   });
+}
+
+function backupsOf({ skep }: Member, to: ClusterName): string {
+  const hasBackups = skep.spec.Labels?.[BACKUP_LABEL_NAME] !== undefined;
+  return to === "swarm" && hasBackups ? "; its volumes are then no longer backed up" : "";
 }
 
 function fateOf(facts: Facts, member: Member, { way, places }: Migration, to: ClusterName): string {
