@@ -143,8 +143,12 @@ function recordFor(
   const place = placeOf(node);
   if (isHomesCopy(home, { ...found, ...place }, nodeOf)) return undefined;
   const known = records.recordedCopiesOf(volume);
+  // The record of a machine's earlier node can't be used, so it does not stand for this one.
+  const isHere = (copy: VolumeCopy): boolean =>
+    copy.nodeId === node.id ||
+    (isAt(copy, node.id, nodeOf) && nodeOf(copy.nodeId)?.status.state !== "down");
   const isThis = (copy: VolumeCopy): boolean =>
-    copy.name === found.name && copy.identity === found.identity && isAt(copy, node.id, nodeOf);
+    copy.name === found.name && copy.identity === found.identity && isHere(copy);
   if (known.some(isThis) || belongsToMove(records, volume, node.id, found)) return undefined;
   const isDisputed = mayDispute(volume, found, hasTask);
   if (found.role === "other" && home === undefined && known.length === 0 && !isDisputed)

@@ -52,7 +52,7 @@ test("the advice first activates a drained node that has the copy", () => {
   const records = recordsWith({ down: "b", copies: [copy({})] });
   const nodeOf = (id) => ({ ...records.nodeOf(id), spec: { Availability: "drain" } });
   expect(commandsIn(recoveryAdvice({ ...records, nodeOf }, [HOME]))).toEqual([
-    `docker node update --availability active host-a && ${OLD}`,
+    `docker node update --availability active a && ${OLD}`,
   ]);
 });
 

@@ -68,7 +68,8 @@ function useCommand(records: VolumeRecords, copies: readonly VolumeCopy[]): stri
   const isIdle = copies.some(
     ({ nodeId }) => records.nodeOf(nodeId)?.spec.Availability !== "active",
   );
-  const first = isIdle ? ["docker node update --availability active", ...node, "&&"] : [];
+  // A machine that has joined again has the hostname of its earlier node.
+  const first = isIdle ? [`docker node update --availability active ${copies[0]?.nodeId} &&`] : [];
   return [...first, "skep volume use", ...names, ...node, ...ids].join(" ");
 }
 

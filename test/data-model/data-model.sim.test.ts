@@ -8,6 +8,8 @@ test.each([
   "plain: backup, off, restore, jump, on",
   "plain: backup-cluster, move away, restore-cluster",
   "plain: rejoin",
+  "plain: rejoin b 0, rejoin b 1",
+  "plain: rejoin, drain b",
   "plain: backup, docker-run, restore, prune",
   "plain: drain",
   "plain: move c, drain b, off c",
