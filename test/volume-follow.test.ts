@@ -186,3 +186,14 @@ test.each([
   await cluster.run();
   expect([status().state, cluster.nodeOf("db"), cluster.wrong]).toEqual(["paused", "a", []]);
 });
+
+test("a drain takes the running spec along after an update has failed", async () => {
+  await start();
+  const Resources = { Reservations: { MemoryBytes: 2 ** 50 } };
+  await cluster.update("db", { TaskTemplate: { Resources } });
+  await cluster.run(30);
+  expect(service("db").updateStatus.state).toBe("paused");
+  await cluster.setAvailability("a", "drain");
+  await cluster.run(15);
+  expect([cluster.nodeOf("db"), cluster.moves().length]).toEqual([expect.stringMatching(/b|c/), 1]);
+});

@@ -181,6 +181,16 @@ describe("a restore", () => {
     expect(cluster.list()[0]?.Backup.Last).toMatchObject({ Snapshot: "1a2b3c4d", Bytes: 500 });
   });
 
+  test("that ends the old task of a hopeless update leaves the advice to roll back", async () => {
+    await start();
+    await cluster.update("db", { TaskTemplate: { Placement: { Constraints: ["node.id==typo"] } } });
+    await cluster.run(2);
+    await cluster.restore("data");
+    await cluster.runTo("starting");
+    await cluster.run(2);
+    expect(/`(.+?)`/.exec(cluster.reasonOf("db"))?.[1]).toBe("docker service rollback db");
+  });
+
   test("that fails stops nothing", async () => {
     await start();
     const tasks = cluster.tasks("db");

@@ -1,5 +1,6 @@
 /** Finds volumes whose backups fail, don't run or have shrunk. */
 
+import { formatMinute } from "../../shared/age.ts";
 import { parseFolderName } from "../../shared/domain/folders.ts";
 import type { VolumeBackup } from "../../shared/domain/objects.ts";
 import { groupBy } from "../../shared/group-by.ts";
@@ -10,16 +11,7 @@ import type { CopiesView } from "../volume-copies/copies-loop.ts";
 import { reportsCopies } from "../volumes/copies.ts";
 import { binds } from "../volumes/home.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import {
-  gistOf,
-  hashOf,
-  minuteOf,
-  namesOf,
-  printedIn,
-  reasonText,
-  sentence,
-  shellWord,
-} from "./wording.ts";
+import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence, shellWord } from "./wording.ts";
 
 const OVERDUE_MS = 3_600_000;
 
@@ -60,7 +52,7 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
     cause: sentence(what),
     startedMs: last?.endedMs ?? scene.now,
     consequences: [
-      { text: `The last backup before the drop is from ${minuteOf(drop.beforeMs)}` },
+      { text: `The last backup before the drop is from ${formatMinute(drop.beforeMs)}` },
       { text: "No old snapshot is removed until the size recovers, or you accept it" },
     ],
     next: {
@@ -101,7 +93,7 @@ function lapseFinding(
 function lastBackupOf({ id, last, drop }: VolumeBackup): { readonly text: string } {
   if (last === undefined) return { text: `${id} has no backup` };
   const takenMs = drop?.beforeMs ?? last.takenMs;
-  return { text: `The last good backup of ${id} is from ${minuteOf(takenMs)}` };
+  return { text: `The last good backup of ${id} is from ${formatMinute(takenMs)}` };
 }
 
 function failureFindings({ tx, now }: Scene): readonly Finding[] {

@@ -1,4 +1,5 @@
 /** Finds certificates of sites, of nodes and of the cluster that are missing or about to expire. */
+import { formatMinute } from "../../shared/age.ts";
 import type { Instant } from "../../shared/clock.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
@@ -6,7 +7,7 @@ import { groupBy } from "../../shared/group-by.ts";
 import type { CertificateStatus } from "../../shared/http/certificate-report.ts";
 import { theCluster } from "../ca/issuance.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import { gistOf, hashOf, minuteOf, namesOf, sentence, shellWord } from "./wording.ts";
+import { gistOf, hashOf, namesOf, sentence, shellWord } from "./wording.ts";
 
 export interface Validity {
   readonly notBeforeMs: Instant;
@@ -36,7 +37,7 @@ export function siteCertificateFindings(
     const endsSoon = Source === "secret" && endMs !== undefined && endMs - scene.now < OWN_MS;
     const isBad = State === "waiting" ? false : State === "expired" || Problem !== undefined;
     if (!(isBad || endsSoon) || !scene.hasLasted("certificate", `site ${host}`, SITE_MS)) return [];
-    const ends = `it ${State === "expired" ? "expired" : "expires"} at ${minuteOf(endMs ?? 0)}`;
+    const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
     return { host, status, reason: Problem ?? ends };
   });
   const groups = groupBy(
@@ -87,7 +88,7 @@ function rootFindings({ tx, now }: Scene, validityOf: ValidityOf): readonly Find
     key: "certificate root",
     severity: endMs - now < DAY_MS ? "critical" : "warning",
     title: `The cluster's root certificate ${endMs > now ? "expires soon" : "has expired"}`,
-    cause: `From ${minuteOf(endMs)} on, no node can connect to another.`,
+    cause: `From ${formatMinute(endMs)} on, no node can connect to another.`,
     startedMs: now,
     next: { text: "Give the cluster a new root.", command: "docker swarm ca --rotate" },
     nodes: [],
@@ -112,7 +113,7 @@ function nodeFindings({ now }: Scene, nodes: readonly Node[], validityOf: Validi
     key: "certificate nodes",
     severity: first.notAfterMs <= now ? "critical" : "warning",
     title: `The node certificate of ${names} is not renewed`,
-    cause: `It is valid until ${minuteOf(first.notAfterMs)}. After that the node must join again.`,
+    cause: `It is valid until ${formatMinute(first.notAfterMs)}. After that the node must join again.`,
     startedMs: Math.round(first.lateMs),
     next: {
       text: `On ${names}, check the clock, and read why the renewal fails.`,

@@ -83,10 +83,3 @@ export function hashOf(text: string): string {
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
   return (hash >>> 0).toString(36);
 }
-
-/** Like "2026-03-01 04:00 UTC". */
-export function minuteOf(atMs: number): string {
-  const date = new Date(atMs);
-  if (Number.isNaN(date.getTime())) return "an unknown time";
-  return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
-}

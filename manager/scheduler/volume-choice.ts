@@ -4,10 +4,10 @@ import type { Instant } from "../../shared/clock.ts";
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import { isLost, nodeWord, recoveryAdvice } from "../volumes/advice.ts";
+import { nodeWord, recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
@@ -128,11 +128,17 @@ function nodesAt(input: VolumeTask, home: VolumeHome): readonly SchedulerNode[] 
   return own === undefined ? others : [own, ...others];
 }
 
+/** The home's node, or the ready one that its machine has become by joining again. */
+function keeperOf(input: VolumeTask, home: VolumeHome): SchedulerNode | undefined {
+  const ready = nodesAt(input, home).find(({ node }) => node.status.state === "ready");
+  return ready ?? input.view.node(home.nodeId);
+}
+
 /** For a task that waits for its data. */
 function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instant): VolumeChoice {
   const { view } = input;
   const first = homes[0] as VolumeHome;
-  const own = view.node(first.nodeId);
+  const own = keeperOf(input, first);
   const all = nodesAt(input, first);
   const isThere = (home: VolumeHome): boolean =>
     home.nodeId === first.nodeId ||
@@ -162,23 +168,27 @@ function waitFor(
   names: string,
   now: Instant,
 ): VolumeChoice {
-  const { volumes } = input.view;
-  const advice = recoveryAdvice(volumes, homes, now);
-  const text = homes.some((home) => isLost(volumes, home))
-    ? advice?.text
-    : moveAdvice(input, homes);
+  const keepers = homes.flatMap((home) => keeperOf(input, home) ?? []);
+  const areUp =
+    keepers.length === homes.length &&
+    keepers.every(({ node }) => node.status.state === "ready") &&
+    homes.every(({ fault }) => fault === undefined);
+  const advice = areUp ? undefined : recoveryAdvice(input.view.volumes, homes, now);
+  const text = areUp ? (moveAdvice(input, homes, keepers) ?? rollbackAdvice(input)) : advice?.text;
   const reason = [cause, text, waysOut(names)].filter(Boolean).join(" ");
   return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
 }
 
 /** For homes that are up. It prefers a target that has some of the task's data already. */
-function moveAdvice(input: VolumeTask, homes: readonly VolumeHome[]): string | undefined {
+function moveAdvice(
+  input: VolumeTask,
+  homes: readonly VolumeHome[],
+  own: readonly SchedulerNode[],
+): string | undefined {
   const { view } = input;
-  const own = homes.flatMap(({ nodeId }) => view.node(nodeId) ?? []);
-  if (!own.every(({ node }) => node.status.state === "ready")) return undefined;
   const idle = own.find(({ node }) => node.spec.Availability !== "active")?.node;
   if (idle !== undefined && new Set(own).size === 1) {
-    const word = nodeWord({ nodeId: idle.id, hostname: hostnameOf(idle) });
+    const word = wordFor(view, idle);
     const volume = homes.find(({ id }) => parseFolderName(id) === undefined)?.id;
     const move =
       volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
@@ -189,8 +199,21 @@ function moveAdvice(input: VolumeTask, homes: readonly VolumeHome[]): string | u
   const target = [...own, ...view.rankedNodes].find(takesAll)?.node;
   const away = homes.filter((home) => target && !isAt(home, target.id, view.volumes.nodeOf));
   if (target === undefined || away.some(({ id }) => parseFolderName(id))) return undefined;
-  const node = nodeWord({ nodeId: target.id, hostname: hostnameOf(target) });
+  const node = wordFor(view, target);
   return away[0] && `To take the data to another node: \`skep volume move ${away[0].id} ${node}\`.`;
+}
+
+function wordFor(view: SchedulerView, node: Node): string {
+  const hostname = hostnameOf(node);
+  const namesakes = view.rankedNodes.filter((one) => hostnameOf(one.node) === hostname);
+  return namesakes.length > 1 ? node.id : nodeWord({ nodeId: node.id, hostname });
+}
+
+/** The old task may have ended by itself before the update could fail. */
+function rollbackAdvice({ view, task }: VolumeTask): string | undefined {
+  const { updateStatus, previousSpec } = view.volumes.service(task.serviceId) ?? {};
+  if (previousSpec === undefined || updateStatus?.state !== "updating") return undefined;
+  return `To take the update back: \`docker service rollback ${task.serviceName}\`.`;
 }
 
 function waysOut(names: string): string {

@@ -1,13 +1,18 @@
 /** Finds what must move together with a volume, and what keeps that from moving. */
+
 import { shownName } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/ids.ts";
+import { isSame } from "../is-same.ts";
+import { changeSince } from "../orchestrator/dirty.ts";
 import { ANY_NODE } from "../orchestrator/new-task.ts";
+import { isPaused } from "../orchestrator/policy.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, isAt } from "../volumes/home.ts";
 import { needsHome } from "../volumes/policy.ts";
@@ -20,6 +25,8 @@ export interface Sharer {
   readonly slot: number;
   /** True if the slot has a task that runs or is about to. */
   readonly isActive: boolean;
+  /** The version of the spec that the task keeps through a move, if its update has failed. */
+  readonly keptVersion?: number | undefined;
 }
 
 export interface Group {
@@ -60,18 +67,29 @@ export function standInFor(
   };
 }
 
+/** New constraints still count, or a volume that follows would leave each node that it gets to. */
+function keptVersionOf(view: VolumeView, service: Service, task: Task): number | undefined {
+  const specOf = (version: number): ServiceSpec | undefined => view.specOf(service.id, version);
+  if (!isPaused(service) || changeSince(service, task, specOf) !== "task") return undefined;
+  const [own, wanted] = [specOf(task.specVersion), service.spec].map(
+    (spec) => spec?.TaskTemplate?.Placement?.Constraints ?? [],
+  );
+  return isSame(own, wanted) ? task.specVersion : undefined;
+}
+
 export function sharersOf(view: VolumeView, names: readonly string[]): readonly Sharer[] {
   const sharers = new Map<string, Sharer>();
-  const add = (service: Service, slot: number, active: boolean): void => {
-    sharers.set(`${service.id}.${slot}`, { service, slot, isActive: active });
+  const add = (service: Service, slot: number, task?: Task): void => {
+    const keptVersion = task && keptVersionOf(view, service, task);
+    sharers.set(`${service.id}.${slot}`, { service, slot, isActive: !!task, keptVersion });
   };
   for (const task of tasksOf(view, names).filter(isActive)) {
     const service = view.service(task.serviceId);
-    if (service !== undefined) add(service, task.slot, true);
+    if (service !== undefined) add(service, task.slot, task);
   }
   const active = new Set([...sharers.values()].map(({ service }) => service.id));
   for (const { service, slot } of names.flatMap((name) => view.mountersOf(name))) {
-    if (!active.has(service.id)) add(service, slot, false);
+    if (!active.has(service.id)) add(service, slot);
   }
   return [...sharers.values()];
 }

@@ -145,8 +145,9 @@ export function needOrders(
 ): readonly Addressed<TaskNeed>[] {
   const { step, sourceId, targetId: nodeId, targetHostname: hostname } = move;
   if ((step !== "probing" && step !== "copying") || sourceId === nodeId) return [];
-  return sharersOf(view, namesOf(move)).flatMap(({ service, isActive }) =>
-    versionsToRun(service).flatMap((version) => {
+  return sharersOf(view, namesOf(move)).flatMap((sharer) =>
+    versionsToRun(sharer).flatMap((version) => {
+      const { service, isActive } = sharer;
       const id = specRevisionId(service.id, version);
       const {
         Image: image,

@@ -1,6 +1,6 @@
 /** Says whether the sharers of a volume can run on a node, and chooses the best such node. */
 import { hostnameOf } from "../../shared/domain/hostname.ts";
-import type { Node, Service } from "../../shared/domain/objects.ts";
+import type { Node } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import { levelOf, releasesWith, runsVersion } from "../../shared/feature-level.ts";
 import { countBranches } from "../scheduler/explain-nodes.ts";
@@ -23,8 +23,9 @@ export function agentObstacle(node: Node): string | undefined {
   return `${hostname} ${runsVersion(node.description?.skepVersion)}; upgrade it to ${releasesWith(level)}`;
 }
 
-/** The versions of the spec that the service's tasks may have after the move. */
-export function versionsToRun(service: Service): readonly number[] {
+/** The versions of the spec that the sharer's task may have after the move. */
+export function versionsToRun({ service, keptVersion }: Sharer): readonly number[] {
+  if (keptVersion !== undefined) return [keptVersion];
   const { specVersion, previousSpecVersion = specVersion, updateStatus } = service;
   if (isHeld(service)) return [previousSpecVersion];
   const isPaused = updateStatus?.state.endsWith("paused") === true;
@@ -45,7 +46,7 @@ export function arrivalsOf(
 }
 
 function occupy(view: SchedulerView, node: SchedulerNode, sharer: Sharer): void {
-  const task = standInFor(sharer);
+  const task = standInFor(sharer, sharer.keptVersion);
   const room = sharer.isActive ? view.requirementsOf(task)?.class.room : undefined;
   if (room === undefined) return;
   node.reserve(room.nanoCpus, room.memoryBytes);
@@ -68,7 +69,7 @@ export function targetObstacle(
   for (const sharer of arrivals) occupy(view, copy, sharer);
   // A sharer that is stopped needs room only when its turn comes, so those are tried first.
   for (const sharer of sharers.toSorted((a, b) => Number(a.isActive) - Number(b.isActive))) {
-    for (const version of versionsToRun(sharer.service)) {
+    for (const version of versionsToRun(sharer)) {
       const task = standInFor(sharer, version);
       const requirements = view.requirementsOf(task);
       const refusal = requirements && refusalOf({ view, task, requirements }, copy);

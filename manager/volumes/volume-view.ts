@@ -185,6 +185,11 @@ export class VolumeView implements VolumeRecords {
     ]);
   }
 
+  /** Undefined for a spec without local volumes. */
+  specOf(id: ServiceId, version: number): ServiceSpec | undefined {
+    return this.#specs.get(id)?.get(version);
+  }
+
   volumesOf({ serviceId, specVersion, slot }: Task): readonly LocalVolume[] {
     const spec = this.#specs.get(serviceId)?.get(specVersion);
     return spec === undefined ? NONE : localVolumesOf(spec, serviceId, slot);
