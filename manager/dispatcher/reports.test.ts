@@ -29,7 +29,8 @@ describe("a reported status", () => {
     ["of a later state counts", "assigned", "running", "running"],
     ["of an earlier state is dropped", "running", "preparing", "running"],
     ["after the end is dropped", "failed", "running", "failed"],
-    ["that only managers set is dropped", "running", "orphaned", "running"],
+    ["that only managers set is dropped", "running", "remove", "running"],
+    ["of a task that earlier managers gave up ends it", "running", "orphaned", "shutdown"],
     ["before ACCEPTED is dropped", "pending", "assigned", "pending"],
   ] as const)("%s", async (_, state, told, becomes) => {
     expect((await reported(state, { state: told, timestampMs: 5, message: "m" }))?.state).toBe(

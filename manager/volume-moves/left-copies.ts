@@ -1,11 +1,20 @@
 /** Records what a move has left on its nodes, and which copy has all writes of each. */
+
 import type { VolumeCopy, VolumeMove } from "../../shared/domain/objects.ts";
 import { newId } from "../../shared/ids.ts";
 import type { Rng } from "../../shared/rng.ts";
 import { stagingName } from "../../shared/volumes/copy-names.ts";
 import type { WriteTx } from "../store/types.ts";
-import { newCopy, oldCopiesOf, passHolding, shortCopyId, transferIdOf } from "../volumes/copies.ts";
+import {
+  hasOtherData,
+  newCopy,
+  oldCopiesOf,
+  passHolding,
+  shortCopyId,
+  transferIdOf,
+} from "../volumes/copies.ts";
 import { recordsOf } from "../volumes/records.ts";
+import type { VolumeView } from "../volumes/volume-view.ts";
 import type { MoveFacts } from "./facts.ts";
 import { copiesLeftBy } from "./transfers.ts";
 
@@ -16,13 +25,27 @@ export function recordCopies(tx: WriteTx, facts: MoveFacts, after: VolumeMove, r
   if (after.hasRecordedCopies && !move.hasRecordedCopies) {
     const left =
       move.step === "undoing" ? incomingCopiesOf(facts) : oldCopiesOf(after, view.nodeOf);
-    for (const copy of left) tx.create("volumeCopy", { ...copy, id: shortCopyId(newId(rng)) });
+    for (const copy of left)
+      tx.create("volumeCopy", { ...withLatestHolder(view, copy), id: shortCopyId(newId(rng)) });
   } else if (after.startedMs !== undefined && move.startedMs === undefined) {
     for (const { holder, ...copy } of copiesLeftBy(recordsOf(tx), move)) {
       if (holder === undefined) continue;
       tx.update("volumeCopy", { ...copy, holder: { ...holder, usedSinceMs: after.startedMs } });
     }
   }
+}
+
+/** The volume may have moved on while the copy's node was away. */
+function withLatestHolder(view: VolumeView, copy: VolumeCopy): VolumeCopy {
+  let { holder } = copy;
+  if (holder === undefined) return copy;
+  for (const { sourceId, targetId, volumes } of view.movesOf(copy.volume)) {
+    const moved = volumes.find(({ name }) => name === copy.volume);
+    if (moved?.newIdentity === undefined || hasOtherData(moved)) continue;
+    if (sourceId !== holder.nodeId || moved.identity !== holder.identity) continue;
+    holder = { ...holder, nodeId: targetId, identity: moved.newIdentity };
+  }
+  return { ...copy, holder };
 }
 
 function incomingCopiesOf({ move, view }: MoveFacts): readonly VolumeCopy[] {
