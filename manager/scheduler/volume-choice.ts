@@ -7,7 +7,7 @@ import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import { nodeWord, recoveryAdvice } from "../volumes/advice.ts";
+import { isLost, nodeWord, recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
@@ -145,7 +145,9 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
   if (!homes.every(isThere)) {
     const places = homes.map(({ id, hostname }) => `${shownName(id)} on ${hostname}`).join(", ");
-    return waitFor(input, homes, `its volumes have different homes: ${places}.`, "NAME", now);
+    const lost = homes.filter((home) => isLost(view.volumes, home)).map(({ id }) => shownName(id));
+    const cause = `its volumes have different homes: ${places}.`;
+    return waitFor(input, homes, cause, lost.join(" ") || "NAME", now);
   }
   const writer = all.some(({ ready }) => ready) ? writerReason(input) : undefined;
   if (writer !== undefined) return { kind: "wait", reason: writer };
@@ -210,7 +212,9 @@ function wordFor(view: SchedulerView, node: Node): string {
 }
 
 /** The old task may have ended by itself before the update could fail. */
-function rollbackAdvice({ view, task }: VolumeTask): string | undefined {
+function rollbackAdvice({ view, task, needs }: VolumeTask): string | undefined {
+  const uses = needs.flatMap(({ name }) => view.volumes.usesOf(name));
+  if (uses.some((use) => isLive(use.task) && isSameSlot(use.task, task))) return undefined;
   const { updateStatus, previousSpec } = view.volumes.service(task.serviceId) ?? {};
   if (previousSpec === undefined || updateStatus?.state !== "updating") return undefined;
   return `To take the update back: \`docker service rollback ${task.serviceName}\`.`;
