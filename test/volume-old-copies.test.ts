@@ -187,7 +187,7 @@ describe("a restore", () => {
     await cluster.run(2);
     await cluster.restore("data");
     await cluster.runTo("starting");
-    await cluster.run(2);
+    await cluster.run(10);
     expect(/`(.+?)`/.exec(cluster.reasonOf("db"))?.[1]).toBe("docker service rollback db");
   });
 
