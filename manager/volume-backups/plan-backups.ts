@@ -107,7 +107,7 @@ function planWithoutJob(
   // The last backup of a removed stack's volume stays known as long as the volume does.
   const isOfUse = last !== undefined && tx.get("volumeHome", name)?.series === last.series;
   // Without its record, a volume that is asked for in vain would be a problem again. Each new task
-  // finds out anew what kind of volume it is.
+  // finds out again what kind of volume it is.
   const holdsAcceptance = wanting !== undefined && last === undefined && isAccepted(before);
   if (!isOfUse && !holdsAcceptance && asker === undefined)
     return before && { kind: "remove", name, before };

@@ -194,7 +194,7 @@ export class CopiesLoop implements CopiesView {
     ];
   }
 
-  /** A node sends its list unasked, but only one that is newer than the records may change them. */
+  /** A node also lists on a timer, but only a list that is newer than the records may change them. */
   #planNode(tx: ReadTx, nodeId: NodeId, now: Instant): Write | undefined {
     const [node, holdings] = [tx.get("node", nodeId), this.holdings.get(nodeId)];
     const isAnswering = canAnswer(node) && holdings !== undefined;

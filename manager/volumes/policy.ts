@@ -95,7 +95,7 @@ export function hasOneWriter(service: Described, byDefault: boolean): boolean {
 
 /**
  * True if the service's volumes move with it, and they can: folders do not move. Lasting mounts do
- * that unasked, unless a volume that the user has named keeps the service on its node anyway.
+ * that without a label, unless a volume that the user has named keeps the service on its node.
  */
 export function hasFollowingVolumes(service: Described): boolean {
   const { spec } = service;
