@@ -33,7 +33,7 @@ import {
   withMeasurement,
   writeMeasured,
 } from "./measured.ts";
-import { Questions } from "./questions.ts";
+import { isSameBasis, Questions } from "./questions.ts";
 import { basisOf, changesOf, type Holdings, holdingsIn, unheardRestore } from "./reconcile.ts";
 
 export interface CopiesView {
@@ -222,9 +222,7 @@ export class CopiesLoop implements CopiesView {
     if (!differs) return undefined;
     this.#restsUntil.set(nodeId, now + LIST_REST_MS);
     return (next) => {
-      const present = basisOf(next, nodeId);
-      if (present.length === basis.length && present.every((one, at) => one === basis[at]))
-        this.#writeList(next, nodeId, holdings);
+      if (isSameBasis(basisOf(next, nodeId), basis)) this.#writeList(next, nodeId, holdings);
     };
   }
 

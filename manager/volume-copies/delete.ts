@@ -32,12 +32,12 @@ function blocked(message: string): never {
   return refuse("", message, "FAILED_PRECONDITION");
 }
 
-function requireAtRest(view: VolumeView, name: string, copies: readonly VolumeCopy[]): void {
+function requireAtRest(view: VolumeView, copy: VolumeCopy): void {
+  const { volume: name, role, nodeId } = copy;
   const move = view.movesOf(name).find((one) => isUnderWay(one) || one.step === "undoing");
   const chosen = move?.volumes.find((volume) => volume.name === name)?.copy?.name;
-  const isNeeded = ({ role, name: own, nodeId }: VolumeCopy): boolean =>
-    (role === "other" || own === chosen) && [move?.sourceId, move?.targetId].includes(nodeId);
-  if (move === undefined || !copies.some(isNeeded)) return;
+  const isNeeded = role === "other" || copy.name === chosen;
+  if (move === undefined || !isNeeded || ![move.sourceId, move.targetId].includes(nodeId)) return;
   const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
   blocked(`volume ${name} is on its way to ${move.targetHostname}; ${remedy}`);
 }
@@ -72,7 +72,7 @@ function discardByMove(tx: WriteTx, view: VolumeView, copy: VolumeCopy, now: num
 
 function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[], now: number): object {
   for (const copy of copies) {
-    requireAtRest(view, copy.volume, [copy]);
+    requireAtRest(view, copy);
     requireNoTask(view, copy);
     if (tx.get("volumeCopy", copy.id) === undefined) discardByMove(tx, view, copy, now);
     else tx.update("volumeCopy", { ...copy, fate: "delete", isDisputed: false });

@@ -50,10 +50,7 @@ export class Questions {
     const key = keyOf(request);
     const known = this.#next.get(nodeId)?.get(key) ?? this.#last.get(nodeId)?.get(key);
     const isKnown =
-      known !== undefined &&
-      isSame(known.request, request) &&
-      known.basis.length === basis.length &&
-      known.basis.every((one, at) => one === basis[at]);
+      known !== undefined && isSame(known.request, request) && isSameBasis(known.basis, basis);
     const fresh = (): Question => {
       return { request, order: { ...request, id: this.#newId() }, basis, askedMs: now };
     };
@@ -88,6 +85,10 @@ export class Questions {
     [this.#last, this.#next, this.#wakeAt] = [this.#next, new Map(), Number.POSITIVE_INFINITY];
     return Number.isFinite(wakeAt) ? wakeAt : null;
   }
+}
+
+export function isSameBasis(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((one, at) => one === b[at]);
 }
 
 /** A home and another copy may have one name on one node. A key has at most 300 characters. */

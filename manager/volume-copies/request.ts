@@ -1,15 +1,14 @@
 /** Finds the nodes and the copies that a person's command names. */
 import { refuse, show } from "../../shared/document.ts";
 import { parseFolderName } from "../../shared/domain/folders.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node, VolumeCopy } from "../../shared/domain/objects.ts";
-import { releasesWith, runsVersion } from "../../shared/feature-level.ts";
 import { isVolumeName } from "../../shared/volumes/copy-names.ts";
 import { lookUpNode } from "../api/lookup.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx } from "../store/types.ts";
-import { reportsCopies, storesCopies } from "../volumes/copies.ts";
+import { agentObstacle } from "../volume-moves/target.ts";
+import { storesCopies } from "../volumes/copies.ts";
 
 const MIN_PREFIX_LENGTH = 4;
 
@@ -24,13 +23,8 @@ export function requireVolumeName(name: string, field: string): void {
 }
 
 export function requireAnswering(node: Node): void {
-  const hostname = hostnameOf(node);
-  if (node.status.state !== "ready")
-    refuse("", `${hostname} is ${node.status.state}`, "FAILED_PRECONDITION");
-  if (reportsCopies(node)) return;
-  const remedy = `upgrade it to ${releasesWith(KINDS.volumeCopy.level)}`;
-  const message = `${hostname} ${runsVersion(node.description?.skepVersion)}; ${remedy}`;
-  refuse("", message, "FAILED_PRECONDITION");
+  const obstacle = agentObstacle(node, KINDS.volumeCopy.level);
+  if (obstacle !== undefined) refuse("", obstacle, "FAILED_PRECONDITION");
 }
 
 /** A machine that has joined again shares its hostname with the node that it was. */

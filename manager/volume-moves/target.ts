@@ -14,9 +14,11 @@ import { isUnderWay } from "../volumes/moving.ts";
 import { type Sharer, sharersOf, standInFor } from "./group.ts";
 import { namesOf } from "./transfers.ts";
 
-/** Says why the node can't take part in a move now. */
-export function agentObstacle(node: Node): string | undefined {
-  const { level } = KINDS.volumeMove;
+/** Says why the node can't take part in a move now, or in other work that needs this level. */
+export function agentObstacle(
+  node: Node,
+  level: number = KINDS.volumeMove.level,
+): string | undefined {
   const hostname = hostnameOf(node);
   if (node.status.state !== "ready") return `${hostname} is ${node.status.state}`;
   if (levelOf(node) >= level) return undefined;
