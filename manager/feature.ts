@@ -1,6 +1,6 @@
 /**
  * What a feature's folder may add to a manager. All parts are optional. features.ts lists the
- * features, and docs/architecture.md has an example.
+ * features, and docs/design/architecture.md has an example.
  */
 
 import type { Instant } from "../shared/clock.ts";

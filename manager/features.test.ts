@@ -54,7 +54,7 @@ describe("a feature that is added to the list", () => {
 
   test("is the example that the manual shows", () => {
     const read = (path: string) => readFileSync(new URL(path, import.meta.url), "utf8");
-    expect(read("../docs/architecture.md")).toContain(read("./testing/example-feature.ts"));
+    expect(read("../docs/design/architecture.md")).toContain(read("./testing/example-feature.ts"));
   });
 
   test.each([

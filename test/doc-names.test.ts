@@ -90,10 +90,8 @@ function missingNames(page: string, text: string): readonly string[] {
 }
 
 test("the READMEs of folders and the manual name only files and identifiers that exist", () => {
-  // The references are generated from the code.
-  const pages = files.filter(
-    (file) => /\/.*\.md$/.test(file) && !file.startsWith("docs/reference/"),
-  );
+  const isGenerated = (file: string): boolean => read(file).includes("<!-- `npm run generate`");
+  const pages = files.filter((file) => /\/.*\.md$/.test(file) && !isGenerated(file));
   const missing = pages.flatMap((page) =>
     missingNames(page, read(page)).map((name) => `${page}: ${name}`),
   );

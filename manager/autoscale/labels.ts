@@ -43,7 +43,7 @@ export const CPU_LABEL: Label<UsageTarget> = {
   level: 3,
   ...CPU_TARGETS,
   misplaced: (spec) => needs()(spec) ?? whyNoTarget(spec, "cpu", CPU_LABEL),
-  about: "Each task should use [this much CPU](../autoscaling.md#cpu-and-memory).",
+  about: "Each task should use [this much CPU](../guides/autoscaling.md#cpu-and-memory).",
 };
 
 export const MEMORY_LABEL: Label<UsageTarget> = {
@@ -51,7 +51,7 @@ export const MEMORY_LABEL: Label<UsageTarget> = {
   level: 3,
   ...MEMORY_TARGETS,
   misplaced: (spec) => needs()(spec) ?? whyNoTarget(spec, "memory", MEMORY_LABEL),
-  about: "Each task should use [this much memory](../autoscaling.md#cpu-and-memory).",
+  about: "Each task should use [this much memory](../guides/autoscaling.md#cpu-and-memory).",
 };
 
 export const REQUESTS_LABEL: Label<number> = {
@@ -59,7 +59,7 @@ export const REQUESTS_LABEL: Label<number> = {
   level: 3,
   ...PER_TASK,
   misplaced: needs({ [HTTP_LABEL.name]: "shop.example.com:8080" }),
-  about: "Each task should have this many [open requests](../autoscaling.md#requests).",
+  about: "Each task should have this many [open requests](../guides/autoscaling.md#requests).",
 };
 
 const needsRedis = needs({ "skep.scale.redis": "jobs" });
@@ -74,7 +74,8 @@ export const REDIS_LABEL: Label<string> = {
     "skep.scale.redis.url": "redis://queue:6379",
     "skep.scale.redis.target": "50",
   }),
-  about: "The replicas follow the backlog of this [list or stream](../autoscaling.md#redis).",
+  about:
+    "The replicas follow the backlog of this [list or stream](../guides/autoscaling.md#redis).",
 };
 
 export const REDIS_URL_LABEL: Label<ServerUrl> = {
@@ -125,7 +126,7 @@ export const PROMQL_LABEL: Label<string> = {
     "skep.scale.promql.url": "http://prometheus:9090",
     "skep.scale.promql.target": "50",
   }),
-  about: "The replicas follow the result of this [query](../autoscaling.md#prometheus).",
+  about: "The replicas follow the result of this [query](../guides/autoscaling.md#prometheus).",
 };
 
 export const PROMQL_URL_LABEL: Label<ServerUrl> = {
@@ -171,7 +172,8 @@ export const WARMUP_LABEL: Label<number> = {
   level: 3,
   ...DURATION,
   misplaced: needs(),
-  about: "A new task's CPU and memory [do not count](../autoscaling.md#cpu-and-memory) that long.",
+  about:
+    "A new task's CPU and memory [do not count](../guides/autoscaling.md#cpu-and-memory) that long.",
 };
 
 export const SCALE_LABELS: readonly Label[] = [

@@ -35,7 +35,7 @@ export const CRON_LABEL: Label<string> = {
     return zone === undefined ? {} : { [TIMEZONE_LABEL.name]: zone };
   },
   misplaced: needsScheduledJob,
-  about: "The job runs [at these times](../jobs.md).",
+  about: "The job runs [at these times](../guides/jobs.md).",
 };
 
 export const TIMEZONE_LABEL: Label<string> = {

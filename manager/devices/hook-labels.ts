@@ -34,12 +34,13 @@ export const POST_START_LABEL: Label<Hooks> = {
   name: HOOK_LABEL_NAMES.postStart,
   level: 3,
   ...HOOKS,
-  about: "[These commands](../compose.md#hooks) run in each container after its start.",
+  about: "[These commands](../guides/compose.md#hooks) run in each container after its start.",
 };
 
 export const PRE_STOP_LABEL: Label<Hooks> = {
   name: HOOK_LABEL_NAMES.preStop,
   level: 3,
   ...HOOKS,
-  about: "[These commands](../compose.md#hooks) run in each container before its stop signal.",
+  about:
+    "[These commands](../guides/compose.md#hooks) run in each container before its stop signal.",
 };

@@ -12,7 +12,7 @@ export const PRIVILEGED_LABEL: Label<"on" | "off"> = {
   name: "skep.privileged",
   level: 3,
   ...SWITCH,
-  about: "The containers are [privileged](../devices.md), and so are root on their nodes.",
+  about: "The containers are [privileged](../guides/devices.md), and so are root on their nodes.",
 };
 
 export const SHM_SIZE_LABEL: Label<number> = {
@@ -20,7 +20,7 @@ export const SHM_SIZE_LABEL: Label<number> = {
   level: 3,
   otherWords: ["shm"],
   ...SIZE,
-  about: "The size of each container's [`/dev/shm`](../devices.md).",
+  about: "The size of each container's [`/dev/shm`](../guides/devices.md).",
 };
 
 /** The value has each path as `ON_HOST:IN_CONTAINER:PERMISSIONS`, and each CDI name as it is. */
@@ -35,7 +35,8 @@ export const DEVICE_LABEL: Label<readonly string[]> = {
       return path ? devicePathText(path) : parseCdiName(item) && item;
     }),
   respell: respellList,
-  about: "The tasks run on nodes that have [these devices](../devices.md#devices), and share them.",
+  about:
+    "The tasks run on nodes that have [these devices](../guides/devices.md#devices), and share them.",
 };
 
 export const GPUS_LABEL: Label<readonly string[]> = {
@@ -54,7 +55,8 @@ export const GPUS_LABEL: Label<readonly string[]> = {
     const isNone = isOn === false || text.toLowerCase() === "none";
     return isNone ? { problem: "remove the label for tasks without a GPU" } : respellList(text);
   },
-  about: "The tasks run on nodes that have [these GPUs](../devices.md#gpus), and share them.",
+  about:
+    "The tasks run on nodes that have [these GPUs](../guides/devices.md#gpus), and share them.",
 };
 
 export const ENGINE_OPTIONS_LABEL: Label<EngineOptions> = {
@@ -70,7 +72,8 @@ export const ENGINE_OPTIONS_LABEL: Label<EngineOptions> = {
     const options = parseEngineOptions(text);
     return "problem" in options ? options : text;
   },
-  about: "The containers get [these options of the engine](../devices.md#options-of-the-engine).",
+  about:
+    "The containers get [these options of the engine](../guides/devices.md#options-of-the-engine).",
 };
 
 /** Sorts the items, so that another order replaces no task. Returns undefined if one is invalid. */

@@ -38,7 +38,7 @@ export const CANARY_LABEL: Label<CanarySize> = {
   parse: parseCanarySize,
   respell: respellCanarySize,
   misplaced: needsUpdates,
-  about: "An update replaces [so many tasks first](../updates.md), and waits.",
+  about: "An update replaces [so many tasks first](../guides/updates.md), and waits.",
 };
 
 export const CANARY_WAIT_LABEL: Label<number> = {
@@ -52,7 +52,8 @@ export const UPDATE_TIMEOUT_LABEL: Label<number> = {
   name: "skep.update.timeout",
   ...DURATION,
   misplaced: needsUpdates,
-  about: "An update ends [when it is stuck](../updates.md#updates-that-are-stuck) for that long.",
+  about:
+    "An update ends [when it is stuck](../guides/updates.md#updates-that-are-stuck) for that long.",
 };
 
 export const FAILOVER_LABEL: Label<number | "never"> = {
@@ -62,7 +63,7 @@ export const FAILOVER_LABEL: Label<number | "never"> = {
   examples: ["3s", "5m", "never"],
   parse: (text) => (text === "never" ? text : DURATION.parse(text)),
   respell: (text) => (/^(?:never|off|false|no)$/i.test(text) ? "never" : respellDuration(text)),
-  about: "The tasks [wait for a lost node](../failover.md#choosing-the-wait) for that long.",
+  about: "The tasks [wait for a lost node](../guides/failover.md#choosing-the-wait) for that long.",
 };
 
 export const ORCHESTRATOR_LABELS: readonly Label[] = [

@@ -36,7 +36,7 @@ export const BACKUP_LABEL: Label<string> = {
     const zone = zoneIn(text);
     return zone === undefined ? {} : { [ZONE_LABEL.name]: zone };
   },
-  about: "The service's volumes are [backed up](../volume-backups.md) at these times.",
+  about: "The service's volumes are [backed up](../guides/volume-backups.md) at these times.",
 };
 
 const ZONE_LABEL: Label<string> = {
@@ -54,7 +54,7 @@ const KEEP_LABEL: Label<KeepRule> = {
   expected: `a number of at least 1, or such numbers for ${KEEP_UNITS.join(", ")}, like daily=7,weekly=4`,
   examples: ["14", "daily=7,weekly=4"],
   parse: parseKeep,
-  about: `[These snapshots stay](../volume-backups.md#old-snapshots). The default is \`${DEFAULT_KEEP}\`.`,
+  about: `[These snapshots stay](../guides/volume-backups.md#old-snapshots). The default is \`${DEFAULT_KEEP}\`.`,
 };
 
 const COMMAND_LABEL: Label<readonly string[]> = {
@@ -63,7 +63,7 @@ const COMMAND_LABEL: Label<readonly string[]> = {
   expected: 'a line for the shell, or a JSON list like ["redis-cli","save"]',
   examples: ["pg_dumpall -U postgres -f /data/dump.sql"],
   parse: parseCommand,
-  about: "[This command](../volume-backups.md#a-pause-or-a-command) runs in the task first.",
+  about: "[This command](../guides/volume-backups.md#a-pause-or-a-command) runs in the task first.",
 };
 
 const PAUSE_LABEL: Label<number> = {
@@ -81,7 +81,7 @@ const PAUSE_LABEL: Label<number> = {
     return isOn ? `${DEFAULT_PAUSE_MS / 1000}s` : "off";
   },
   about:
-    "A backup [pauses the tasks](../volume-backups.md#a-pause-or-a-command) for at most that long. " +
+    "A backup [pauses the tasks](../guides/volume-backups.md#a-pause-or-a-command) for at most that long. " +
     "The default is `1m`, and `off` beside a command.",
 };
 

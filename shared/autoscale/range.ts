@@ -23,7 +23,7 @@ export const RANGE_LABEL: Label<Range> = {
   parse: parseRange,
   respell: respellRange,
   misplaced: whyNotScalable,
-  about: "The number of replicas [follows the load](../autoscaling.md) within this range.",
+  about: "The number of replicas [follows the load](../guides/autoscaling.md) within this range.",
 };
 
 export function rangeOf(spec: ServiceSpec): Range | undefined {

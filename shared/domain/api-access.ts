@@ -11,7 +11,7 @@ export const API_LABEL: Label<"read" | "engine"> = {
   name: "skep.api",
   level: 3,
   ...withSynonyms(oneOf("read", "engine"), { readonly: "read", ro: "read" }),
-  about: "The tasks get this API at [`/var/run/docker.sock`](../docker-socket.md).",
+  about: "The tasks get this API at [`/var/run/docker.sock`](../guides/docker-socket.md).",
 };
 
 /** Programs look for the Docker API there. */

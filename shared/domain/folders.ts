@@ -33,7 +33,7 @@ export const PATHS_LABEL: Label<PathNotes> = {
   examples: ['{"/srv/data":{"Node":"x7k2m9q4w1e8r5t3y6u0i2o4p"}}'],
   parse: parseNotes,
   about:
-    "Says [which node has the source of a bind mount](../volumes.md#folders). `skep up` sets it.",
+    "Says [which node has the source of a bind mount](../guides/volumes.md#folders). `skep up` sets it.",
 };
 
 function parseNotes(text: string): PathNotes | undefined {

@@ -19,7 +19,7 @@ export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
   ...oneOf("keep", "discard"),
   otherWords: ["anonymousvolumes", "anonvolumes"],
   about:
-    "With `discard`, the data in [an image's `VOLUME`](../volumes.md#an-images-volume) end with " +
+    "With `discard`, the data in [an image's `VOLUME`](../guides/volumes.md#an-images-volume) end with " +
     "their task, as in Swarm.",
 };
 

@@ -6,7 +6,7 @@ export const START_TIMEOUT_LABEL: Label<number> = {
   level: 3,
   ...DURATION,
   otherWords: ["startperiod", "starttime", "healthtimeout"],
-  about: "A new task has that long to [become healthy](../updates.md#slow-starts).",
+  about: "A new task has that long to [become healthy](../guides/updates.md#slow-starts).",
 };
 
 /** The error of a starting task that has time left, because `docker service ps` shows no other text. */

@@ -25,7 +25,8 @@ export const HTTP_LABEL: Label<readonly RouteEntry[]> = {
   respell: respellRoutes,
   misplaced: routesProblem,
   otherWords: ["https", "host", "hosts", "domain", "domains", "route", "routes", "ingress", "url"],
-  about: "The edges [serve these hosts over HTTPS](../https.md), from that port of the tasks.",
+  about:
+    "The edges [serve these hosts over HTTPS](../guides/https.md), from that port of the tasks.",
 };
 
 export const REDIRECT_LABEL: Label<readonly RedirectEntry[]> = {
@@ -37,7 +38,7 @@ export const REDIRECT_LABEL: Label<readonly RedirectEntry[]> = {
   respell: respellRedirects,
   misplaced: (spec) => lacks(spec, HTTP_LABEL.name) ?? redirectsProblem(spec),
   otherWords: ["www", "httpwww"],
-  about: "The edges [redirect these hosts](../https.md#redirects) to the service's own.",
+  about: "The edges [redirect these hosts](../guides/https.md#redirects) to the service's own.",
 };
 
 const SECRET_NAME = /^[a-zA-Z0-9](?:[\w.-]*[a-zA-Z0-9])?$/;
@@ -55,7 +56,8 @@ export const TLS_LABEL: Label<string> = {
   respell: (text) => text.replace(/^secret *[:=] */i, "secret:"),
   misplaced: (spec) => lacks(spec, HTTP_LABEL.name),
   otherWords: ["cert", "certificate", "ssl", "httpcert", "httpcertificate", "httpssl"],
-  about: "The service's hosts use [your own certificate](../certificates.md#your-own-certificate).",
+  about:
+    "The service's hosts use [your own certificate](../guides/certificates.md#your-own-certificate).",
 };
 
 /** The value is a percentage. */
@@ -67,7 +69,7 @@ export const CANARY_SHARE_LABEL: Label<number> = {
   parse: (text) => (/^(?:[1-9]?\d|100)%$/.test(text) ? Number.parseInt(text, 10) : undefined),
   respell: (text) => text.replace(/^0*(\d+)(?:[.,]0+)? *(?:%|percent)$/i, "$1%"),
   misplaced: (spec) => lacks(spec, HTTP_LABEL.name),
-  about: "An update's canary gets [that share of the requests](../https.md#canaries).",
+  about: "An update's canary gets [that share of the requests](../guides/https.md#canaries).",
 };
 
 export const HTTP_LABELS: readonly Label[] = [

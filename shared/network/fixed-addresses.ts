@@ -22,7 +22,7 @@ export const FIXED_ADDRESS_LABEL: Label<readonly FixedAddress[]> = {
   respell: (text) => (parseFixedAddresses(text) ? text : respellList(text)),
   misplaced: whyNotOneTask,
   about:
-    "The service's one task has [this address](../networks.md#fixed-addresses) on that network.",
+    "The service's one task has [this address](../guides/networks.md#fixed-addresses) on that network.",
 };
 
 const NONE: readonly never[] = [];

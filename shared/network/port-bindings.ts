@@ -25,7 +25,7 @@ export const BIND_LABEL: Label<PortBindings> = {
   misplaced: whyUnbindable,
   about:
     "Each of these published ports answers [only on the given " +
-    "addresses](../networks.md#ports-on-one-address) of a node.",
+    "addresses](../guides/networks.md#ports-on-one-address) of a node.",
 };
 
 /** Names a port as `--publish` does, such as `8081:8080/tcp`, or `53/udp` without a number. */

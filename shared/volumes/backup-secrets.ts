@@ -16,7 +16,7 @@ function secretLabel(suffix: string, example: string, holds: string): Label<stri
     examples: [example],
     parse: (text) => (isSecretName(text) ? text : undefined),
     misplaced: (spec) => lacks(spec, BACKUP_LABEL_NAME),
-    about: `This secret holds [${holds}](../volume-backups.md#repositories).`,
+    about: `This secret holds [${holds}](../guides/volume-backups.md#repositories).`,
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Tests every feature with each engine that other end-to-end tests lack, as docs/compatibility.md
+ * Tests every feature with each engine that other end-to-end tests lack, as docs/reference/compatibility.md
  * promises. `UPDATE=1` also tries their engine, and rewrites the page's table.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { unavailable } from "../lib/machine.ts";
 import { readMatrix, withMatrix } from "../lib/matrix.ts";
 import { eventually } from "../lib/wait.ts";
 
-const DOCUMENT = fileURLToPath(new URL("../../docs/compatibility.md", import.meta.url));
+const DOCUMENT = fileURLToPath(new URL("../../docs/reference/compatibility.md", import.meta.url));
 const ENGINES: Readonly<Record<string, EngineName>> = {
   "Docker 29": "docker-29",
   "Docker 28": "docker-28",

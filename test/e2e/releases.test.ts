@@ -94,7 +94,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     backup = join(hosts.folder, "backup");
     await oldSkep(release, manager, "backup", "create", backup);
 
-    // The order of docs/upgrades.md for 0.1.0, which speaks with no later version.
+    // The order of docs/guides/upgrades.md for 0.1.0, which speaks with no later version.
     for (const host of [manager, worker]) await host.stop();
     for (const host of [worker, manager]) {
       host.program = SKEPD;

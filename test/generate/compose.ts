@@ -29,7 +29,7 @@ export function renderComposeReference(): string {
 
 <!-- \`npm run generate\` writes this page from cli/compose/table/fields.ts. Do not edit it. -->
 
-What [\`skep up\`](../compose.md) does with each field of the Compose specification.
+What [\`skep up\`](../guides/compose.md) does with each field of the Compose specification.
 A field that is not listed counts as refused, and one that begins with \`x-\` passes.
 
 ## Refused

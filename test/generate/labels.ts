@@ -67,11 +67,11 @@ spelling again changes nothing. A manager of 0.2.0 that leads accepts only the c
 | \`skep.after\` | \`db: Healthy\`, \`db:service_healthy\` | \`db:healthy\` | \`db\` |
 | an address | \`localhost\`, \`[::1]\` | \`127.0.0.1\`, \`::1\` | a port, a network |
 
-[Schedules and time zones](../jobs.md#writing-a-schedule) have their own table.
+[Schedules and time zones](../guides/jobs.md#writing-a-schedule) have their own table.
 
 ## Labels of nodes
 
-\`docker node update --label-add skep.builder=on NODE\` trusts [the images of a worker](../images.md#which-image-a-name-means).
-\`skep.edge=on\` makes a worker [an edge](../https.md#edges), and \`skep.edge=off\` keeps a manager from being one.
+\`docker node update --label-add skep.builder=on NODE\` trusts [the images of a worker](../guides/images.md#which-image-a-name-means).
+\`skep.edge=on\` makes a worker [an edge](../guides/https.md#edges), and \`skep.edge=off\` keeps a manager from being one.
 `;
 }

@@ -58,7 +58,7 @@ ${table(["command", "purpose"], overview)}
 ## Global options
 
 These options come before the command. Without them and their variables, \`skep\` talks to this machine's skepd, or else to
-docker's current context. An address is \`unix://PATH\`, [\`tcp://HOST:PORT\` or \`ssh://USER@HOST\`](../remote-api.md).
+docker's current context. An address is \`unix://PATH\`, [\`tcp://HOST:PORT\` or \`ssh://USER@HOST\`](../guides/remote-api.md).
 
 ${parametersOf(program)}
 

@@ -17,9 +17,9 @@ and Skep keeps fields that it does not know. Durations are nanoseconds, memory i
 - **since API**: Skep drops the field from requests of an older API version. \`SwapBytes\` and \`MemorySwappiness\`, which Docker
   has since 1.52, are accepted at every version.
 - **default** applies when the field is absent; Skep does not write it into the stored spec. A job with a
-  [schedule](../jobs.md) restarts a task at most 3 times unless \`MaxAttempts\` is given, and \`TotalCompletions\` defaults to
+  [schedule](../guides/jobs.md) restarts a task at most 3 times unless \`MaxAttempts\` is given, and \`TotalCompletions\` defaults to
   \`MaxConcurrent\`.
-- Managers write \`FromLabels\` from [the labels for devices](../devices.md). They ignore it in a request, and leave it out of answers.
+- Managers write \`FromLabels\` from [the labels for devices](../guides/devices.md). They ignore it in a request, and leave it out of answers.
 
 ${table(["field", "type", "limits", "since API", "default"], rowsOf(SERVICE_SPEC.fields, ""))}
 `;

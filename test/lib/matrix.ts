@@ -1,4 +1,4 @@
-/** The table of features by engine in docs/compatibility.md. */
+/** The table of features by engine in docs/reference/compatibility.md. */
 
 /** Feature → engine → whether it works. */
 export type Matrix = Readonly<Record<string, Readonly<Record<string, boolean>>>>;

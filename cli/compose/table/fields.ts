@@ -78,7 +78,9 @@ const ATTACHMENT: Fields = {
 
 const VOLUME_USE = within({
   type: appliedSo("`npipe` and `cluster` are refused"),
-  source: appliedSo("see [paths](../compose.md#paths); an anonymous volume gets a lasting name"),
+  source: appliedSo(
+    "see [paths](../guides/compose.md#paths); an anonymous volume gets a lasting name",
+  ),
   ...applied("target read_only consistency"),
   bind: within({
     ...applied("propagation create_host_path recursive"),
@@ -143,7 +145,9 @@ const SERVICE: Fields = {
   volumes: VOLUME_USE,
   volumes_from: appliedSo("the mounts that the file gives the other service; not `container:`"),
   tmpfs: APPLIED,
-  use_api_socket: appliedSo("the task gets [the socket](../docker-socket.md), but no logins"),
+  use_api_socket: appliedSo(
+    "the task gets [the socket](../guides/docker-socket.md), but no logins",
+  ),
   configs: FILE_USE,
   secrets: FILE_USE,
 

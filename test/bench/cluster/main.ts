@@ -37,7 +37,7 @@ interface Size {
   readonly replicasPerService: number;
 }
 
-refuseRemoved("swarmkit", "docs/benchmarks.md has SwarmKit's figures and their method.");
+refuseRemoved("swarmkit", "docs/design/benchmarks.md has SwarmKit's figures and their method.");
 const values = readOptions({
   agents: { type: "string" },
   tasks: { type: "string" },

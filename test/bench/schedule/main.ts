@@ -125,7 +125,7 @@ async function measureRounds(which: Case, rounds: number): Promise<void> {
   if (rounds > 1) console.log(`median of ${rounds} rounds: ${median(seconds).toFixed(3)} s\n`);
 }
 
-refuseRemoved("swarmkit", "docs/benchmarks.md has SwarmKit's figures and their method.");
+refuseRemoved("swarmkit", "docs/design/benchmarks.md has SwarmKit's figures and their method.");
 const values = readOptions({
   nodes: { type: "string" },
   tasks: { type: "string" },
