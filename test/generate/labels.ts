@@ -53,7 +53,7 @@ ${rows.join("\n")}
 ### Spellings
 
 The leader stores the clean spelling of what you type, and \`docker service inspect\` shows that one. Deploying the typed
-spelling again changes nothing. A manager of 0.2.0 that leads accepts only the clean one.
+spelling again changes nothing.
 
 | kind | typed | stored | refused, with the cause |
 |---|---|---|---|
