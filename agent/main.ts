@@ -1,12 +1,13 @@
 /** The skepd process: its options, its log, its signals and its exit status. */
-import { messageOf } from "../shared/errors.ts";
-import type { Logger } from "../shared/logger.ts";
+
+import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { closeInheritedFiles } from "../shared/node/inherited-files.ts";
 import { createLogger } from "../shared/node/logger.ts";
 import { compactHeapAtRest } from "../shared/node/resting-heap.ts";
 import { sourceStack } from "../shared/node/source-stack.ts";
 import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
-import { SKEP_VERSION } from "../shared/version.ts";
+import { messageOf } from "../shared/util/errors.ts";
+import type { Logger } from "../shared/util/logger.ts";
 import { parseConfig } from "./config/config.ts";
 import { checkOnMachine, readConfigFile } from "./config/config-driver.ts";
 import type { SkepdConfig } from "./config/config-schema.ts";

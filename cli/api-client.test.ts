@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { leaveWarning, SWARM_TEXTS } from "../shared/swarm-errors.ts";
+import { leaveWarning, SWARM_TEXTS } from "../shared/domain/swarm-errors.ts";
 import { ApiClient, exitCodeOf, targetFrom } from "./api-client.ts";
 import { EXIT } from "./exit.ts";
 

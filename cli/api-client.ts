@@ -2,6 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
+import { LEAVE_WARNING, SWARM_TEXTS } from "../shared/domain/swarm-errors.ts";
 import { isRefusal, readRefusal, readText } from "../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../shared/node/docker-client/connections.ts";
 import {
@@ -9,8 +10,7 @@ import {
   type Query,
   SilenceError,
 } from "../shared/node/docker-client/docker-client.ts";
-import { escapedLine } from "../shared/plain-text.ts";
-import { LEAVE_WARNING, SWARM_TEXTS } from "../shared/swarm-errors.ts";
+import { escapedLine } from "../shared/util/plain-text.ts";
 import { connectionFailure } from "./errors/system-errors.ts";
 import { CliError, EXIT, type ExitCode, RefusalError } from "./exit.ts";
 import { connectOverSsh } from "./ssh-tunnel.ts";

@@ -3,7 +3,7 @@ import { taggedImage } from "../shared/domain/image-name.ts";
 import { LABEL_PREFIX } from "../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../shared/domain/spec.ts";
 import { bareLabelName } from "../shared/domain/unknown-labels.ts";
-import { splitKeyValue } from "../shared/key-value.ts";
+import { splitKeyValue } from "../shared/util/key-value.ts";
 import { type Document, getAt, setAt } from "./document-path.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { changedCapabilities } from "./flags/capabilities.ts";

@@ -1,6 +1,6 @@
 /** What every command receives. */
 import { type Command, Option } from "commander";
-import { escapedLine } from "../shared/plain-text.ts";
+import { escapedLine } from "../shared/util/plain-text.ts";
 import type { ApiClient } from "./api-client.ts";
 import type { OutputOptions } from "./output.ts";
 import { FORMATS, type Parse } from "./units.ts";

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NOT_RUN_AGAIN } from "../shared/domain/start-condition.ts";
-import { plainLine } from "../shared/plain-text.ts";
+import { plainLine } from "../shared/util/plain-text.ts";
 import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
 import type { CliContext } from "./context.ts";
 import { filtersQuery } from "./context.ts";

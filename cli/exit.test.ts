@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ClusterError } from "../shared/errors.ts";
+import { ClusterError } from "../shared/util/errors.ts";
 import { asCliError } from "./exit.ts";
 
 test("a refusal of shared code and a missing file are sentences, and a bug is none", () => {

@@ -1,4 +1,4 @@
-import { ClusterError } from "../shared/errors.ts";
+import { ClusterError } from "../shared/util/errors.ts";
 import { reasonOf } from "./errors/system-errors.ts";
 
 /** Exit codes, which must not change: scripts depend on them. */

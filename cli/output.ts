@@ -1,5 +1,5 @@
 /** Formats tables, templates and JSON. */
-import { escapedLine, plainLine } from "../shared/plain-text.ts";
+import { escapedLine, plainLine } from "../shared/util/plain-text.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 /** Values by column name. */

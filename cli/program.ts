@@ -3,40 +3,40 @@
  */
 
 import { Command } from "commander";
-import { SKEP_VERSION } from "../shared/version.ts";
-import { registerBackup } from "./commands/backup.ts";
+import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { registerCluster } from "./commands/cluster.ts";
+import { registerBackup } from "./commands/cluster-backup.ts";
 import { registerClusterName } from "./commands/cluster-name.ts";
-import { registerCron } from "./commands/cron.ts";
 import { registerExec } from "./commands/exec.ts";
 import { registerFiles } from "./commands/file.ts";
 import { registerForward } from "./commands/forward.ts";
-import { registerHttp } from "./commands/http.ts";
 import { registerImages } from "./commands/image.ts";
 import { registerNetwork } from "./commands/network.ts";
 import { registerNode } from "./commands/node.ts";
-import { registerNotify } from "./commands/notify.ts";
 import { registerObserve } from "./commands/observe.ts";
-import { registerPlan } from "./commands/plan.ts";
 import { registerPs } from "./commands/ps.ts";
 import { registerRaft } from "./commands/raft.ts";
-import { registerRebalance } from "./commands/rebalance.ts";
-import { registerScale } from "./commands/scale.ts";
 import { registerService } from "./commands/service.ts";
-import { registerStack } from "./commands/stack.ts";
 import { registerTaskLimit } from "./commands/task-limit.ts";
 import { registerTrace } from "./commands/trace.ts";
 import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
-import { registerVolume } from "./commands/volume.ts";
 import { registerCompletion } from "./completion/command.ts";
 import type { CliContext } from "./context.ts";
 import type { DockerEndpoint } from "./docker-context.ts";
 import { CliError, EXIT } from "./exit.ts";
+import { registerScale } from "./features/autoscale/command.ts";
+import { registerCron } from "./features/cron/command.ts";
+import { registerMigrate } from "./features/migration/command.ts";
+import { registerNotify } from "./features/notify/command.ts";
+import { registerPlan } from "./features/plan/command.ts";
+import { registerStatus } from "./features/problems/command.ts";
+import { registerRebalance } from "./features/rebalance/command.ts";
+import { registerHttp } from "./features/sites/command.ts";
+import { registerStack } from "./features/stacks/command.ts";
+import { registerVolume } from "./features/volumes/command.ts";
 import { registerLocal } from "./local/command.ts";
 import { registerLogs } from "./logs/command.ts";
-import { registerMigrate } from "./migrate/command.ts";
-import { registerStatus } from "./status/command.ts";
 
 export interface GlobalOptions extends Partial<DockerEndpoint> {
   readonly context?: string;

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Command, CommanderError } from "commander";
-import { escapedLine, plainText } from "../shared/plain-text.ts";
+import { escapedLine, plainText } from "../shared/util/plain-text.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { paint, paintTable, paintWarning } from "./colour.ts";
 import type { CliContext } from "./context.ts";

@@ -1,9 +1,9 @@
 /** Parses and formats Docker's units. */
-import { formatAge } from "../shared/age.ts";
-import { parseDuration } from "../shared/duration.ts";
-import { escapedLine } from "../shared/plain-text.ts";
-import { parseSize } from "../shared/size.ts";
-import { respellDuration } from "../shared/typed-duration.ts";
+import { formatAge } from "../shared/util/age.ts";
+import { parseDuration } from "../shared/util/duration.ts";
+import { escapedLine } from "../shared/util/plain-text.ts";
+import { parseSize } from "../shared/util/size.ts";
+import { respellDuration } from "../shared/util/typed-duration.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 export function usageError(flag: string, value: string, expected: string): CliError {

@@ -7,5 +7,5 @@ if (process.send === undefined) {
 }
 // Both threads load their modules at the same time.
 const raftThread = spawnRaftThread();
-const { serveParent } = await import("./process-driver.ts");
+const { serveParent } = await import("./process/process-driver.ts");
 serveParent(raftThread);

@@ -77,72 +77,106 @@ test("layers import only the layers below them", () => {
   expect(wrong).toEqual([]);
 });
 
-test("the folders of manager/ and agent/ import each other's values in one direction", () => {
-  const folderOf = (path: string): string | undefined =>
-    /^(manager|agent)\/[^/]+\//.exec(path)?.[0];
-  const edges = product.flatMap((file) =>
-    valueImportsOf(file)
-      .filter((specifier) => specifier.startsWith("."))
-      .map((specifier) => join(dirname(file), specifier))
-      .map((target) => ({ file, target, from: folderOf(file), to: folderOf(target) }))
-      .filter(({ from, to }) => from !== undefined && to !== undefined && from !== to),
-  );
-  const inCycle = edges.filter((edge) => {
-    // The loop also visits what it adds to the set.
-    const reached = new Set([edge.to]);
-    for (const folder of reached) {
-      for (const { from, to } of edges) if (from === folder) reached.add(to);
-    }
-    return reached.has(edge.from);
-  });
-  expect(inCycle.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
-});
-
 /**
- * The agent's folders, from the bottom up. A folder imports only from the rows before its own.
- * "capabilities" stands for every other folder that has a capability.ts.
+ * Each program's folders, from the bottom up. A folder imports values and types only from the rows
+ * before its own. The programs' READMEs have the same tables.
  */
-const AGENT_ORDER: readonly (readonly string[])[] = [
-  ["config", "engine", "health", "http", "membership", "sockets", "supervisor"],
-  ["runtime"],
-  ["network"],
-  ["task"],
-  ["session"],
-  ["logs", "node"],
-  ["beside-swarm", "capability"],
-  ["volumes"],
-  ["capabilities"],
-  ["page", "task-api"],
-  ["engine-proxy"],
-  ["daemon"],
-  ["main.ts"],
-];
+const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
+  manager: [
+    ["raft", "topics"],
+    ["store"],
+    ["ca", "allocator", "volumes"],
+    ["scheduler"],
+    ["orchestrator"],
+    ["task-limit", "cluster-backup"],
+    ["consistency"],
+    ["api"],
+    ["telemetry", "control"],
+    ["dispatcher", "task-streams"],
+    ["gateway", "duties"],
+    ["features"],
+    ["process"],
+    ["main.ts"],
+  ],
+  agent: [
+    ["config", "engine", "health", "http", "membership", "sockets", "supervisor"],
+    ["runtime"],
+    ["network"],
+    ["task"],
+    ["session"],
+    ["logs", "node"],
+    ["beside-swarm", "capability"],
+    ["attachments", "images", "name-server", "stats", "task-needs", "volumes"],
+    ["page", "task-api"],
+    ["engine-proxy"],
+    ["features"],
+    ["daemon"],
+    ["main.ts"],
+  ],
+};
 
-describe("the agent's folders", () => {
-  const sourcesOfAgent = product.filter((file) => file.startsWith("agent/"));
+/** Imports that run upward, as "folder imports path", with their reasons. */
+const EXCEPTIONS: Readonly<Record<string, string>> = {
+  "manager/api imports manager/control/control-server.ts": "not yet turned round",
+  "manager/api imports manager/dispatcher/log-broker/log-types.ts": "not yet turned round",
+  "manager/api imports manager/features/problems/source.ts": "not yet turned round",
+  "manager/api imports manager/gateway/render-swarm.ts": "not yet turned round",
+  "manager/api imports manager/telemetry/recent-usage.ts": "not yet turned round",
+  "manager/api imports manager/telemetry/swarm-event.ts": "not yet turned round",
+  "manager/cluster-backup imports manager/control/node-writes.ts": "not yet turned round",
+  "manager/cluster-backup imports manager/process/lock-loop.ts": "not yet turned round",
+  "manager/control imports manager/features/image-volumes/removal.ts": "not yet turned round",
+  "manager/control imports manager/features/secret-rollouts/in-use.ts": "not yet turned round",
+  "manager/control imports manager/features/secret-rollouts/undeployed.ts": "not yet turned round",
+  "manager/control imports manager/features/secret-rollouts/versions.ts": "not yet turned round",
+  "manager/features imports manager/process/features.ts": "not yet turned round",
+  "manager/gateway imports manager/features/cron/render-schedule.ts": "not yet turned round",
+  "manager/gateway imports manager/features/secret-rollouts/versions.ts": "not yet turned round",
+  "manager/gateway imports manager/features/start-order/shown-tasks.ts": "not yet turned round",
+  "manager/orchestrator imports manager/features/cron/labels.ts": "not yet turned round",
+  "manager/orchestrator imports manager/features/cron/schedule.ts": "not yet turned round",
+  "manager/orchestrator imports manager/features/cron/scheduled-job.ts": "not yet turned round",
+  "manager/raft imports manager/store/format.ts": "not yet turned round",
+};
+
+describe.each(Object.entries(LAYERS))("the folders of %s", (program, rows) => {
+  const own = product.filter((file) => file.startsWith(`${program}/`));
   const folderOf = (path: string): string => path.split("/")[1] ?? "";
-  const rowOf = (folder: string): number => {
-    const row = AGENT_ORDER.findIndex((names) => names.includes(folder));
-    const isCapability = files.includes(`agent/${folder}/capability.ts`);
-    return row < 0 && isCapability ? rowOf("capabilities") : row;
-  };
+  const rowOf = (path: string): number => rows.findIndex((names) => names.includes(folderOf(path)));
+  const imports = own.flatMap((file) =>
+    importsOf(file)
+      .filter((specifier) => specifier.startsWith("."))
+      .map((specifier) => ({ file, target: join(dirname(file), specifier) }))
+      .filter(({ target }) => target.startsWith(`${program}/`)),
+  );
 
-  test("each have a place in the order, as do the files beside them", () => {
-    const folders = new Set(sourcesOfAgent.map(folderOf));
-    expect([...folders].filter((folder) => rowOf(folder) < 0)).toEqual([]);
-    expect(AGENT_ORDER.flat().filter((name) => !folders.has(name))).toEqual(["capabilities"]);
+  test("each have a layer, as do the files beside them", () => {
+    expect([...new Set(own.map(folderOf))].sort()).toEqual(rows.flat().sort());
   });
 
-  test("import values and types only from the folders below them", () => {
-    const upwards = sourcesOfAgent.flatMap((file) =>
-      importsOf(file)
-        .filter((specifier) => specifier.startsWith("."))
-        .map((specifier) => join(dirname(file), specifier))
-        .filter((target) => target.startsWith("agent/") && folderOf(target) !== folderOf(file))
-        .filter((target) => rowOf(folderOf(target)) >= rowOf(folderOf(file)))
-        .map((target) => `${file} imports ${target}`),
-    );
-    expect(upwards).toEqual([]);
+  test("import values and types only from the layers below them", () => {
+    const upwards = imports
+      .filter(({ file, target }) => folderOf(target) !== folderOf(file))
+      .filter(({ file, target }) => rowOf(target) >= rowOf(file))
+      .map(({ file, target }) => `${program}/${folderOf(file)} imports ${target}`);
+    const excused = Object.keys(EXCEPTIONS).filter((one) => one.startsWith(`${program}/`));
+    expect([...new Set(upwards)].sort()).toEqual(excused.sort());
+  });
+
+  test("have features that import each other in one direction", () => {
+    const featureOf = (path: string): string | undefined => /\/features\/([^/]+)/.exec(path)?.[1];
+    const edges = imports
+      .map((one) => ({ ...one, from: featureOf(one.file), to: featureOf(one.target) }))
+      .filter(({ from, to }) => from !== undefined && to !== undefined && from !== to);
+    const inCycle = edges.filter((edge) => {
+      // The loop also visits what it adds to the set.
+      const reached = new Set([edge.to]);
+      for (const feature of reached) {
+        for (const { from, to } of edges) if (from === feature) reached.add(to);
+      }
+      return reached.has(edge.from);
+    });
+    expect(inCycle.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
   });
 });
 

@@ -69,7 +69,7 @@ async function verify(steps: Steps, folder: string): Promise<void> {
   await steps.run("a cluster with exec on the newest Node", async () => {
     if (skipBecause(cannotInstall())) return EMPTY_REPORT;
     // The hosts run skepd with the Node that runs the test.
-    const scenario = ["test/scenarios/main.ts", "--only", "daemon: exec"];
+    const scenario = ["test/features/swarm/main.ts", "--only", "daemon: exec"];
     return check([(await newest).program, "--import", "tsx", ...scenario]);
   });
 }

@@ -1,6 +1,6 @@
 /** Exposes the browser's address as signals, and changes it. */
 import { computed, type ReadonlySignal, signal } from "@preact/signals";
-import type { Instant } from "../shared/clock.ts";
+import type { Instant } from "../shared/util/clock.ts";
 import { type Address, formatAddress, momentOf, parseAddress, withParams } from "./address.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** The page's addresses: a path, `?at=` for a moment of the past, `?q=` for a filter. */
-import type { Instant } from "../shared/clock.ts";
+import type { Instant } from "../shared/util/clock.ts";
 
 export interface Address {
   readonly path: string;

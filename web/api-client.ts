@@ -1,8 +1,8 @@
 /** Talks to the page server: logs in, calls the API, and opens streams that reconnect. */
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import { type Backoff, backoffMs } from "../shared/backoff.ts";
-import type { Instant } from "../shared/clock.ts";
-import { rngFrom } from "../shared/rng.ts";
+import { type Backoff, backoffMs } from "../shared/util/backoff.ts";
+import type { Instant } from "../shared/util/clock.ts";
+import { rngFrom } from "../shared/util/rng.ts";
 
 export interface Session {
   readonly session: string;

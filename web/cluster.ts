@@ -3,8 +3,7 @@
  * here are drawn again when it changes, and no others.
  */
 import { batch, type Signal, signal } from "@preact/signals";
-import type { Instant } from "../shared/clock.ts";
-import type { LiveMaps } from "../shared/live/live-tables.ts";
+import type { LiveMaps } from "../shared/features/live/live-tables.ts";
 import type {
   LiveNode,
   LiveService,
@@ -12,8 +11,9 @@ import type {
   TimelineEvent,
   Usage,
   UsageTotals,
-} from "../shared/live/protocol.ts";
-import type { ProblemList } from "../shared/problems/problem.ts";
+} from "../shared/features/live/protocol.ts";
+import type { ProblemList } from "../shared/features/problems/problem.ts";
+import type { Instant } from "../shared/util/clock.ts";
 import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";
 import { onItsNode } from "./task-marks.ts";

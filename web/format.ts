@@ -1,5 +1,5 @@
 /** Formats ages, sizes and amounts in the same way for every view. */
-import type { Instant } from "../shared/clock.ts";
+import type { Instant } from "../shared/util/clock.ts";
 
 const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit" } as const;
 const MINUTE = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" });

@@ -1,7 +1,7 @@
 /** Fills the signals of cluster.ts with the cluster's live state, or its state at a past moment. */
 import { computed, effect, type ReadonlySignal } from "@preact/signals";
-import type { Instant } from "../shared/clock.ts";
-import type { LiveLine, UsageTotals } from "../shared/live/protocol.ts";
+import type { LiveLine, UsageTotals } from "../shared/features/live/protocol.ts";
+import type { Instant } from "../shared/util/clock.ts";
 import { moment } from "./address-client.ts";
 import { api, openStream, session } from "./api-client.ts";
 import {

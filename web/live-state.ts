@@ -5,8 +5,8 @@ import {
   LIVE_TABLES,
   type LiveMaps,
   liveMaps,
-} from "../shared/live/live-tables.ts";
-import type { LiveChanges, LiveState, LiveTables } from "../shared/live/protocol.ts";
+} from "../shared/features/live/live-tables.ts";
+import type { LiveChanges, LiveState, LiveTables } from "../shared/features/live/protocol.ts";
 
 /** The ids of the objects that were set or removed, for each table. */
 export type ChangedIds = { readonly [T in keyof LiveTables]: Set<string> };

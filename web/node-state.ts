@@ -1,6 +1,6 @@
 /** Says in one word how a node is doing. */
-import type { LiveNode } from "../shared/live/protocol.ts";
-import type { Problem } from "../shared/problems/problem.ts";
+import type { LiveNode } from "../shared/features/live/protocol.ts";
+import type { Problem } from "../shared/features/problems/problem.ts";
 import type { Tone } from "./service-state.ts";
 
 export interface NodeState {

@@ -1,6 +1,6 @@
 /** The cluster's problems at the shown moment, as signals. The managers decide what a problem is. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { type Problem, SEVERITIES } from "../shared/problems/problem.ts";
+import { type Problem, SEVERITIES } from "../shared/features/problems/problem.ts";
 import { moment } from "./address-client.ts";
 import { connection, hasLeader, past, problemList } from "./cluster.ts";
 import { lastedAt, type Verdict, verdictOf } from "./verdict.ts";

@@ -1,9 +1,10 @@
 /** Says in one word how a service is doing, and how many of its replicas run. */
+
+import { LABELS } from "../shared/domain/gen/labels.ts";
 import type { UpdateState } from "../shared/domain/objects.ts";
 import { isTerminal } from "../shared/domain/task-state.ts";
-import { LABELS } from "../shared/gen/labels.ts";
-import type { LiveService, LiveTask } from "../shared/live/protocol.ts";
-import type { Problem } from "../shared/problems/problem.ts";
+import type { LiveService, LiveTask } from "../shared/features/live/protocol.ts";
+import type { Problem } from "../shared/features/problems/problem.ts";
 import { markOf } from "./task-marks.ts";
 
 /** From the worst to the most harmless. `busy` is on its way, and `idle` runs nothing on purpose. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { groupBy } from "../shared/group-by.ts";
+import { groupBy } from "../shared/util/group-by.ts";
 
 const folder = new URL(".", import.meta.url);
 

@@ -1,6 +1,6 @@
 /** Groups task states into a few marks that are easy to tell apart. Each is also a CSS class. */
 import { isTerminal, isWanted } from "../shared/domain/task-state.ts";
-import type { LiveNode, LiveTask } from "../shared/live/protocol.ts";
+import type { LiveNode, LiveTask } from "../shared/features/live/protocol.ts";
 
 export const MARKS = ["running", "starting", "waiting", "failed", "ended"] as const;
 export type Mark = (typeof MARKS)[number];

@@ -1,6 +1,7 @@
 /** Sums the problems up in a few words, and says where the page tells more about each. */
-import type { Instant } from "../shared/clock.ts";
-import type { Problem, ProblemKind, Severity } from "../shared/problems/problem.ts";
+
+import type { Problem, ProblemKind, Severity } from "../shared/features/problems/problem.ts";
+import type { Instant } from "../shared/util/clock.ts";
 import { formatCount } from "./format.ts";
 import type { Tone } from "./service-state.ts";
 

@@ -4,14 +4,14 @@
  */
 import { randomBytes } from "node:crypto";
 import { resourceAllocatorService } from "../../proto/gen/services.ts";
-import type { Clock, Timer } from "../../shared/clock.ts";
 import { decodeNetworkAttachment } from "../../shared/domain/gen/objects.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { NetworkId, NodeId, TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NetworkId, NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { type EngineClient, EngineError, jsonLines } from "../engine/client-driver.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { Beside } from "../network/beside.ts";

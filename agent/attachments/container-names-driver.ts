@@ -3,11 +3,12 @@
  * maybe its name, after the attachment; a rename or a stop changes the names again. This runs
  * beside the attachments' passes, which must go on while the managers are away.
  */
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
+
 import { Reconciler } from "../../shared/node/reconciler.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { type EngineClient, EngineError } from "../engine/client-driver.ts";
 import type { NetworkModel } from "../network/model.ts";
 import { containerNames, type InspectedContainer } from "./container-names.ts";

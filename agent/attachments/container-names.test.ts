@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { engineNetworkName } from "../../shared/network/engine-names.ts";
+import { engineNetworkName } from "../../shared/domain/network/engine-names.ts";
 import { containerNames } from "./container-names.ts";
 
 const namesWhile = (Status: string): readonly string[] =>

@@ -1,6 +1,6 @@
 /** Lists the names that Docker's resolver knows an attached container by. */
-import { isEngineNetworkOf } from "../../shared/network/engine-names.ts";
-import { parseDnsName } from "../../shared/network/values.ts";
+import { isEngineNetworkOf } from "../../shared/domain/network/engine-names.ts";
+import { parseDnsName } from "../../shared/domain/network/values.ts";
 
 export interface InspectedContainer {
   readonly Id: string;

@@ -2,7 +2,7 @@
  * Collects containers' names on the engine's own networks, such as a Compose project's. Our name
  * server (../name-server) needs them for containers that are also on a cluster network.
  */
-import { overlayOfEngineNetwork } from "../../shared/network/engine-names.ts";
+import { overlayOfEngineNetwork } from "../../shared/domain/network/engine-names.ts";
 import type { LocalNetwork } from "../network/beside.ts";
 import type { ListedContainer } from "./plan-attachments.ts";
 

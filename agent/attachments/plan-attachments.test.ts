@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { ips } from "../../test/lib/network-values.ts";
 import type { NetworkMember } from "../network/model.ts";
 import { type EngineEndpoint, matchAttachments } from "./plan-attachments.ts";

@@ -2,9 +2,10 @@
  * Matches attachments with the engine's containers by address. Nothing is stored, so an agent that
  * restarts finds the same matches.
  */
-import type { TaskId } from "../../shared/ids.ts";
-import { type IpNumber, parseIp, sameIp } from "../../shared/ip.ts";
-import { isEngineNetworkOf } from "../../shared/network/engine-names.ts";
+
+import { isEngineNetworkOf } from "../../shared/domain/network/engine-names.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import { type IpNumber, parseIp, sameIp } from "../../shared/util/ip.ts";
 import type { NetworkMember } from "../network/model.ts";
 
 export interface EngineEndpoint {

@@ -1,6 +1,6 @@
 /** Asks the engine and the machine about a Docker Swarm. Changes nothing. */
 import { basename } from "node:path";
-import type { DockerSwarm } from "../../shared/network/beside-swarm.ts";
+import type { DockerSwarm } from "../../shared/domain/network/beside-swarm.ts";
 import { readFileIfAny } from "../../shared/node/atomic-file.ts";
 import { hostNetworks } from "../../shared/node/host-networks.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";

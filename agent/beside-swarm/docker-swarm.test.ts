@@ -5,7 +5,7 @@ import {
   type DataPath,
   DEFAULT_DATA_PATH,
   findOverlaps,
-} from "../../shared/network/beside-swarm.ts";
+} from "../../shared/domain/network/beside-swarm.ts";
 import { swarmFinding } from "../network/doctor/docker-swarm.ts";
 import { dockerSwarmOf, type EngineNetwork, isInSwarm, type SwarmFacts } from "./docker-swarm.ts";
 

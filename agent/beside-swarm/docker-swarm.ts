@@ -1,6 +1,7 @@
 /** Works out the ports and addresses of the Docker Swarm that an engine is in. */
-import { formatCidr, networkOf, parseCidr } from "../../shared/ip.ts";
-import { DEFAULT_DATA_PATH, type DockerSwarm } from "../../shared/network/beside-swarm.ts";
+
+import { DEFAULT_DATA_PATH, type DockerSwarm } from "../../shared/domain/network/beside-swarm.ts";
+import { formatCidr, networkOf, parseCidr } from "../../shared/util/ip.ts";
 
 /** `Swarm` of the engine's GET /info. */
 export interface SwarmInfo {

@@ -2,11 +2,11 @@
  * A capability is what a node in a cluster does beyond its core, such as serving names. Each has a
  * folder of its own and a line in ../daemon/capabilities.ts.
  */
-import type { Clock } from "../../shared/clock.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { MetricFamily } from "../../shared/metrics.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { MetricFamily } from "../../shared/util/metrics.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import type { JoinedNode, StopReason } from "../membership/lifecycle.ts";
 import type { Beside } from "../network/beside.ts";

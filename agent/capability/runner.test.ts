@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { TaskId } from "../../shared/ids.ts";
-import { type Logger, silentLogger } from "../../shared/logger.ts";
-import { gauge } from "../../shared/metrics.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import { type Logger, silentLogger } from "../../shared/util/logger.ts";
+import { gauge } from "../../shared/util/metrics.ts";
 import { settle } from "../../test/lib/hand-clock.ts";
 import { networkUpdate } from "../../test/lib/network-values.ts";
 import { task } from "../../test/lib/objects.ts";

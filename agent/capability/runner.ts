@@ -1,7 +1,7 @@
 /** Starts a list of capabilities, passes each call on to all of them, and stops them in reverse. */
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { MetricFamily } from "../../shared/metrics.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { StopReason } from "../membership/lifecycle.ts";
 import { type Finding, problem } from "../network/doctor/finding.ts";
 import type { DoctorFacts } from "../network/doctor/findings.ts";

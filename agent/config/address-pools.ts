@@ -1,5 +1,5 @@
 /** Checks the address pools that `swarm init` and skepd's flags name. */
-import { type IpNetwork, overlap, parseCidr } from "../../shared/ip.ts";
+import { type IpNetwork, overlap, parseCidr } from "../../shared/util/ip.ts";
 
 const DEFAULT_SUBNET_SIZE = 24;
 /** A network with a longer prefix has no room for tasks. */

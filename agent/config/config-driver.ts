@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
 import { ConfigRefusal, refusal } from "./config-values.ts";
 import { pemOf } from "./saved-text.ts";

@@ -2,7 +2,7 @@
  * Parses JSON as people write it, with comments and trailing commas. Unlike `JSON.parse`, it gives
  * the line and column of every error, and finds repeated keys.
  */
-import { plainLine } from "../../shared/plain-text.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
 
 export type JsonResult =
   | { readonly kind: "value"; readonly value: unknown; readonly repeated: readonly string[] }

@@ -1,7 +1,7 @@
 /** Parses one option's value, whether it comes from a flag, the environment or the file. */
-import { parseDuration } from "../../shared/duration.ts";
-import { parseIp } from "../../shared/ip.ts";
-import { parseSize } from "../../shared/size.ts";
+import { parseDuration } from "../../shared/util/duration.ts";
+import { parseIp } from "../../shared/util/ip.ts";
+import { parseSize } from "../../shared/util/size.ts";
 import { findPoolProblem } from "./address-pools.ts";
 import type { OptionSchema, OptionValue, TextForm } from "./config-schema.ts";
 

@@ -1,8 +1,8 @@
 /** Merges skepd's configuration. Precedence: flag, environment, file, default. */
 import { Command, CommanderError, Option } from "commander";
-import { messageOf } from "../../shared/errors.ts";
-import { parseHostname } from "../../shared/plain-text.ts";
-import { lettersOf, nearestTo } from "../../shared/spelling.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { parseHostname } from "../../shared/util/plain-text.ts";
+import { lettersOf, nearestTo } from "../../shared/util/spelling.ts";
 import { parseConfigJson } from "./config-json.ts";
 import {
   OPTIONS,

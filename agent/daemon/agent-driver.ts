@@ -2,11 +2,11 @@
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
-import type { Clock } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import { bareHost } from "../../shared/host-port.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { bareHost } from "../../shared/util/host-port.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import { containerAttachments } from "../attachments/capability.ts";
 import type { Capability } from "../capability/capability.ts";
 import { CapabilityRunner } from "../capability/runner.ts";

@@ -1,12 +1,13 @@
 /** Describes this node to the managers. */
+
+import { parseSubnet } from "../../shared/domain/network/subnet.ts";
 import type { GenericResource, NodeDescription } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import { splitKeyValue } from "../../shared/key-value.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { parseSubnet } from "../../shared/network/subnet.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { hostNetworks } from "../../shared/node/host-networks.ts";
 import { issuerOfChain } from "../../shared/node/pki.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { splitKeyValue } from "../../shared/util/key-value.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { NodeNetwork } from "../network/network.ts";

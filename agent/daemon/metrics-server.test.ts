@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { parseAddr } from "../http/listen-driver.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { serveMetrics } from "./metrics-server.ts";

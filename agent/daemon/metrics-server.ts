@@ -11,11 +11,11 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { AddressInfo } from "node:net";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { mergeExpositions } from "../../shared/metrics.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import { mergeExpositions } from "../../shared/util/metrics.ts";
 import { createPageGuard, type PageGuard } from "../engine-proxy/adapters/page-guard.ts";
 import { limitConnections } from "../http/connection-limit-driver.ts";
 import { parseAddr } from "../http/listen-driver.ts";

@@ -1,10 +1,10 @@
 /** Serves the connections on which a manager reaches a task's container or this node's images. */
 import type { Duplex } from "node:stream";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { MigrationCalls } from "../features/migration/calls-server.ts";
 import type { Images } from "../images/images-driver.ts";
 import { serveNodeImages } from "../images/node-images-server.ts";
-import type { MigrationCalls } from "../migration/calls-server.ts";
 import { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { ServedTask } from "../session/task-streams.ts";

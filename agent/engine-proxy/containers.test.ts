@@ -1,8 +1,8 @@
 /** Tests calls for containers on the cluster's networks, and for its tasks. */
 import type { RequestListener } from "node:http";
 import { afterEach, describe, expect, it } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import { engine } from "./testing/answers.ts";
 import {
   ask,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { isSwarmNetwork } from "../../shared/docker-api.ts";
-import type { Answerer } from "../../shared/routes/route-facts.ts";
+import { isSwarmNetwork } from "../../shared/domain/docker-api.ts";
+import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
 import { destinationOf, takesJson } from "./destination.ts";
 
 const ROWS: readonly (readonly [method: string, target: string, answerer: Answerer])[] = [

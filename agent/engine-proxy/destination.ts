@@ -2,10 +2,11 @@
  * Decides who answers a request to the local Docker API: the node, its manager, the engine, or
  * several of them.
  */
-import { ClusterError } from "../../shared/errors.ts";
-import type { Answerer } from "../../shared/routes/route-facts.ts";
-import { withoutTrailingSlashes } from "../../shared/routes/route-finder.ts";
-import { routeOf } from "../../shared/routes/route-of.ts";
+
+import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
+import { withoutTrailingSlashes } from "../../shared/domain/routes/route-finder.ts";
+import { routeOf } from "../../shared/domain/routes/route-of.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { SWARM_ROOTS } from "./passed-routes.ts";
 
 /** A plan's path holds the client's own path, with its API version. */

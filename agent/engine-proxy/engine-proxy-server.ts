@@ -12,12 +12,12 @@ import {
   requireSupported,
   splitTarget,
   type VersionedPath,
-} from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { liveSocketOf } from "../../shared/live/live-socket.ts";
+} from "../../shared/domain/docker-api.ts";
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { liveSocketOf } from "../../shared/features/live/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
 import { endToEnd, forward } from "../http/forward-driver.ts";
 import {

@@ -4,8 +4,8 @@ import type { RequestListener } from "node:http";
 import { connect } from "node:net";
 import { promisify } from "node:util";
 import { afterEach, describe, expect, it } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { echo, engine, manager } from "./testing/answers.ts";
 import {
   ask,

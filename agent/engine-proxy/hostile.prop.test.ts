@@ -1,7 +1,7 @@
 /** Tests that the socket still answers after any request. */
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { lowerContainerCreate, planVolumePrune } from "./lowering.ts";
 import { parseInit, parseJoin, parseUnlock } from "./node-requests.ts";
 import { ask, exchange, MANAGER, type ProxyForTest, proxyForTest } from "./testing/fakes.ts";

@@ -1,6 +1,6 @@
 import { json } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { ServiceWrite } from "../images/service-images-driver.ts";
 import { ask, MANAGER, type ProxyForTest, proxyForTest } from "./testing/fakes.ts";
 

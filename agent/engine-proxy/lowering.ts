@@ -5,14 +5,14 @@ import {
   compareApiVersions,
   formatApiVersion,
   isBefore,
-} from "../../shared/docker-api.ts";
+} from "../../shared/domain/docker-api.ts";
+import { OLD_COPY_LABEL } from "../../shared/features/volume-copies/copy-names.ts";
 import {
   type Filters,
   givenFiltersOf,
   refuse,
   strictBooleanOf,
 } from "../../shared/node/docker-query.ts";
-import { OLD_COPY_LABEL } from "../../shared/volumes/copy-names.ts";
 import { adding, withFilters, without } from "./engine-filters.ts";
 
 const VOLUME_PRUNE_FILTERS = ["label", "label!", "all"] as const;

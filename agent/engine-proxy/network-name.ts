@@ -2,7 +2,7 @@
  * Matches networks by name or id. "db" may be one network's name and the start of another's id; as
  * in Docker, the full match wins.
  */
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 export function decodedName(part: string): string {
   try {

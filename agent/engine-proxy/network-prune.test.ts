@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { nodeLocalEngineName, nodeLocalId } from "../../shared/network/node-local.ts";
+import { nodeLocalEngineName, nodeLocalId } from "../../shared/domain/network/node-local.ts";
 import { ask, proxyForTest } from "./testing/fakes.ts";
 
 const NETWORKS = [

@@ -1,7 +1,8 @@
 /** Chooses the engine's networks to prune, where no filter can make the engine spare ours. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Filters } from "../../shared/node/docker-query.ts";
 import { labelsAllowPrune, untilOf } from "../../shared/node/prune-filter.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { PREDEFINED } from "./attachable.ts";
 
 export interface ListedNetwork {

@@ -2,9 +2,9 @@
  * Refuses options that an older engine would silently drop. `lowering.ts` translates calls whose
  * meaning can be kept.
  */
-import { type ApiVersion, formatApiVersion, isBefore } from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { type ApiVersion, formatApiVersion, isBefore } from "../../shared/domain/docker-api.ts";
 import { booleanOf } from "../../shared/node/docker-query.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 interface NewerOption {
   readonly since: string;

@@ -1,4 +1,7 @@
 /** Parses the bodies of calls that the node itself answers. */
+
+import type { SwarmSpec } from "../../shared/domain/spec.ts";
+import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import {
   anything,
   boolean,
@@ -10,10 +13,8 @@ import {
   show,
   string,
   uint32,
-} from "../../shared/document.ts";
-import type { SwarmSpec } from "../../shared/domain/spec.ts";
-import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
-import { ClusterError } from "../../shared/errors.ts";
+} from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { findPoolProblem } from "../config/address-pools.ts";
 import type {
   InitRequest,

@@ -2,7 +2,7 @@
  * Lists the requests that skepd passes to the manager, or shares between manager and engine. The
  * manager's own declarations say whether the page and plans may make them.
  */
-import type { Answerer, RoutePattern } from "../../shared/routes/route-facts.ts";
+import type { Answerer, RoutePattern } from "../../shared/domain/routes/route-facts.ts";
 
 interface PassedRoute extends RoutePattern {
   readonly answeredBy: Exclude<Answerer, "node" | "engine">;

@@ -2,8 +2,9 @@
  * Implements `docker ps --filter is-task=…` by our tasks' label. Engines can't filter by a label's
  * absence, so that is done here.
  */
-import { ClusterError } from "../../shared/errors.ts";
+
 import { givenFiltersOf } from "../../shared/node/docker-query.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { adding, withFilters, without } from "./engine-filters.ts";
 
 export const TASK_LABEL = "com.docker.swarm.task.id";

@@ -5,13 +5,13 @@
  */
 import { setMaxListeners } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import {
   DockerClient,
   type Query,
   SilenceError,
 } from "../../shared/node/docker-client/docker-client.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { negotiateApi, parseEngineAddress } from "./address.ts";
 
 /** The engine's refusal of a request. */

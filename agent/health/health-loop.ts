@@ -1,8 +1,9 @@
 /** Runs health probes, for runtimes whose engine does not. */
-import type { Clock, Instant, Timer } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
+
 import { bounded } from "../../shared/node/with-timeout.ts";
+import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import { applyProbe, type HealthPlan, type HealthState, startHealth } from "./health.ts";
 
 export interface ProbeOutcome {

@@ -3,8 +3,9 @@
  * the last one's end. During the start period the start interval applies and failures don't count.
  * One success means healthy, `retries` failures in a row mean unhealthy.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { HealthConfig } from "../../shared/domain/spec.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 
 export interface HealthPlan {
   /** `CMD-SHELL` is already wrapped in `/bin/sh -c`. */

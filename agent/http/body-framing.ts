@@ -1,5 +1,5 @@
 /** Finds where a request's body ends in the bytes of its connection (RFC 9112, 6 and 7.1). */
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 export interface SplitBody {
   readonly body: Buffer;

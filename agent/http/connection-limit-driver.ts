@@ -1,6 +1,6 @@
 /** Limits how many unauthenticated connections one address may hold at a listener. */
 import type { Server, Socket } from "node:net";
-import { formatIp, networkOf, parseIp } from "../../shared/ip.ts";
+import { formatIp, networkOf, parseIp } from "../../shared/util/ip.ts";
 
 /** IPv6 clients are counted by prefix, because one client usually owns a whole /64. */
 const IPV6_SITE_BITS = 64;

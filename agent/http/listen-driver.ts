@@ -1,6 +1,6 @@
 /** Opens TCP ports. */
 import type { Server } from "node:http";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 
 /** Splits `host:port`. A result without a host means all addresses. */
 export function parseAddr(addr: string): { readonly host?: string; readonly port: number } {

@@ -1,8 +1,8 @@
 /** Reads request bodies and sends answers. */
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
-import { parseJson } from "../../shared/document.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { parseJson } from "../../shared/util/document.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 
 export const HTTP_LIMITS: ServerOptions = {
   headersTimeout: 30_000,

@@ -1,9 +1,9 @@
 /** Opens a connection to another node's skepd, through the local manager. */
 import type { Duplex } from "node:stream";
-import { TASK_STREAM_PATH } from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { TASK_STREAM_PATH } from "../../shared/domain/docker-api.ts";
 import { readRefusal } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 /**
  * @param socketPath the socket of the local manager

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { BodySplitter, type Framing, type SplitBody } from "./body-framing.ts";
 import { BODY_TIMEOUT_MS, hasBody, MAX_DOCUMENT_BYTES, readBody } from "./messages-driver.ts";
 

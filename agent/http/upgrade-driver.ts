@@ -4,7 +4,7 @@
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { endToEnd } from "./forward-driver.ts";
 import { readUpgradeBody } from "./upgrade-body-driver.ts";
 import type { Upstream } from "./upstream-driver.ts";

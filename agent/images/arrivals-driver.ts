@@ -1,7 +1,8 @@
 /** Brings content from other nodes into this node's store, each part once, and counts its bytes. */
-import type { Digest } from "../../shared/ids.ts";
+
 import type { ContentStore, Parts } from "../../shared/node/images/content-store.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 
 interface Arrival {
   /** The image that it belongs to. */

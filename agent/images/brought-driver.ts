@@ -3,12 +3,12 @@
  * used for a while. In doubt, an image counts as a user's and stays.
  */
 import { rm } from "node:fs/promises";
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { imagePath } from "../engine/image-reference.ts";
 import type { PullRecords } from "../runtime/docker/pull-driver.ts";

@@ -1,7 +1,8 @@
 /** Decides which images Skep brought to this engine, and when each of them may go. */
-import type { Instant } from "../../shared/clock.ts";
-import { conform, list, map, number, object, string } from "../../shared/document.ts";
+
 import { taggedImage } from "../../shared/domain/image-name.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { conform, list, map, number, object, string } from "../../shared/util/document.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { EngineImage, EngineImageEvent } from "./record-origins.ts";
 

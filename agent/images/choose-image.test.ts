@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Digest } from "../../shared/ids.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import { chooseImage, dependsOnRegistry, type RegistryWord, surveyOf } from "./choose-image.ts";
 import { ageOf, type NameReport, parseReport } from "./name-report.ts";
 import type { NameRecord, Origin } from "./origin.ts";

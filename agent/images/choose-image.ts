@@ -16,8 +16,8 @@
  * | H | unknown origin | refuses, and nothing says it had one | candidate  | yes                |
  * | I | unknown origin | refuses, and may have had one        | none       | yes                |
  */
-import type { Instant } from "../../shared/clock.ts";
-import type { Digest } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import { hasHost } from "./image-names.ts";
 import type { NameReport } from "./name-report.ts";
 import { isLocal, type Origin } from "./origin.ts";

@@ -2,13 +2,13 @@
 
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { messageOf } from "../../shared/errors.ts";
-import type { Digest, NodeId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
-import type { Rng } from "../../shared/rng.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Digest, NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import { Upstream } from "../http/upstream-driver.ts";
 import type { ManagerAddr } from "../membership/lifecycle.ts";
 

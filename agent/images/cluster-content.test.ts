@@ -7,11 +7,11 @@ import type { Duplex } from "node:stream";
 import { duplexPair } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
-import type { Digest, NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { serveContent } from "../../shared/node/images/content-server.ts";
 import { ContentStore } from "../../shared/node/images/content-store.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { Digest, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { ClusterContent } from "./cluster-content-driver.ts";
 
 const folders: string[] = [];

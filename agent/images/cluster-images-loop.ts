@@ -1,14 +1,14 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
 
-import type { Clock, Instant } from "../../shared/clock.ts";
+import { parseDigest } from "../../shared/domain/image-manifest.ts";
 import type { ImageProgress } from "../../shared/domain/image-progress.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Digest } from "../../shared/ids.ts";
-import { parseDigest } from "../../shared/image-manifest.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Digest } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import type { Images, KeptImage } from "./images-driver.ts";

@@ -1,10 +1,10 @@
 /** Gives the other managers a copy of a new image, because the node that built it may die. */
 import { Readable } from "node:stream";
-import type { Clock } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import type { Upload } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { KeptImage } from "./images-driver.ts";
 import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 

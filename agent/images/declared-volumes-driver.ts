@@ -1,9 +1,10 @@
 /** Reads the paths of an image's `VOLUME` on this node. */
-import { parseJson } from "../../shared/document.ts";
+
+import { parseDigest, parseManifest } from "../../shared/domain/image-manifest.ts";
 import { parseVolumePaths } from "../../shared/domain/image-volumes.ts";
-import type { Digest } from "../../shared/ids.ts";
-import { parseDigest, parseManifest } from "../../shared/image-manifest.ts";
 import type { ContentStore } from "../../shared/node/images/content-store.ts";
+import { parseJson } from "../../shared/util/document.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import { type ClusterImageSource, ImagePuller } from "../runtime/docker/pull-driver.ts";

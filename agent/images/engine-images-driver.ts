@@ -1,6 +1,6 @@
 /** Pushes the images of this node's engine for other nodes, and removes those that they gave it. */
-import { ClusterError } from "../../shared/errors.ts";
-import type { Digest } from "../../shared/ids.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
 import type { EnginePullLine } from "../engine/engine-types.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";

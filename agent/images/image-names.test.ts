@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Digest } from "../../shared/ids.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import { ownName } from "./image-names.ts";
 
 const DIGEST = `sha256:${"1".repeat(64)}` as Digest;

@@ -1,5 +1,5 @@
 /** Names of the images that a node's engine takes from its own skepd. */
-import type { Digest } from "../../shared/ids.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 
 /** Engines trust registries on loopback without TLS. */

@@ -1,19 +1,13 @@
 /** The images that this node can give to others. */
 
 import { join } from "node:path";
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { refuse } from "../../shared/document.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { Digest } from "../../shared/ids.ts";
 import {
   type ImagePlatform,
   MAX_MANIFEST_BYTES,
   parseDigest,
   parseManifest,
   platformOf,
-} from "../../shared/image-manifest.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { gauge, type MetricFamily } from "../../shared/metrics.ts";
+} from "../../shared/domain/image-manifest.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import {
@@ -24,6 +18,12 @@ import {
   type Upload,
 } from "../../shared/node/images/content-store.ts";
 import { Slots } from "../../shared/node/slots.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Digest } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import { gauge, type MetricFamily } from "../../shared/util/metrics.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type {

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Digest, NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { Digest, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { ClusterContent } from "./cluster-content-driver.ts";
 import { Images } from "./images-driver.ts";
 

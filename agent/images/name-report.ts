@@ -1,8 +1,17 @@
 /** What one node knows of an image's name, as it tells a manager. */
-import type { Instant } from "../../shared/clock.ts";
-import { anything, boolean, conform, list, number, object, string } from "../../shared/document.ts";
-import type { Digest } from "../../shared/ids.ts";
-import { parseDigest } from "../../shared/image-manifest.ts";
+
+import { parseDigest } from "../../shared/domain/image-manifest.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import {
+  anything,
+  boolean,
+  conform,
+  list,
+  number,
+  object,
+  string,
+} from "../../shared/util/document.ts";
+import type { Digest } from "../../shared/util/ids.ts";
 import { isLocal, type NameRecord, parseRecord } from "./origin.ts";
 
 /** An image that a node made under the name, and that the managers keep. */

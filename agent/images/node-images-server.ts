@@ -1,12 +1,12 @@
 /** Answers a manager's calls about the images of this node. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { conform, object, refuse, string } from "../../shared/document.ts";
+import { parseDigest } from "../../shared/domain/image-manifest.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import { parseDigest } from "../../shared/image-manifest.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
+import { conform, object, refuse, string } from "../../shared/util/document.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { readDocument, sendJson } from "../http/messages-driver.ts";
 import type { Images } from "./images-driver.ts";
 import { ageOf, skewOf } from "./name-report.ts";

@@ -1,10 +1,10 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
 import type { Readable } from "node:stream";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { openNodeStream } from "../http/node-stream-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";

@@ -1,6 +1,6 @@
 /** What a node knows of where its images came from, name by name, and the file that keeps it. */
-import type { Instant } from "../../shared/clock.ts";
-import { choice, conform, list, map, number, object, string } from "../../shared/document.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { choice, conform, list, map, number, object, string } from "../../shared/util/document.ts";
 
 /** "local": no event was seen, but the engine knows that no registry has the image by this name. */
 const LOCAL_ORIGINS = ["built", "loaded", "imported", "committed", "tagged", "local"] as const;

@@ -1,12 +1,13 @@
 /** Follows the engine's events, and keeps the origins of its images in a file. */
-import type { Clock } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
 import { imagePath } from "../engine/image-reference.ts";
 import type { NameReport } from "./name-report.ts";

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import type { EngineClient, EngineRequest } from "../engine/client-driver.ts";
 import { Origins } from "./origins-loop.ts";
 

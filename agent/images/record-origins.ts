@@ -2,8 +2,9 @@
  * Records where the engine's images came from. The engine's events say what happened, and its list
  * of images shows what happened unseen.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import { taggedImage } from "../../shared/domain/image-name.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import { isPushName } from "./image-names.ts";
 import {

@@ -6,11 +6,7 @@
 import { createHash, randomBytes, randomUUID, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { refuse } from "../../shared/document.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { Digest } from "../../shared/ids.ts";
-import { parseDigest, parseManifest } from "../../shared/image-manifest.ts";
-import type { Logger } from "../../shared/logger.ts";
+import { parseDigest, parseManifest } from "../../shared/domain/image-manifest.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import {
   type ContentPath,
@@ -20,6 +16,10 @@ import {
   startOf,
 } from "../../shared/node/images/content-server.ts";
 import type { Content, ContentStore, Upload } from "../../shared/node/images/content-store.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Digest } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
 import { HTTP_LIMITS } from "../http/messages-driver.ts";
 

@@ -5,8 +5,8 @@ import type { Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
 import { ContentStore } from "../../shared/node/images/content-store.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { Registry } from "./registry-server.ts";
 
 let folder: string;

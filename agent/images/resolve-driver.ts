@@ -3,14 +3,14 @@
  * most managers have an image that was made in the cluster.
  */
 
-import type { Clock } from "../../shared/clock.ts";
-import { refuse } from "../../shared/document.ts";
+import { parseDigest } from "../../shared/domain/image-manifest.ts";
 import type { ImageProgress } from "../../shared/domain/image-progress.ts";
 import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import { parseDigest } from "../../shared/image-manifest.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import {
   type Candidate,

@@ -1,9 +1,10 @@
 /** Decides which image a service gets when a client creates or updates it. */
-import type { Instant } from "../../shared/clock.ts";
-import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
-import { conform, list, object, refuse, show, string } from "../../shared/document.ts";
+
+import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { conform, list, object, refuse, show, string } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import { HOST_IMAGE } from "../runtime/process/process-plan.ts";
 import { describe, toUse } from "./choose-image.ts";

@@ -1,9 +1,10 @@
 /** The one place where a service gets its image, whichever client writes it. */
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { AGENT_HEADER } from "../../shared/docker-api.ts";
+
+import { AGENT_HEADER } from "../../shared/domain/docker-api.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
 import type { ServiceVersion } from "../../shared/domain/service-report.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import type { Images } from "./images-driver.ts";

@@ -1,9 +1,9 @@
 /** From a client's request to the spec that is stored, with a registry and nodes in memory. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
-import type { Digest, NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { Digest, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import type { KeptImage } from "./images-driver.ts";
 import type { NameReport } from "./name-report.ts";
 import type { ApiNode } from "./nodes-driver.ts";

@@ -1,16 +1,17 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
-import type { Clock, Instant } from "../../shared/clock.ts";
+
 import { type DescribedNode, nodeFrom } from "../../shared/domain/api-node.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import type { ImageProgress } from "../../shared/domain/image-progress.ts";
 import { isEngineName, parseVolumePaths } from "../../shared/domain/image-volumes.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/spec-parts.ts";
 import type { SeenContainer, SeenVolumes } from "../../shared/domain/stack.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { imageOf } from "../../shared/stacks/spec-parts.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { type DeclaredVolumes, type Pull, volumesIn } from "./declared-volumes-driver.ts";
 import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { nameOf } from "./service-image.ts";

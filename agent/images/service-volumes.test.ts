@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
 
 const ANONYMOUS = "a".repeat(64);

@@ -1,9 +1,10 @@
 /** On the leader's node: tells every node which images the services need, so that the others can go. */
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { neededKeys } from "./brought.ts";
 import type { Images } from "./images-driver.ts";

@@ -1,7 +1,7 @@
 /** This node's membership in a cluster, as skepd's other parts see it. */
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 
 export interface ManagerAddr {
   readonly nodeId: NodeId;

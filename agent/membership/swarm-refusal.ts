@@ -1,6 +1,7 @@
 /** Says why this node cannot answer a request that needs a manager. */
-import { ClusterError } from "../../shared/errors.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { LocalNodeStatus } from "./lifecycle.ts";
 
 /** Returns undefined if the local manager answers. */

@@ -1,5 +1,5 @@
 /** Decides who has a name on a network, and which of its holders an answer contains. */
-import type { NetworkId, TaskId } from "../../shared/ids.ts";
+import type { NetworkId, TaskId } from "../../shared/util/ids.ts";
 import type { NetworkMember, NetworkService } from "../network/model.ts";
 import { isStarting, TASKS } from "../network/own-service.ts";
 import { type NameIndex, plainName, sorted } from "./name-index.ts";

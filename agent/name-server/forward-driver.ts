@@ -5,7 +5,7 @@
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
-import type { Clock, Timer } from "../../shared/clock.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { frame, readFrames } from "../network/dns-frames.ts";
 import { answersQuestion, isFailure } from "./message.ts";
 

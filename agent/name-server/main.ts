@@ -4,12 +4,12 @@
  */
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { messageOf } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { compactHeapAtRest } from "../../shared/node/resting-heap.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { sourceStack } from "../../shared/node/source-stack.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { NetCommands } from "../network/kernel/commands/commands-driver.ts";
 import type { LinkView } from "../network/kernel/commands/links.ts";
 import { isOverlayDevice, isVxlan } from "../network/kernel/names.ts";

@@ -1,5 +1,5 @@
 /** Finds members and services of this node's networks by name and by address. */
-import { parseIpAddress } from "../../shared/ip.ts";
+import { parseIpAddress } from "../../shared/util/ip.ts";
 import {
   Index,
   type NetworkMember,

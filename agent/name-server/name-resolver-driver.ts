@@ -1,8 +1,9 @@
 /** Answers DNS queries from the index, or forwards them. */
-import type { Clock } from "../../shared/clock.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import { isWithin } from "../../shared/network/segments.ts";
+
+import { isWithin } from "../../shared/domain/network/segments.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { NetworkUpdate } from "../network/model.ts";
 import type { DnsTransport, Resolver } from "./forward-driver.ts";
 import { nameExists, type Query, readQuery, writeReply } from "./message.ts";

@@ -1,10 +1,10 @@
 /** Keeps a name server running in the network host's namespace, and keeps it up to date. */
 import { openSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Clock } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { KernelAccess } from "../network/choose-network-driver.ts";
 import type { NetworkModel, NetworkUpdate } from "../network/model.ts";
 import { namespaceInode } from "../network/network-namespace-driver.ts";

@@ -1,5 +1,5 @@
 /** Messages between the agent and its name server. */
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Beside } from "../network/beside.ts";
 import type { NetworkUpdate } from "../network/model.ts";
 

@@ -1,9 +1,9 @@
 /** Starts a name server's process, and ends those that other agents have left. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { messageOf } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { namespaceInode } from "../network/network-namespace-driver.ts";
 import { endProcesses } from "../supervisor/leftovers-driver.ts";
 import type { Child, ChildEvents } from "../supervisor/supervisor-loop.ts";

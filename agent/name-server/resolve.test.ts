@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { skep } from "../../proto/messages.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { networkUpdate } from "../../test/lib/network-values.ts";
 import { NameIndex } from "./name-index.ts";
 import { askerOf, type Resolution, resolve, taskAsker } from "./resolve.ts";

@@ -2,9 +2,10 @@
  * Resolves a container's query on its own networks. A cluster name is not forwarded, even if it has
  * no address, unless it has a dot and may also exist outside (see `resolveName`).
  */
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import { parseIp } from "../../shared/ip.ts";
-import { isWithin } from "../../shared/network/segments.ts";
+
+import { isWithin } from "../../shared/domain/network/segments.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { parseIp } from "../../shared/util/ip.ts";
 import type { Beside, LocalNetwork } from "../network/beside.ts";
 import type { NetworkMember, OverlayNetwork } from "../network/model.ts";
 import { type Claim, claimOn, type Self, strongest, virtualIpsOf } from "./claims.ts";

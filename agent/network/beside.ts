@@ -1,5 +1,5 @@
 /** Describes the other networks of a container that `docker run` has put on a cluster network. */
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 export interface Beside {
   /** A container that was attached to several networks has a task for each. */

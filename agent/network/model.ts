@@ -2,13 +2,14 @@
  * This node's networks as the managers last described them. Returns what each NetworkState changed,
  * so that drivers only handle changes. Only NetworkLoop writes the model.
  */
+
+import type { BindAddress } from "../../shared/domain/network/bind-address.ts";
+import type { IpSubnet } from "../../shared/domain/network/subnet.ts";
+import type { WireguardKey } from "../../shared/domain/network/values.ts";
 import type { Port } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import type { IpAddress } from "../../shared/ip.ts";
-import type { BindAddress } from "../../shared/network/bind-address.ts";
-import type { IpSubnet } from "../../shared/network/subnet.ts";
-import type { WireguardKey } from "../../shared/network/values.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import type { IpAddress } from "../../shared/util/ip.ts";
 
 export interface OverlayNetwork {
   readonly id: NetworkId;

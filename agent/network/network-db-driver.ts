@@ -6,9 +6,9 @@
 import { createHash } from "node:crypto";
 import { appendFile, mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { readFileIfAny } from "../../shared/node/atomic-file.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { NetworkUpdate } from "./model.ts";
 import type { NetworkDb } from "./network-loop.ts";
 import type { Unchecked } from "./parse-rows.ts";

@@ -11,8 +11,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { ips } from "../../test/lib/network-values.ts";
 import { type NetworkMember, NetworkModel, type NetworkUpdate } from "./model.ts";
 import { FileNetworkDb } from "./network-db-driver.ts";

@@ -3,9 +3,9 @@
  * version in force.
  */
 import type { skep } from "../../proto/messages.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { decodeNetworkState } from "./decode-state.ts";
 import type { NetworkModel, NetworkUpdate } from "./model.ts";
 import type { NodeNetwork } from "./network.ts";

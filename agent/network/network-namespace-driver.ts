@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { groupBy } from "../../shared/group-by.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
 import { listeningInodes, networkNamespaceId } from "./network-namespace.ts";
 
 export interface NetworkNamespace {

@@ -4,7 +4,7 @@
  * NoNetwork (fake runtime, no root).
  */
 import type { NodeDescription } from "../../shared/domain/objects.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { ContainerNetworking, RunnableTask } from "../runtime/runtime.ts";
 import type { Dial } from "../sockets/dial/dial-driver.ts";
 import type { Beside } from "./beside.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { skep } from "../../proto/messages.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { decodeNetworkState } from "./decode-state.ts";
 import type { NetworkUpdate } from "./model.ts";
 import { parseUpdate, type Unchecked } from "./parse-rows.ts";

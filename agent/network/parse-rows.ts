@@ -2,20 +2,21 @@
  * Parses untrusted network rows into values that commands are made of. Leaves out bad rows, with
  * the reason.
  */
-import type { Port } from "../../shared/domain/objects.ts";
-import type { Labels } from "../../shared/domain/spec.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { type IpAddress, parseIpAddress } from "../../shared/ip.ts";
-import { parseBindAddress } from "../../shared/network/bind-address.ts";
-import { isWithin } from "../../shared/network/segments.ts";
-import { parseSubnet } from "../../shared/network/subnet.ts";
+
+import { parseBindAddress } from "../../shared/domain/network/bind-address.ts";
+import { isWithin } from "../../shared/domain/network/segments.ts";
+import { parseSubnet } from "../../shared/domain/network/subnet.ts";
 import {
   parsePort,
   parseProtocol,
   parseWireguardKey,
   type WireguardKey,
-} from "../../shared/network/values.ts";
-import { plainLine } from "../../shared/plain-text.ts";
+} from "../../shared/domain/network/values.ts";
+import type { Port } from "../../shared/domain/objects.ts";
+import type { Labels } from "../../shared/domain/spec.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { type IpAddress, parseIpAddress } from "../../shared/util/ip.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
 import {
   memberId,
   type NetworkMember,

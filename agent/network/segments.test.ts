@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { NetworkId } from "../../shared/ids.ts";
-import { engineNetworkName, isEngineNetworkOf } from "../../shared/network/engine-names.ts";
+import { engineNetworkName, isEngineNetworkOf } from "../../shared/domain/network/engine-names.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { ip, ips, subnet } from "../../test/lib/network-values.ts";
 import { bridgeName, vxlanName } from "./kernel/names.ts";
 import type { OverlayNetwork } from "./model.ts";

@@ -3,9 +3,14 @@
  * bridge, engine network and VXLAN device. Names and virtual addresses belong to the whole network.
  */
 
-import { groupBy } from "../../shared/group-by.ts";
-import type { IpAddress } from "../../shared/ip.ts";
-import { segmentHolding, segmentId, segmentsOf, vnisOf } from "../../shared/network/segments.ts";
+import {
+  segmentHolding,
+  segmentId,
+  segmentsOf,
+  vnisOf,
+} from "../../shared/domain/network/segments.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
+import type { IpAddress } from "../../shared/util/ip.ts";
 import type { NetworkSubnet, OverlayNetwork } from "./model.ts";
 
 type NetworkProperties = Omit<OverlayNetwork, "id" | "furtherVnis" | "attachable" | "labels">;

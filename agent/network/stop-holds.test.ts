@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import { StopHolds } from "./stop-holds.ts";
 
 const TASK = "t" as TaskId;

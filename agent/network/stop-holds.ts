@@ -1,5 +1,5 @@
 /** The leaving tasks, of any node, to which this node still has open requests. */
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 export class StopHolds {
   readonly #counts = new Map<TaskId, number>();

@@ -2,10 +2,10 @@
  * Waits until the managers report that no node sends new connections to a task, or until a timeout.
  */
 
-import type { Clock } from "../../shared/clock.ts";
-import type { TaskId } from "../../shared/ids.ts";
 import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 /** Longer than the managers wait for the slowest agent. */
 const BOUND_MS = 25_000;

@@ -3,9 +3,9 @@
  * sockets and a node without an engine may lack `ip`. A look takes a millisecond or two, so the watch
  * sleeps while the networks' `ip monitor` reports no change.
  */
-import type { Clock, Timer } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { DeviceMonitor } from "../membership/lifecycle.ts";
 import { ADDRESS_NAMES, type InterfaceAddress } from "./addresses.ts";
 import { type Followed, followAddresses, hostIn } from "./follow-addresses.ts";

@@ -1,7 +1,7 @@
 /** Chooses a node's listen, advertise and data path addresses, by Swarm's rules. */
-import { ClusterError } from "../../shared/errors.ts";
-import { bareHost, portOf } from "../../shared/host-port.ts";
-import { parseIp } from "../../shared/ip.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import { bareHost, portOf } from "../../shared/util/host-port.ts";
+import { parseIp } from "../../shared/util/ip.ts";
 import type { AddressRequest } from "../membership/lifecycle.ts";
 import type { StoredAddresses } from "./phase.ts";
 

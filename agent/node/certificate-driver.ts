@@ -2,17 +2,18 @@
  * Keeps a member's certificate, its root and its unlock key, in memory and on disk. node-plan.ts
  * decides when the certificate is renewed.
  */
-import type { Clock, Instant } from "../../shared/clock.ts";
+
+import { formatUnlockKey, parseUnlockKey } from "../../shared/domain/join-token.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import { formatUnlockKey, parseUnlockKey } from "../../shared/join-token.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { BACKDATE_MS, isIssuedBy, readCertificate } from "../../shared/node/pki.ts";
 import { splitPem } from "../../shared/node/split-pem.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { ClusterUpdate } from "../membership/lifecycle.ts";
 import { fetchUnlockKey, issueCertificate } from "./adapters/ca-client.ts";
 import type { StateWrites } from "./adapters/state-writes.ts";

@@ -1,6 +1,7 @@
 /** Works out the addresses with which a node enters a cluster, or goes on in one. */
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { BesideSwarm, DockerSwarm } from "../../shared/network/beside-swarm.ts";
+
+import type { BesideSwarm, DockerSwarm } from "../../shared/domain/network/beside-swarm.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { AddressRequest, ReconnectRequest } from "../membership/lifecycle.ts";
 import { checkManager } from "./adapters/ca-client.ts";
 import {

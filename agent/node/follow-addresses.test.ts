@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import type { AddressRequest } from "../membership/lifecycle.ts";
 import { AddressWatch } from "./address-loop.ts";

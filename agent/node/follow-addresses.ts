@@ -10,8 +10,8 @@
  * | D   | was on a device before                              | is gone                        |
  * | E   | was never on a device, as behind NAT                | stays                          |
  */
-import { bareHost, portOf } from "../../shared/host-port.ts";
-import { contains, parseCidr, parseIp } from "../../shared/ip.ts";
+import { bareHost, portOf } from "../../shared/util/host-port.ts";
+import { contains, parseCidr, parseIp } from "../../shared/util/ip.ts";
 import {
   ADDRESS_NAMES,
   type AddressName,

@@ -1,12 +1,13 @@
 /** Makes this node the first manager of a cluster, for an init or a restore. */
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { parseUnlockKey } from "../../shared/join-token.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { ManagerStart } from "../../shared/manager-ipc.ts";
+
+import { parseUnlockKey } from "../../shared/domain/join-token.ts";
+import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { waitInBackground } from "../../shared/node/with-timeout.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { InitRequest } from "../membership/lifecycle.ts";
 import { writeState } from "./adapters/state-file.ts";
 import type { Joined } from "./join-driver.ts";

@@ -1,12 +1,13 @@
 /** Joins a cluster with a token. */
-import type { Clock } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import { type JoinToken, parseJoinToken } from "../../shared/join-token.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { type BesideSwarm, checkBesideSwarm } from "../../shared/network/beside-swarm.ts";
+
+import { type JoinToken, parseJoinToken } from "../../shared/domain/join-token.ts";
+import { type BesideSwarm, checkBesideSwarm } from "../../shared/domain/network/beside-swarm.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { ManagerAddr, SwarmJoinRequest } from "../membership/lifecycle.ts";
 import {
   fetchDataPath,

@@ -1,8 +1,9 @@
 /** Runs this node's manager process, and follows its reports. node-plan.ts decides when it runs. */
-import type { Clock, Instant } from "../../shared/clock.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { FromManager, ManagerStart, ToManager } from "../../shared/manager-ipc.ts";
+
+import type { FromManager, ManagerStart, ToManager } from "../../shared/domain/manager-ipc.ts";
 import { processMemory } from "../../shared/node/process-memory.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { type ChildPhase, Supervisor } from "../supervisor/supervisor-loop.ts";
 import {
   type ManagerExit,

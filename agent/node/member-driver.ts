@@ -1,15 +1,16 @@
 /** Executes the steps that node-plan.ts chooses for a node in a cluster. */
-import type { Clock, Instant } from "../../shared/clock.ts";
+
+import { formatUnlockKey } from "../../shared/domain/join-token.ts";
+import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import { formatUnlockKey } from "../../shared/join-token.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { ManagerStart } from "../../shared/manager-ipc.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type {
   ClusterUpdate,
   ManagerAddr,

@@ -1,19 +1,19 @@
 /** Handles this machine's membership in a cluster, one request at a time. */
 import { mkdir, rm } from "node:fs/promises";
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { parseUnlockKey } from "../../shared/join-token.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { ManagerStart } from "../../shared/manager-ipc.ts";
-import { checkBesideSwarm, dataPathOf } from "../../shared/network/beside-swarm.ts";
+import { parseUnlockKey } from "../../shared/domain/join-token.ts";
+import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
+import { checkBesideSwarm, dataPathOf } from "../../shared/domain/network/beside-swarm.ts";
+import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/domain/swarm-errors.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { requireSocketPath } from "../../shared/node/unix-socket.ts";
 import { waitInBackground } from "../../shared/node/with-timeout.ts";
-import type { Rng } from "../../shared/rng.ts";
-import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type {
   AddressRequest,
   InitRequest,

@@ -20,10 +20,11 @@
  * managers run. During a demotion the manager keeps running, and the node renews until it gets a
  * worker's certificate: the CA issues one after the leader has removed it from Raft.
  */
-import { backoffMs } from "../../shared/backoff.ts";
-import type { Instant } from "../../shared/clock.ts";
+
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import type { Rng } from "../../shared/rng.ts";
+import { backoffMs } from "../../shared/util/backoff.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 
 export interface CertificateFacts {

@@ -1,10 +1,10 @@
 /** The phases of a node's membership, and how `docker info` shows them. */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { bareHost } from "../../shared/host-port.ts";
-import { SWARM_TEXTS, unavailable } from "../../shared/swarm-errors.ts";
+import { SWARM_TEXTS, unavailable } from "../../shared/domain/swarm-errors.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import { bareHost } from "../../shared/util/host-port.ts";
 import type { LocalNodeStatus, ManagerAddr } from "../membership/lifecycle.ts";
 import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 import type { AddressName } from "./addresses.ts";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { Presence } from "./presence-loop.ts";
 
 test.each<[string, (presence: Presence) => unknown, readonly string[]]>([

@@ -4,9 +4,9 @@
  * no new ones. A new session makes it ready again.
  */
 import { setMaxListeners } from "node:events";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { AgentSession } from "../session/agent-session-loop.ts";
 
 type Session = Pick<AgentSession, "run" | "announceStop" | "redescribe">;

@@ -1,6 +1,7 @@
 /** Docker's errors for `swarm join` and `swarm unlock`. */
-import { ClusterError } from "../../shared/errors.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 /** @param problem why this node's manager is down, if it should run */
 export function joinTimeout(problem: string): ClusterError {

@@ -1,8 +1,9 @@
 /** Finds out whether a node can return to its cluster with the certificate on its disk. */
-import type { Clock } from "../../shared/clock.ts";
+
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import { type NodeCertificates, readCertificates } from "../../shared/node/certificate-files.ts";
 import { readCertificate } from "../../shared/node/pki.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import type { Clock } from "../../shared/util/clock.ts";
 import { unusableCertificate } from "./phase.ts";
 
 export type Resumption =

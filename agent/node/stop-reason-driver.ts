@@ -1,7 +1,7 @@
 /** Asks the init system and the engine why skepd is stopping. */
 import { execFile } from "node:child_process";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { StopReason } from "../membership/lifecycle.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { endsTasks } from "./stop-reason.ts";

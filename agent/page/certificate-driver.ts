@@ -3,11 +3,11 @@ import { X509Certificate } from "node:crypto";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createSecureContext } from "node:tls";
-import type { Instant } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { createServerCertificate } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { pemOf } from "../config/saved-text.ts";
 
 const DAY_MS = 86_400_000;

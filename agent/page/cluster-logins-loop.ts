@@ -5,14 +5,15 @@
  * The session is the token itself: it works on every manager, also behind a load balancer, and
  * after a restart.
  */
-import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+
 import { UI_ROLES, type UiRole } from "../../shared/domain/objects.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
+import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 
 /** As the manager lists them. */
 export interface UiTokens {

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
 import type { Login } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { ClusterLogins, type UiTokens } from "./cluster-logins-loop.ts";
 

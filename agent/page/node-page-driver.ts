@@ -2,10 +2,10 @@
 import { rmSync } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { type CertificateSource, fingerprintOf, loadCertificate } from "./certificate-driver.ts";

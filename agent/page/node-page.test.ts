@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { eventually } from "../../test/lib/wait.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { serveNodePage } from "./node-page-driver.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { pageAddress, refusalOfPage } from "./page-address.ts";
 

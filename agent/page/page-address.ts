@@ -1,5 +1,5 @@
 /** Says where the cluster's web page is. */
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 

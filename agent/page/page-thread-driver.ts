@@ -3,8 +3,8 @@
  * sessions are the cluster's tokens.
  */
 import { Worker } from "node:worker_threads";
-import type { Logger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { type Child, Supervisor } from "../supervisor/supervisor-loop.ts";
 import type { FromPage, PageThreadOptions, ToPage } from "./page-messages.ts";
 

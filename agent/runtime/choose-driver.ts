@@ -1,8 +1,8 @@
 /** Chooses this machine's runtime: a container engine, or processes. */
 import { join } from "node:path";
-import type { Clock } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { connectionErrorOf, EngineClient } from "../engine/client-driver.ts";
 import { DockerRuntime } from "./docker/docker-driver.ts";
 import type { ClusterImageSource } from "./docker/pull-driver.ts";

@@ -13,10 +13,10 @@ import {
 } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { mountAround } from "../../shared/mount-table.ts";
+import { mountAround } from "../../shared/domain/mount-table.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { PlacedFile } from "./docker/file-mounts.ts";
 import type { RunnableFile, RunnableTask } from "./runtime.ts";
 

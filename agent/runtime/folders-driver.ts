@@ -5,9 +5,9 @@ import { dirname } from "node:path";
 import { isBind } from "../../shared/domain/api-access.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import { folderIdentity } from "../../shared/domain/volume-identity.ts";
-import { messageOf } from "../../shared/errors.ts";
 import { followLinks } from "../../shared/node/host-root.ts";
 import { lookAtPath } from "../../shared/node/look-at-path.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import { type RunnableTask, TaskRejected } from "./runtime.ts";
 
 export interface FolderOptions {

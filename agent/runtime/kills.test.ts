@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import { Kills } from "./kills.ts";
 import type { Observed } from "./runtime.ts";
 

@@ -1,5 +1,5 @@
 /** Remembers the containers that somebody told to end, as with `docker kill` or `docker stop`. */
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Observed } from "./runtime.ts";
 
 /** Other signals, such as HUP, ask a program to reload, and explain no later crash. */

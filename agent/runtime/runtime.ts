@@ -3,10 +3,10 @@
  * find containers by their task label, so an agent can restart at any time.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { NodeDescription, Port, RuntimeName, Task } from "../../shared/domain/objects.ts";
 import type { ContainerHook, Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { PausableTask, Resume } from "./pause/pauses.ts";
 import type { RuntimeVolumes } from "./runtime-volumes.ts";
 

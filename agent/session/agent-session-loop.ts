@@ -6,10 +6,10 @@
 import type { skep } from "../../proto/messages.ts";
 import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDescription } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/domain/version.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import type { Rng } from "../../shared/rng.ts";
-import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/version.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { NetworkLoop } from "../network/network-loop.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";

@@ -3,7 +3,7 @@ import type { skep } from "../../proto/messages.ts";
 import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/objects.ts";
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/ids.ts";
+import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { ClusterUpdate, ManagerAddr } from "../membership/lifecycle.ts";
 import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 

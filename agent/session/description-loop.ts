@@ -1,10 +1,11 @@
 /** Tells the managers what this machine is and has, and tells them again when that changes. */
-import type { Clock } from "../../shared/clock.ts";
+
 import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDescription } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { SessionStream } from "./session-stream-loop.ts";
 
 export interface DescriptionOptions {

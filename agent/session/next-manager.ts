@@ -2,8 +2,8 @@
  * Chooses the next manager to try, and the delay. A known leader is first, without a delay.
  * Otherwise the delay starts after every manager has failed once, and grows.
  */
-import { backoffMs } from "../../shared/backoff.ts";
-import type { Rng } from "../../shared/rng.ts";
+import { backoffMs } from "../../shared/util/backoff.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 
 export interface Attempt {
   readonly addr: string;

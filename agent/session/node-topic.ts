@@ -1,5 +1,5 @@
-/** A node's side of a topic (shared/topic.ts), as a capability uses it. */
-import type { Rows, Topic } from "../../shared/topic.ts";
+/** A node's side of a topic (shared/domain/topic.ts), as a capability uses it. */
+import type { Rows, Topic } from "../../shared/domain/topic.ts";
 
 export interface NodeTopics {
   /**

@@ -1,6 +1,7 @@
 /** For a topic whose orders are carried out once each: runs them, and reports on them. */
+
+import type { Topic } from "../../shared/domain/topic.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
-import type { Topic } from "../../shared/topic.ts";
 import type { NodeTopics } from "./node-topic.ts";
 
 /** Resolves with the order's last report, and never rejects. */

@@ -2,7 +2,7 @@
  * Ends the wait for a silent manager as soon as the network is back. TCP doubles its pause with
  * each lost packet, so the managers would count a gap as up to twice its length.
  */
-import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
 
 /** Resolves with true when the manager's machine answers after packets to it were lost. */
 export type Probe = (signal: AbortSignal) => Promise<boolean>;

@@ -1,8 +1,8 @@
 /** Sends on the stream of one session, and ends the stream when the manager is silent. */
 import type { skep } from "../../proto/messages.ts";
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { AgentMessage, ManagerConnection } from "./manager-connection.ts";
 import { PathWatch } from "./path-watch.ts";
 

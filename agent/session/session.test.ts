@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { ManagerChoice } from "./next-manager.ts";
 import { StatusReporter } from "./status-reporter.ts";
 

@@ -11,7 +11,7 @@ import type { StateTime } from "../../shared/domain/milestones.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates, taskStateNumber } from "../../shared/domain/task-state.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 type Update = readonly [id: TaskId, status: TaskStatus, skipped: readonly StateTime[]];
 

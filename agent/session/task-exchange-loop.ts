@@ -1,7 +1,7 @@
 /** Hands the manager's assignments to the worker, and reports the tasks' statuses and health. */
 import type { skep } from "../../proto/messages.ts";
-import type { Clock, Timer } from "../../shared/clock.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";
 import { decodeAssignments } from "./decode-assignments.ts";
 import type { SessionStream } from "./session-stream-loop.ts";

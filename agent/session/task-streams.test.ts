@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { taskStreamsService } from "../../proto/gen/services.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../shared/node/pki.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { TaskStreamClient } from "./task-streams.ts";
 
 test("close() breaks off the streams of tasks", async () => {

@@ -6,12 +6,12 @@ import { setMaxListeners } from "node:events";
 import { addAbortSignal, type Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
-import { SERVER_NAMES } from "../../shared/caller.ts";
-import type { Clock, Timer } from "../../shared/clock.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import { SERVER_NAMES } from "../../shared/domain/caller.ts";
 import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 /** The task that a stream of a manager asks for. */
 export interface ServedTask {

@@ -1,10 +1,7 @@
 /** Takes the leader's orders to the capabilities, and their reports to the leader. */
 
 import type { skep } from "../../proto/messages.ts";
-import { parseJson } from "../../shared/document.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
-import { invariant, messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import {
   inParts,
   MAX_KEY_LENGTH,
@@ -12,7 +9,10 @@ import {
   type Rows,
   type Topic,
   type WireRow,
-} from "../../shared/topic.ts";
+} from "../../shared/domain/topic.ts";
+import { parseJson } from "../../shared/util/document.ts";
+import { invariant, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { NodeTopic, NodeTopics } from "./node-topic.ts";
 import type { SessionStream } from "./session-stream-loop.ts";
 

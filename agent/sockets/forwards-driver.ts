@@ -1,6 +1,6 @@
 /** Publishes ports as listening sockets that pass connections to a backend. */
-import type { Clock } from "../../shared/clock.ts";
-import type { Logger } from "../../shared/logger.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { Listener } from "./bind-driver.ts";
 import { type Backend, type Forward, forwardKey } from "./forward.ts";
 import { type Choose, listenOnEach } from "./listener.ts";

@@ -1,6 +1,6 @@
 /** Keeps a listener open for each wanted key, and retries those that can't be opened. */
-import type { Clock, Timer } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { Listener } from "./bind-driver.ts";
 
 export interface ListenerSetOptions {

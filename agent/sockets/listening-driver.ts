@@ -1,6 +1,6 @@
 /** Asks the kernel which ports of this machine are in use. */
 import { readFile } from "node:fs/promises";
-import type { BoundPort } from "../../shared/network/port-bindings.ts";
+import type { BoundPort } from "../../shared/domain/network/port-bindings.ts";
 import { isListening, listeningPorts } from "./listening-ports.ts";
 
 /**

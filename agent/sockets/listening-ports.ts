@@ -1,9 +1,14 @@
 /** Finds the host's listening ports in the kernel's socket tables. */
-import { cached } from "../../shared/cached.ts";
+
+import {
+  type BindAddress,
+  collide,
+  parseBindAddress,
+} from "../../shared/domain/network/bind-address.ts";
+import type { BoundPort } from "../../shared/domain/network/port-bindings.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
-import { formatIp } from "../../shared/ip.ts";
-import { type BindAddress, collide, parseBindAddress } from "../../shared/network/bind-address.ts";
-import type { BoundPort } from "../../shared/network/port-bindings.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { formatIp } from "../../shared/util/ip.ts";
 
 const STATE: Readonly<Record<string, string>> = { tcp: "0A", udp: "07" };
 const SOCKET =

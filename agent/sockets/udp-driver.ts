@@ -2,7 +2,7 @@
  * Forwards a UDP port. A client (address and port) stays with one backend while it keeps sending.
  */
 import { createSocket, type Socket } from "node:dgram";
-import type { Clock, Timer } from "../../shared/clock.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { type Listener, listenUdp, type OnDatagram, udpFamily } from "./bind-driver.ts";
 import type { Backend } from "./forward.ts";
 import type { Choose } from "./listener.ts";

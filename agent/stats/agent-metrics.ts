@@ -1,6 +1,7 @@
 /** Renders the agent's part of /metrics. */
-import { gauge, type MetricFamily, renderFamilies } from "../../shared/metrics.ts";
+
 import type { ProcessMetrics } from "../../shared/node/metrics/process-metrics.ts";
+import { gauge, type MetricFamily, renderFamilies } from "../../shared/util/metrics.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 
 export interface MetricsSource {

@@ -2,9 +2,10 @@
  * Renders task metrics with cAdvisor's names and labels, so that its dashboards work, plus short
  * labels (`service`, `task`, `node`). Uses the last sample: a scrape does not ask the engine.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import { slotName } from "../../shared/domain/task-name.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import {
   counter,
   gauge,
@@ -12,7 +13,7 @@ import {
   type MetricFamily,
   type MetricLabels,
   type Sample,
-} from "../../shared/metrics.ts";
+} from "../../shared/util/metrics.ts";
 import type { UsageSample } from "../runtime/runtime.ts";
 import type { MeasuredTask } from "../task/worker-loop.ts";
 

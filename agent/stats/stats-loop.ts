@@ -3,13 +3,13 @@
  * slow engine gets fewer requests.
  */
 import type { skep } from "../../proto/messages.ts";
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { MetricFamily } from "../../shared/metrics.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Runtime, UsageSample } from "../runtime/runtime.ts";
 import type { MeasuredTask } from "../task/worker-loop.ts";
 import {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { skep } from "../../proto/messages.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { gauge, renderFamilies } from "../../shared/metrics.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { gauge, renderFamilies } from "../../shared/util/metrics.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { service, task } from "../../test/lib/objects.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { backoffMs } from "../../shared/backoff.ts";
+import { backoffMs } from "../../shared/util/backoff.ts";
 import { HandClock, settle } from "../../test/lib/hand-clock.ts";
 import { type Child, type ChildEvents, Supervisor } from "./supervisor-loop.ts";
 

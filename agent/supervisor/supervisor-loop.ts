@@ -2,7 +2,7 @@
  * Supervises one child, which is a process or a thread: it follows the child's readiness, counts
  * its crashes, starts it again after a pause, and stops it. The owner says how to launch the child.
  */
-import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
 
 /** A child is "resting" between a crash and its next start. */
 export type ChildPhase = "absent" | "starting" | "up" | "stopping" | "resting";

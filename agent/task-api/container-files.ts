@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import { spawnBeside } from "./exec-driver.ts";
 

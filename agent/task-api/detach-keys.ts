@@ -1,5 +1,5 @@
 /** Finds the keys that detach a terminal from its command, as Docker's `--detach-keys`. Pure. */
-import { refuse } from "../../shared/document.ts";
+import { refuse } from "../../shared/util/document.ts";
 
 const DEFAULT_KEYS = "ctrl-p,ctrl-q";
 /** A control character is its letter without the upper three bits. */

@@ -3,6 +3,7 @@ import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child
 import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
 import { promisify } from "node:util";
+import { atNormalPriority } from "../../shared/node/thread-priority.ts";
 import {
   boolean,
   conform,
@@ -11,10 +12,9 @@ import {
   refuse,
   type Shape,
   string,
-} from "../../shared/document.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import { atNormalPriority } from "../../shared/node/thread-priority.ts";
+} from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import { SIGNALLED } from "../runtime/process/launch.ts";
 import { besideCommand, launchEnv } from "../runtime/process/launch-command.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";

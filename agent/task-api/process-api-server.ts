@@ -6,12 +6,12 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
-import { isBefore, splitTarget, type VersionedPath } from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/docker-api.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
 import {
   HTTP_LIMITS,

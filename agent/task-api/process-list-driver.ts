@@ -1,7 +1,7 @@
 /** Lists a task's processes with ps(1), as `docker top` shows them. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { childrenOf } from "../runtime/process/task-folder-driver.ts";
 
 export interface ProcessList {

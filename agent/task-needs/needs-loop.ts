@@ -1,9 +1,10 @@
 /** Pulls the image or looks for the path that an order names, and says how that went. */
-import type { Clock } from "../../shared/clock.ts";
+
+import { type NeedReport, TASK_NEEDS, type TaskNeed } from "../../shared/domain/needs-topic.ts";
 import { MISSING } from "../../shared/domain/volume-identity.ts";
-import { messageOf } from "../../shared/errors.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import { type NeedReport, TASK_NEEDS, type TaskNeed } from "../../shared/volumes/needs-topic.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import { type Runtime, TaskRejected } from "../runtime/runtime.ts";
 import type { NodeTopics } from "../session/node-topic.ts";
 import { carryOutOrders } from "../session/orders-loop.ts";

@@ -8,8 +8,8 @@ import {
 } from "../../shared/domain/expand-spec.ts";
 import type { Config, NodeDescription, Secret, Task } from "../../shared/domain/objects.ts";
 import type { FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
-import { invariant } from "../../shared/errors.ts";
-import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/ids.ts";
+import { invariant } from "../../shared/util/errors.ts";
+import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { NodeLocalNetwork, RunnableFile, RunnableTask } from "../runtime/runtime.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
 

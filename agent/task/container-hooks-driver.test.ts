@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { ContainerHooks } from "./container-hooks-driver.ts";
 
 const NEVER = new AbortController().signal;

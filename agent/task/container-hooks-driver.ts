@@ -3,14 +3,14 @@
  * runs them once. If it restarts before the task's state has moved on, they run again.
  */
 
-import type { Clock } from "../../shared/clock.ts";
 import type { ContainerHook } from "../../shared/domain/spec.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
-import { plainLine } from "../../shared/plain-text.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
 import { type Runtime, TaskRejected } from "../runtime/runtime.ts";
 
 interface HooksHost {

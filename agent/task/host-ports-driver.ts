@@ -2,10 +2,11 @@
  * Lets a task wait for a host-mode port that another program has, so that it starts as soon as the
  * port is free. After the wait the start fails with the runtime's own words, as in Swarm.
  */
-import type { Clock } from "../../shared/clock.ts";
+
 import type { Port } from "../../shared/domain/objects.ts";
 import { PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 
 const LOOK_AGAIN_MS = 250;

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { notListening } from "../../shared/http/listening.ts";
+import { notListening } from "../../shared/features/sites/listening.ts";
 import { freePort } from "../../test/lib/free-port.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { awaitListeners, listenersOf } from "./listening-driver.ts";

@@ -2,11 +2,12 @@
  * Keeps a site's task STARTING until it accepts connections on the ports of its routes. Updates and
  * edges both wait for RUNNING, so neither gives up an old task for one that can't answer yet.
  */
-import type { Clock } from "../../shared/clock.ts";
+
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { taskPortsOf } from "../../shared/http/labels.ts";
-import { notListening } from "../../shared/http/listening.ts";
+import { taskPortsOf } from "../../shared/features/sites/labels.ts";
+import { notListening } from "../../shared/features/sites/listening.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
 import type { ContainerNetworking, Observed } from "../runtime/runtime.ts";
 import { type Dial, dialDirectly, type TaskPort } from "../sockets/dial/dial-driver.ts";
 

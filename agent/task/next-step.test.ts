@@ -7,7 +7,7 @@ import {
   TASK_STATES,
   type TaskState,
 } from "../../shared/domain/task-state.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Observed } from "../runtime/runtime.ts";
 import { nextStep, type TaskStep, type TaskView, verdictOfError } from "./next-step.ts";
 

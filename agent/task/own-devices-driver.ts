@@ -2,9 +2,10 @@
  * Holds a task's start while an earlier container still has one of its devices. The scheduler frees
  * a device when its task has ended, but also when it gives up the task of a silent node.
  */
-import type { Clock } from "../../shared/clock.ts";
-import type { TaskId } from "../../shared/ids.ts";
+
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 export interface DeviceHost {
   readonly clock: Clock;

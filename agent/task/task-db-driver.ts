@@ -6,9 +6,9 @@ import { appendFile, close, open } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import {
   parseRecords,
   recordsOf,

@@ -5,7 +5,7 @@
  */
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { AssignedSpec, AssignedTask } from "./assignment.ts";
 
 export type StoredTask =

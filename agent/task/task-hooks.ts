@@ -1,5 +1,5 @@
 /** The points in a task's life at which the node's capabilities take part. */
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Observed, RunnableTask } from "../runtime/runtime.ts";
 
 export interface TaskHooks {

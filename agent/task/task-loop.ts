@@ -1,9 +1,7 @@
 /** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
 
-import { type Backoff, backoffMs } from "../../shared/backoff.ts";
-import type { Instant, Timer } from "../../shared/clock.ts";
-import { ownDevicesOf } from "../../shared/devices/node-devices.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
+import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerHook } from "../../shared/domain/spec.ts";
 import { NOT_HEALTHY_YET, START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
@@ -12,13 +10,15 @@ import {
   type DesiredState,
   isTerminal,
 } from "../../shared/domain/task-state.ts";
-import { messageOf } from "../../shared/errors.ts";
-import { hasRoutes } from "../../shared/http/labels.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { hostPortsOfTask } from "../../shared/network/port-bindings.ts";
+import { ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
-import type { Rng } from "../../shared/rng.ts";
+import { type Backoff, backoffMs } from "../../shared/util/backoff.ts";
+import type { Instant, Timer } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import {
   type ContainerNetworking,

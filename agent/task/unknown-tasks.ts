@@ -3,7 +3,7 @@
  * may have a volume's newest data, so it runs on until the leader releases it.
  */
 import { parseFolderName } from "../../shared/domain/folders.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Assignment, AssignmentChange } from "./assignment.ts";
 
 /** By volume. True ends its tasks even if they have other volumes, which are not released. */

@@ -2,7 +2,7 @@
  * Prepares a task whose volumes or folders have a home here. A runtime makes an empty one where it
  * finds none, so the task waits, and says why, until each is the one that had the data.
  */
-import type { Clock } from "../../shared/clock.ts";
+
 import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
@@ -13,8 +13,9 @@ import {
   faultText,
   MISSING,
 } from "../../shared/domain/volume-identity.ts";
-import type { TaskId } from "../../shared/ids.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import {
   type Observed,
   type RunnableTask,

@@ -3,19 +3,19 @@
  * Works without managers.
  */
 
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { deviceNeedsOf, ownDevicesOf } from "../../shared/devices/node-devices.ts";
 import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type Driver, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
+import { deviceNeedsOf, ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";

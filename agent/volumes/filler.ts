@@ -1,5 +1,8 @@
 /** A filler is one way to fill a staging area. ../daemon/capabilities.ts has the table of them. */
-import type { FillSource, TransferOrder } from "../../shared/volumes/transfer-topic.ts";
+import type {
+  FillSource,
+  TransferOrder,
+} from "../../shared/features/volume-moves/transfer-topic.ts";
 import type { CapabilityNode } from "../capability/capability.ts";
 import type { VolumeSettings } from "../runtime/runtime-volumes.ts";
 import type { VolumeFolder } from "./volume-store-driver.ts";

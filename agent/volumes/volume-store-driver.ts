@@ -8,14 +8,14 @@
  */
 import type { ChosenCopy } from "../../shared/domain/objects.ts";
 import { CREATOR_LABEL, EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
-import { ClusterError } from "../../shared/errors.ts";
 import {
   INCOMING_LABEL,
   OLD_COPY_LABEL,
   oldCopyName,
   parseCopyName,
   stagingName,
-} from "../../shared/volumes/copy-names.ts";
+} from "../../shared/features/volume-copies/copy-names.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import {
   type NewVolume,
   NO_SETTINGS,

@@ -1,6 +1,6 @@
 /** Commands for a machine's membership in a cluster. */
 import type { Command } from "commander";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import type { CliContext } from "../context.ts";
 import { gather, parsed, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";

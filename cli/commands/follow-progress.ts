@@ -1,6 +1,6 @@
 /** Polls and prints the progress of work that the cluster does in the background. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { escapedLine } from "../../shared/plain-text.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 

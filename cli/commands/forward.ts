@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Command } from "commander";
-import { messageOf } from "../../shared/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import { type CliContext, warn } from "../context.ts";
 import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";

@@ -1,8 +1,8 @@
 /** `skep image`: images that the nodes get from each other. */
 import { createInterface } from "node:readline";
 import type { Command } from "commander";
-import { escapedLine } from "../../shared/plain-text.ts";
-import { formatBytes } from "../../shared/size.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
+import { formatBytes } from "../../shared/util/size.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";

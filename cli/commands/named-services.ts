@@ -1,9 +1,9 @@
 /** Finds the services that a command's arguments name. */
 
-import { escapedLine } from "../../shared/plain-text.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
-import { listMembers } from "../stack/stack-api.ts";
+import { listMembers } from "../features/stacks/stack-api.ts";
 import type { ApiService } from "./api-types.ts";
 
 /** A name means the service of that name, else a stack, else the service whose id begins with it. */

@@ -1,6 +1,6 @@
 /** `skep node` manages the cluster's machines. */
 import type { Command } from "commander";
-import { escapedLine } from "../../shared/plain-text.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";

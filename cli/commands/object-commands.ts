@@ -1,6 +1,6 @@
 /** `ls`, `inspect` and `rm`, which work alike for all kinds of objects. */
 import type { Command } from "commander";
-import { compareNames } from "../../shared/compare-names.ts";
+import { compareNames } from "../../shared/util/compare-names.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
 import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../output.ts";

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { escapedLine } from "../../shared/plain-text.ts";
-import { formatBytes } from "../../shared/size.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
+import { formatBytes } from "../../shared/util/size.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, parsed, withFilter, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";

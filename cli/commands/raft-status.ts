@@ -1,7 +1,7 @@
 /** Words Raft's status and the comparison of the managers' states. */
 
-import { formatBytes } from "../../shared/size.ts";
-import type { ApiComparison, ApiVariant } from "../../shared/state-comparison.ts";
+import type { ApiComparison, ApiVariant } from "../../shared/domain/state-comparison.ts";
+import { formatBytes } from "../../shared/util/size.ts";
 import { escapedTexts, factLines, table } from "../output.ts";
 import { formatAgo } from "../units.ts";
 

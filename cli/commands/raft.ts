@@ -3,15 +3,15 @@ import { mkdir, mkdtemp } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { json as readJson } from "node:stream/consumers";
 import type { Command } from "commander";
+import type { ApiComparison } from "../../shared/domain/state-comparison.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { ApiComparison } from "../../shared/state-comparison.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderObject } from "../output.ts";
 import type { ApiNode } from "./api-types.ts";
-import { saveBackup } from "./backup.ts";
+import { saveBackup } from "./cluster-backup.ts";
 import {
   comparisonText,
   nameIn,

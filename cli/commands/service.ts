@@ -1,24 +1,24 @@
 /** `skep service` manages services. */
 
 import { type Command, Option } from "commander";
-import { rangeOf } from "../../shared/autoscale/range.ts";
-import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
+import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
+import { rangeOf } from "../../shared/domain/replica-range.ts";
 import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { escapedLine } from "../../shared/plain-text.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { CallOptions } from "../api-client.ts";
 import type { FlagValues } from "../apply-flags.ts";
 import { changedServiceSpec, newServiceSpec, scaledServiceSpec, textsOf } from "../apply-flags.ts";
-import { loginFor } from "../compose/images/logins-driver.ts";
 import { type CliContext, gather, parsed, warn } from "../context.ts";
 import { waitUntilConverged } from "../converge.ts";
 import { CliError, EXIT } from "../exit.ts";
+import { loginFor } from "../features/stacks/compose/images/logins-driver.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../features/stacks/stack-api.ts";
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import { registerServiceLogs } from "../logs/command.ts";
 import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
-import { NEW_IMAGE_TIMEOUT_MS } from "../stack/stack-api.ts";
 import { parseCount, usageError } from "../units.ts";
 import type { ApiService } from "./api-types.ts";
 import { withImageProgress } from "./image-progress.ts";

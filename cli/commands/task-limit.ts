@@ -1,6 +1,6 @@
 /** `skep task-limit` shows or sets how many tasks the cluster may have. */
 import type { Command } from "commander";
-import { formatBytes } from "../../shared/size.ts";
+import { formatBytes } from "../../shared/util/size.ts";
 import type { CallOptions } from "../api-client.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { factLines, type OutputOptions, renderObject } from "../output.ts";

@@ -1,9 +1,9 @@
 /** Lists tasks as docker does. */
 
 import type { Command } from "commander";
-import { compareNames } from "../../shared/compare-names.ts";
+import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { servicePortTexts } from "../../shared/network/port-bindings.ts";
+import { compareNames } from "../../shared/util/compare-names.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context.ts";
 import { capital, type OutputRow, renderRows } from "../output.ts";

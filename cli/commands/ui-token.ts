@@ -2,9 +2,9 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "commander";
-import { formatAge } from "../../shared/age.ts";
 import { MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
-import { parseDuration } from "../../shared/duration.ts";
+import { formatAge } from "../../shared/util/age.ts";
+import { parseDuration } from "../../shared/util/duration.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { factLines, type OutputOptions, type OutputRow, renderRows } from "../output.ts";
 import { formatAgo, usageError } from "../units.ts";

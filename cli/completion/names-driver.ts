@@ -1,6 +1,6 @@
 /** Asks the cluster for the names of its objects, for completion and for "did you mean". */
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import { RECEIVERS_PATH } from "../../shared/notify/receiver-report.ts";
+import { RECEIVERS_PATH } from "../../shared/features/notify/receiver-report.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
 import { asCliError } from "../exit.ts";
 import type { NamedKind } from "./suggest.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import { programFor } from "../program.ts";
 import { explainRefusal } from "./explain-driver.ts";
 import { connectionFailure, reasonOf } from "./system-errors.ts";

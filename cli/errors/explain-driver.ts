@@ -1,7 +1,7 @@
 /** Rewords a refusal of the API for a person, with what the cluster can add. */
 import type { Command } from "commander";
-import { nearestTo } from "../../shared/spelling.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { nearestTo } from "../../shared/util/spelling.ts";
 import { askBriefly, namedObjects } from "../completion/names-driver.ts";
 import { NAMED_KINDS } from "../completion/suggest.ts";
 import type { CliContext } from "../context.ts";

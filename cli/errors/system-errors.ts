@@ -1,7 +1,7 @@
 /** Words the errors of files, ports and connections, without Node's codes. */
 import type { PeerCertificate } from "node:tls";
 import { getSystemErrorMap } from "node:util";
-import { messageOf } from "../../shared/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 
 const OTHER_HOST = "Name another with -H or SKEP_HOST.";
 const IS_IT_RUNNING = `Is it running? ${OTHER_HOST}`;

@@ -1,5 +1,5 @@
 /** Reads docker's long form of a flag's value: `type=bind,source=/a,"volume-opt=o=a,b",readonly`. */
-import { parseSwitch } from "../../shared/typed-text.ts";
+import { parseSwitch } from "../../shared/util/typed-text.ts";
 import { type Document, getAt, setAt } from "../document-path.ts";
 import { type Parse, parsePair, usageError } from "../units.ts";
 

@@ -1,7 +1,7 @@
 /** Fetches what flags only name: variables, files, networks, secrets and configs. */
 import { readFileSync } from "node:fs";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { escapedLine } from "../../shared/plain-text.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
 import { type FlagValues, textsOf } from "../apply-flags.ts";
 import type { CliContext } from "../context.ts";
 import { type Document, getAt, setAt } from "../document-path.ts";

@@ -1,7 +1,7 @@
 /** Deploys the example service and waits until every replica answers. */
-import { RESOLVE_IMAGE } from "../../shared/docker-api.ts";
-import { messageOf } from "../../shared/errors.ts";
+import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { ApiClient } from "../api-client.ts";
 import type { ApiNode, ApiTask } from "../commands/api-types.ts";
 import type { CliContext } from "../context.ts";

@@ -1,5 +1,5 @@
 /** Parses the lines of a service's log, and shows them with the name of their task. */
-import { plainText } from "../../shared/plain-text.ts";
+import { plainText } from "../../shared/util/plain-text.ts";
 import { COLOUR_CODE } from "../colour.ts";
 import type { Screen } from "../context.ts";
 

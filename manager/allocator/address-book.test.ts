@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Network, NetworkPool } from "../../shared/domain/objects.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { AddressBook } from "./address-book.ts";
 
 const N = "n" as NetworkId;

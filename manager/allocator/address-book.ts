@@ -1,9 +1,10 @@
 /** Tracks taken addresses of the cluster's networks, and finds free ones. */
+
+import { segmentsOf } from "../../shared/domain/network/segments.ts";
 import type { Network } from "../../shared/domain/objects.ts";
-import type { NetworkId } from "../../shared/ids.ts";
-import { type IpAddress, type IpNumber, parseCidr } from "../../shared/ip.ts";
-import { segmentsOf } from "../../shared/network/segments.ts";
-import { tally } from "../../shared/tally.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
+import { type IpAddress, type IpNumber, parseCidr } from "../../shared/util/ip.ts";
+import { tally } from "../../shared/util/tally.ts";
 import { AddressPool, bareAddress, isAmong } from "./address-pool.ts";
 
 export type WantedAddress = "free" | "taken" | "outside";

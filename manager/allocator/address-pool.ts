@@ -14,8 +14,8 @@ import {
   lastOf,
   networkOf,
   parseIp,
-} from "../../shared/ip.ts";
-import { tally } from "../../shared/tally.ts";
+} from "../../shared/util/ip.ts";
+import { tally } from "../../shared/util/tally.ts";
 
 export class AddressPool {
   readonly subnet: IpNetwork;

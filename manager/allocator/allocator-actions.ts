@@ -3,7 +3,7 @@ import { allocatedAt } from "../../shared/domain/milestones.ts";
 import type { NetworkAttachment, Task } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { AllocatorAction } from "./plan.ts";
 

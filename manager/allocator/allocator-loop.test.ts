@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { ServiceId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { storeForTest } from "../store/testing.ts";
 import type { Store, WriteTx } from "../store/types.ts";

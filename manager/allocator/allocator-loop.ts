@@ -1,4 +1,4 @@
-import { messageOf } from "../../shared/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";

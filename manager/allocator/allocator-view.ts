@@ -5,6 +5,7 @@
  * at once, and undone if they were not written.
  */
 
+import { fixedAddressesOf, hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import type {
   Network,
   NetworkAttachment,
@@ -18,17 +19,16 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { predecessorIdOf } from "../../shared/domain/successor.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { isEdge } from "../../shared/http/edge-nodes.ts";
-import { hasRoutes } from "../../shared/http/labels.ts";
+import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import {
   type NetworkId,
   type NodeId,
   type ServiceId,
   specRevisionId,
   type TaskId,
-} from "../../shared/ids.ts";
-import type { IpAddress } from "../../shared/ip.ts";
-import { fixedAddressesOf, hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
+} from "../../shared/util/ids.ts";
+import type { IpAddress } from "../../shared/util/ip.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AddressBook } from "./address-book.ts";
 import { isAmong } from "./address-pool.ts";

@@ -1,12 +1,12 @@
 /** Finds the networks that a spec needs. */
 
+import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import {
   DEFAULTS,
   type NetworkAttachmentConfig,
   type ServiceSpec,
 } from "../../shared/domain/spec.ts";
-import { hasRoutes } from "../../shared/http/labels.ts";
-import { isNodeLocal } from "../../shared/network/node-local.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
 
 /** Networks that every node has; they need no allocation. */
 export const PREDEFINED_NETWORKS = ["bridge", "host", "none"] as const;

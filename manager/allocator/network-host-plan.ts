@@ -3,10 +3,10 @@
  * service publishes a port. An edge is also on the ingress network while any service has routes.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/http/edge-nodes.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import type { AllocatorView } from "./allocator-view.ts";
 import { attachmentsOf, NO_HOST } from "./network-hosts.ts";
 import type { Outcome } from "./retry-queue.ts";

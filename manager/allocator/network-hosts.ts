@@ -3,8 +3,8 @@
  * and so its address.
  */
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
-import type { NetworkId, NodeId } from "../../shared/ids.ts";
-import { tally } from "../../shared/tally.ts";
+import type { NetworkId, NodeId } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 
 export const NO_HOST = "";
 const NONE: readonly NetworkAttachment[] = [];

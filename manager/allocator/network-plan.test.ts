@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { type NetworkPlanContext, planNetwork } from "./network-plan.ts";
 
 const AROUND: NetworkPlanContext = {

@@ -2,6 +2,8 @@
  * Chooses a new network's VNI and free subnets, in the transaction that creates the network, so
  * that no two overlap.
  */
+
+import { segmentsOf, vnisOf } from "../../shared/domain/network/segments.ts";
 import type {
   Cluster,
   Network,
@@ -17,8 +19,7 @@ import {
   networkOf,
   overlap,
   parseCidr,
-} from "../../shared/ip.ts";
-import { segmentsOf, vnisOf } from "../../shared/network/segments.ts";
+} from "../../shared/util/ip.ts";
 import { bareAddress, memberRange } from "./address-pool.ts";
 
 /** As in Swarm; users choose lower ones by hand. */

@@ -4,7 +4,6 @@
  * gives nothing twice.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type {
   Endpoint,
   NetworkAttachment,
@@ -15,7 +14,8 @@ import type {
 import { portKey } from "../../shared/domain/published-ports.ts";
 import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { PENDING_MESSAGE, portsForTask } from "./allocation.ts";
 import type { AllocatorView } from "./allocator-view.ts";
 import { fixedOn, whyHeld } from "./fixed-address-plan.ts";

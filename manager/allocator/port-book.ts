@@ -1,6 +1,6 @@
 /** Tracks published ports, and hands out free ones in rotation. */
 import { portKey } from "../../shared/domain/published-ports.ts";
-import { tally } from "../../shared/tally.ts";
+import { tally } from "../../shared/util/tally.ts";
 
 export const FIRST_DYNAMIC_PORT = 30_000;
 export const LAST_DYNAMIC_PORT = 32_767;

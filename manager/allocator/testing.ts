@@ -2,8 +2,8 @@
 import type { Network, Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { newTask } from "../orchestrator/new-task.ts";
 import { changedService, newService } from "../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";

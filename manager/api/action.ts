@@ -1,12 +1,12 @@
 /** Actions are the writes that Docker's API lacks. The leader parses and runs them. */
 
-import type { Instant } from "../../shared/clock.ts";
-import { conform, parseJson, refuse, type Shape } from "../../shared/document.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import type { ManagerFeature } from "../feature.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { conform, parseJson, refuse, type Shape } from "../../shared/util/document.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
+import type { ManagerFeature } from "./feature.ts";
 
 export interface ActionContext {
   readonly now: Instant;

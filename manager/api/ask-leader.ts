@@ -1,7 +1,7 @@
 /** Has the leader run a cluster action (action.ts) for a route. */
-import { parseJson } from "../../shared/document.ts";
-import type { ClusterActionRequest } from "../control/requests.ts";
-import type { GatewayPorts } from "../gateway/ports.ts";
+import { parseJson } from "../../shared/util/document.ts";
+import type { GatewayPorts } from "./ports.ts";
+import type { ClusterActionRequest } from "./requests.ts";
 import { type Handler, idOf, json, write } from "./route.ts";
 
 /** For an action that answers with a document. */

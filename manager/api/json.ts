@@ -1,6 +1,7 @@
 /** Formats times, bytes and addresses for the JSON of Docker's API. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Meta } from "../../shared/domain/objects.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 
 const NEVER = "0001-01-01T00:00:00Z";
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
 /** Converts errors to HTTP statuses and Docker's error documents. */
-import { ClusterError, type ErrorCode, messageOf } from "../../shared/errors.ts";
+import { ClusterError, type ErrorCode, messageOf } from "../../shared/util/errors.ts";
 
 /** The names of the gRPC codes as Go spells them, because clients match on that spelling. */
 const GO_NAMES: Readonly<Record<ErrorCode, string>> = {

@@ -1,10 +1,11 @@
 /** Defines routes, requests and answers as plain values that do not depend on a socket. */
-import type { Instant } from "../../shared/clock.ts";
-import type { ApiVersion } from "../../shared/docker-api.ts";
+
+import type { ApiVersion } from "../../shared/domain/docker-api.ts";
+import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { RouteFacts } from "../../shared/routes/route-facts.ts";
-import type { GatewayPorts } from "../gateway/ports.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import type { ReadTx } from "../store/types.ts";
+import type { GatewayPorts } from "./ports.ts";
 import { asRpcError } from "./refusal.ts";
 import { REQUEST_TIMEOUT_MS } from "./timeout.ts";
 

@@ -12,11 +12,11 @@
  * behind one NAT, while DHCP swaps their addresses, or when a new machine follows a dead one.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import { dataAddressOf, NO_ADDRESS } from "../../shared/domain/data-address.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { bareHost } from "../../shared/host-port.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { bareHost } from "../../shared/util/host-port.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { AddressClaim, NodeAddresses } from "./node-address.ts";
 

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as services from "../../proto/gen/services.ts";
 import type { Method } from "../../proto/method.ts";
-import type { Caller } from "../../shared/caller.ts";
-import { SERVER_NAMES } from "../../shared/caller.ts";
+import type { Caller } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/caller.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { type ChannelOptions, GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../shared/node/pki.ts";
 import { anonymousCredentials, type KeyPair, TlsIdentity } from "../../shared/node/tls.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import {
   type Access,
   type AuthorizationFacts,

@@ -4,11 +4,11 @@
  * current role. Handlers still answer a worker only about itself.
  */
 import * as services from "../../proto/gen/services.ts";
-import { ANONYMOUS, type Caller } from "../../shared/caller.ts";
+import { ANONYMOUS, type Caller } from "../../shared/domain/caller.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
 import type { GrpcServerOptions } from "../../shared/node/grpc/server.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 
 /**
  * - `anyone`: also machines without a certificate; the handler checks a join token or returns

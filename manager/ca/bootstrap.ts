@@ -1,13 +1,9 @@
 /** Creates a cluster and its only manager, for `docker swarm init` and restored clusters. */
 import { randomBytes } from "node:crypto";
-import type { Instant } from "../../shared/clock.ts";
+import { formatJoinToken, formatTokenSecret } from "../../shared/domain/join-token.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { mergeSwarmSpec } from "../../shared/domain/swarm-spec.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import { newId } from "../../shared/ids.ts";
-import { formatJoinToken, formatTokenSecret } from "../../shared/join-token.ts";
 import {
   createRoot,
   createSigningRequest,
@@ -16,7 +12,11 @@ import {
   rootDigest,
 } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
+import { newId } from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { WriteTx } from "../store/types.ts";
 import { certificateLifeMs, newNode, parseAvailability } from "./issuance.ts";
 import { type NextTokens, signingRoot, trustedRoots } from "./root-rotation.ts";

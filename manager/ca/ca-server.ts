@@ -4,25 +4,25 @@
  */
 import { nodeCaService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
-import { Allowances } from "../../shared/allowance.ts";
-import type { Clock } from "../../shared/clock.ts";
-import { refuse } from "../../shared/document.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
+import { dataPathIn } from "../../shared/domain/network/beside-swarm.ts";
 import type { Cluster, NodeDescription } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { newId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { dataPathIn } from "../../shared/network/beside-swarm.ts";
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import {
   DEFAULT_CERT_LIFE_MS,
   type IssueRequest,
   issueCertificate,
 } from "../../shared/node/pki.ts";
-import { parseHostname, plainLine } from "../../shared/plain-text.ts";
-import type { Rng } from "../../shared/rng.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { Allowances } from "../../shared/util/allowance.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { newId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { ANONYMOUS, type Caller } from "../../shared/caller.ts";
+import { ANONYMOUS, type Caller } from "../../shared/domain/caller.ts";
 import type { Cluster, Node, NodeRole } from "../../shared/domain/objects.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import {
   constantTimeEqual,
   decideIssuance,

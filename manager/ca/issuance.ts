@@ -1,11 +1,11 @@
 /** Decides who gets which certificate. Pure: the server signs and writes. */
-import type { Caller } from "../../shared/caller.ts";
-import type { Instant } from "../../shared/clock.ts";
-import { show } from "../../shared/document.ts";
+import type { Caller } from "../../shared/domain/caller.ts";
 import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import type { Cluster, Node, NodeRole } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { show } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { NodeAddresses } from "./node-address.ts";
 

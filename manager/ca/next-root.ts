@@ -1,9 +1,10 @@
 /** Prepares the next root CA when a change of the swarm's spec asks for one. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { RootCa, RootRotation } from "../../shared/domain/objects.ts";
 import { createRoot, issuerFacts } from "../../shared/node/pki.ts";
 import { crossSign, parseRoot } from "../../shared/node/root-ca.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { toBase64 } from "./root-rotation.ts";
 import { type PreparedRotation, rotationBasis, type WantedRoot } from "./wanted-root.ts";
 

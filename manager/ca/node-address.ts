@@ -3,8 +3,8 @@
  * constraints rely on it. The node itself chooses its VXLAN address; a wrong one only cuts off its
  * own containers.
  */
-import { refuse, show } from "../../shared/document.ts";
-import { type IpAddress, isLoopback, parseIpAddress } from "../../shared/ip.ts";
+import { refuse, show } from "../../shared/util/document.ts";
+import { type IpAddress, isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
 
 export interface NodeAddresses {
   readonly addr: string;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Node } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { storeForTest } from "../store/testing.ts";
 import { startRoleLoop } from "./role-loop.ts";
 

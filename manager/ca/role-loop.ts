@@ -1,5 +1,5 @@
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx, WriteTx } from "../store/types.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { planRoles, RECONCILE_MS, type RoleNode, type RolePlan } from "./role-manager.ts";
 

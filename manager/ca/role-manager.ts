@@ -14,9 +14,10 @@
  * | I   | manager | manager | no             | clear `manager`, if set                        |
  * | J   | (gone)  |         | yes            | remove it from Raft, as in B, C and D          |
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Node, NodeRole } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 
 export type RoleNode = Pick<Node, "id" | "spec" | "role" | "manager">;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { NodeState, RootCa, RootRotation } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import {
   BATCH_MS,
   BATCH_SIZE,

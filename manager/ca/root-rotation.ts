@@ -17,9 +17,10 @@
  * Nodes up to the id `askedUpTo` were told; a list would make each batch's write large. A node that
  * joins below that id already has a new certificate.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Node, RootCa, RootRotation } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 
 /** As in Swarm. */
 export const BATCH_SIZE = 30;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { parseJoinToken } from "../../shared/domain/join-token.ts";
 import type { Cluster, NodeDescription, RootRotation } from "../../shared/domain/objects.ts";
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
-import { parseJoinToken } from "../../shared/join-token.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { createRoot, rootDigest } from "../../shared/node/pki.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { node } from "../../test/lib/objects.ts";
 import { newMeta } from "../store/new-meta.ts";

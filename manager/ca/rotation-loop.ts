@@ -1,6 +1,7 @@
 /** On the leader: carries a rotation of the root CA through, batch by batch. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Cluster } from "../../shared/domain/objects.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { newRootFacts } from "./bootstrap.ts";

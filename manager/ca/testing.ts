@@ -1,6 +1,6 @@
 /** Clusters for tests. */
 import type { Cluster, RootCa } from "../../shared/domain/objects.ts";
-import type { ClusterId } from "../../shared/ids.ts";
+import type { ClusterId } from "../../shared/util/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 
 export function bareCluster(id: ClusterId, rootCa: RootCa, spec: Cluster["spec"] = {}): Cluster {

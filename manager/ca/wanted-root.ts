@@ -1,7 +1,8 @@
 /** Whether a change of the swarm's spec asks for another root CA. */
-import { refuse } from "../../shared/document.ts";
+
 import type { Cluster, RootCa, RootRotation } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
+import { refuse } from "../../shared/util/document.ts";
 
 export type WantedRoot =
   | { readonly kind: "new" }

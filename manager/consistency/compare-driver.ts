@@ -1,8 +1,9 @@
 /** Compares the states of the managers of this level at one index, and tells them the result. */
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import { FEATURE_LEVEL, levelOf } from "../../shared/feature-level.ts";
-import type { Logger } from "../../shared/logger.ts";
+
+import { FEATURE_LEVEL, levelOf } from "../../shared/domain/feature-level.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";
 import { type Described, differenceOf, keysToShow, Tally } from "./differences.ts";

@@ -1,4 +1,4 @@
-import { gauge, type MetricFamily } from "../../shared/metrics.ts";
+import { gauge, type MetricFamily } from "../../shared/util/metrics.ts";
 import type { LastComparison } from "./messages.ts";
 
 export function comparisonFamilies(last: LastComparison | undefined): readonly MetricFamily[] {

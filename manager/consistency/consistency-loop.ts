@@ -1,11 +1,12 @@
 /** One manager's part in comparing states: its timer, the last report, and users' requests. */
-import { backoffMs } from "../../shared/backoff.ts";
-import type { Clock, Timer } from "../../shared/clock.ts";
-import { asClusterError, ClusterError, messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+
 import { abortWith } from "../../shared/node/abort-with.ts";
-import type { Rng } from "../../shared/rng.ts";
-import { takeBackup } from "../backup/backup-driver.ts";
+import { backoffMs } from "../../shared/util/backoff.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { asClusterError, ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
+import { takeBackup } from "../cluster-backup/backup-driver.ts";
 import type { Consensus, RaftMember, StateImage } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";
 import { compareStates } from "./compare-driver.ts";

@@ -1,11 +1,11 @@
 /** Carries questions and repairs between managers over gRPC. */
 import { consistencyService } from "../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../shared/caller.ts";
-import { asClusterError, ClusterError } from "../../shared/errors.ts";
+import { SERVER_NAMES } from "../../shared/domain/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
+import { asClusterError, ClusterError } from "../../shared/util/errors.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import type { Consistency } from "./consistency-loop.ts";
 import type { Answer, RepairRequest, RepairResult } from "./messages.ts";

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Cluster, Node, Secret, Task } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
-import type { NodeId, SecretId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { renderFamilies } from "../../shared/metrics.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { backupChunks } from "../../shared/node/backup-file.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId, SecretId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { renderFamilies } from "../../shared/util/metrics.ts";
 import { HandClock, settle } from "../../test/lib/hand-clock.ts";
 import { META, node, revision, service, task } from "../../test/lib/objects.ts";
 import { readImage } from "../store/image.ts";

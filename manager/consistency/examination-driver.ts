@@ -1,8 +1,8 @@
 /** Answers one manager's questions about this manager's state, in slices of a few milliseconds. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { ClusterError } from "../../shared/errors.ts";
-import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { FrozenTx, Store, Subscription } from "../store/types.ts";
 import { HeldState } from "./held-state.ts";

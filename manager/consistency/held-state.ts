@@ -2,7 +2,7 @@
  * Gives the state at an index that is chosen later. Managers apply an entry at different moments,
  * so each freezes its state and notes the changes, until all have said where they are.
  */
-import { invariant } from "../../shared/errors.ts";
+import { invariant } from "../../shared/util/errors.ts";
 import type { ChangeBatch, FrozenTx, TableName, Tables } from "../store/types.ts";
 
 type AnyObject = Tables[TableName];

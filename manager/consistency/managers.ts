@@ -1,6 +1,6 @@
 /** Names managers as users do. Needs no quorum. */
-import { refuse, show } from "../../shared/document.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import { refuse, show } from "../../shared/util/document.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import type { ReadTx } from "../store/types.ts";
 

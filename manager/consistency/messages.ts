@@ -1,6 +1,6 @@
 /** The messages of proto/consistency.proto as a decoder gives them: with every field. */
 import type { skep } from "../../proto/messages.ts";
-import type { Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 
 export type Question = skep.v1.StateQuestion.$Properties;
 

@@ -1,8 +1,9 @@
 /** Asks a manager questions, this one or another, with a limit on each wait. */
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError } from "../../shared/errors.ts";
+
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import type { Answer, Question, RepairRequest, RepairResult } from "./messages.ts";
 

@@ -3,11 +3,12 @@
  * each differing object through the log. Its state stays as it is, so its duties never see half a
  * repair, and other writes can go on.
  */
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+
 import { duringAll } from "../../shared/node/abort-with.ts";
 import { waitFor } from "../../shared/node/wait-for.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Leadership } from "../raft/consensus.ts";
 import { type ComparePorts, compareStates } from "./compare-driver.ts";
 import type { RepairRequest, RepairResult, StateReport } from "./messages.ts";

@@ -1,12 +1,12 @@
 /** Managers in one process that share a log, and apply it when the test lets them. */
 
 import { consistencyService } from "../../proto/gen/services.ts";
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { LogIndex, NodeId, Term } from "../../shared/ids.ts";
-import { type Logger, silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { LogIndex, NodeId, Term } from "../../shared/util/ids.ts";
+import { type Logger, silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import type { CommittedEntry, Consensus, RaftMember, RaftStatus } from "../raft/consensus.ts";
 import { WatchedConsensus } from "../raft/host/watched-consensus.ts";
 import { imageChunks, readImage } from "../store/image.ts";

@@ -1,10 +1,11 @@
 /** Attaches containers that no service started to networks, with a task for each. */
-import { refuse } from "../../shared/document.ts";
+
 import type { Network, Task } from "../../shared/domain/objects.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/task-networks.ts";
-import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { contains, parseCidr, parseIp } from "../../shared/ip.ts";
-import { isSame } from "../is-same.ts";
+import { refuse } from "../../shared/util/document.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { contains, parseCidr, parseIp } from "../../shared/util/ip.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";

@@ -1,11 +1,11 @@
 /** Tests network attachments of containers that no service started. */
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { resourceAllocatorService } from "../../proto/gen/services.ts";
-import type { Caller } from "../../shared/caller.ts";
-import type { ClusterId, NetworkId, NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import type { Caller } from "../../shared/domain/caller.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { ClusterId, NetworkId, NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { AllocatorLoop } from "../allocator/allocator-loop.ts";
 import { descriptionFor } from "../allocator/testing.ts";
 import { type GatewayForTest, gatewayForTest, nodeForTest } from "../gateway/testing/gateway.ts";

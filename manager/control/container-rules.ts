@@ -1,5 +1,5 @@
 /** Validates a ContainerSpec without the cluster's state. */
-import { checkLabels, refuse, show } from "../../shared/document.ts";
+
 import type {
   ConfigReference,
   ContainerSpec,
@@ -8,8 +8,9 @@ import type {
   SecretReference,
   Ulimit,
 } from "../../shared/domain/spec.ts";
-import { parseIp } from "../../shared/ip.ts";
-import type { FileKind } from "../secret-rollouts/versions.ts";
+import { checkLabels, refuse, show } from "../../shared/util/document.ts";
+import { parseIp } from "../../shared/util/ip.ts";
+import type { FileKind } from "../features/secret-rollouts/versions.ts";
 
 const AT = "TaskTemplate.ContainerSpec";
 const MS = 1_000_000;

@@ -1,17 +1,13 @@
 /** Takes requests on any manager: the leader handles them, and the others forward them to it. */
 import { controlService } from "../../proto/gen/services.ts";
 import type { Method } from "../../proto/method.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { waitFor } from "../../shared/node/wait-for.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { REQUEST_TIMEOUT_MS } from "../api/timeout.ts";
-import { labelsOf } from "../feature.ts";
-import type { RaftMember } from "../raft/consensus.ts";
-import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
-import { type ReachTaskPorts, reachTask } from "./reach-task-server.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { labelsOf } from "../api/feature.ts";
 import type {
   ClusterActionRequest,
   ClusterActionResult,
@@ -27,7 +23,11 @@ import type {
   UpdateResult,
   UsageRequest,
   UsageResult,
-} from "./requests.ts";
+} from "../api/requests.ts";
+import { REQUEST_TIMEOUT_MS } from "../api/timeout.ts";
+import type { RaftMember } from "../raft/consensus.ts";
+import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
+import { type ReachTaskPorts, reachTask } from "./reach-task-server.ts";
 import { LeaderWrites, type WritePorts } from "./writes-server.ts";
 
 /** Calls the leader over gRPC. Rejects with its ClusterError. */

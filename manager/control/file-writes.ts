@@ -1,6 +1,5 @@
 /** Writes secrets and configs, whose labels and data may change. */
 
-import { checkLabels, conform, refuse } from "../../shared/document.ts";
 import type { Secret } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import {
@@ -9,8 +8,10 @@ import {
   SECRET_SPEC,
   type SecretSpec,
 } from "../../shared/domain/spec.ts";
-import type { ManagerFeature, SecretWrite } from "../feature.ts";
-import { refuseInUse } from "../secret-rollouts/in-use.ts";
+import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
+import type { ManagerFeature, SecretWrite } from "../api/feature.ts";
+import type { UpdateRequest } from "../api/requests.ts";
+import { refuseInUse } from "../features/secret-rollouts/in-use.ts";
 import {
   addVersion,
   DEPLOY_DELAY_MS,
@@ -19,12 +20,11 @@ import {
   type NewVersion,
   ROLLOUT_DELAY_MS,
   versionsOf,
-} from "../secret-rollouts/versions.ts";
+} from "../features/secret-rollouts/versions.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
 import { checkFileName } from "./name-rules.ts";
-import type { UpdateRequest } from "./requests.ts";
 
 export interface FileSpec {
   readonly spec: SecretSpec & ConfigSpec;

@@ -1,4 +1,4 @@
-import { refuse } from "../../shared/document.ts";
+import { refuse } from "../../shared/util/document.ts";
 import type { IdOf, ReadTx, TableName, Tables } from "../store/types.ts";
 
 /** Refuses an unknown id. */

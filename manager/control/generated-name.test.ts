@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { seededRng } from "../../shared/rng.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { generatedName, named } from "./generated-name.ts";
 import { checkDnsName } from "./name-rules.ts";
 

@@ -1,5 +1,5 @@
 /** Names services that come without a name, as Docker's daemon does. */
-import type { Rng } from "../../shared/rng.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 
 const ADJECTIVES = [
   "amber bold brisk bright busy calm clever crisp daring eager early fleet gentle glad golden",

@@ -1,5 +1,5 @@
 /** Validates the `skep.*` labels that a request adds to a service or changes. */
-import { refuse, show } from "../../shared/document.ts";
+
 import { labelProblems } from "../../shared/domain/label-values.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -8,7 +8,8 @@ import {
   nearMissOf,
   unknownLabelWarning,
 } from "../../shared/domain/unknown-labels.ts";
-import { bareText } from "../../shared/typed-text.ts";
+import { refuse, show } from "../../shared/util/document.ts";
+import { bareText } from "../../shared/util/typed-text.ts";
 import { cleanValue, fieldOf } from "./respell-labels.ts";
 
 /** A spec may have thousands of labels. */

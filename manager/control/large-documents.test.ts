@@ -1,7 +1,7 @@
 /** Measures the leader's work in characters of JSON, not in time. */
 import { afterEach, expect, test, vi } from "vitest";
+import { NO_BYTES } from "../api/requests.ts";
 import { gatewayForTest } from "../gateway/testing/gateway.ts";
-import { NO_BYTES } from "./requests.ts";
 
 const { signal } = new AbortController();
 const encoder = new TextEncoder();

@@ -1,5 +1,5 @@
 /** Validates names with Swarm's rules and messages. */
-import { refuse, show } from "../../shared/document.ts";
+import { refuse, show } from "../../shared/util/document.ts";
 
 // One letter or digit per round; more takes exponential time when a name fails at its end.
 const DNS_NAME = /^[a-zA-Z0-9](?:[-_]*[A-Za-z0-9])*$/;

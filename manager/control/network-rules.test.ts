@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { networkWarnings, parseNetworkSpec } from "./network-rules.ts";
 
 function refusal(document: object): string {

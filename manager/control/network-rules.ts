@@ -1,6 +1,8 @@
 /** Validates a NetworkSpec without the cluster's state. */
-import { checkLabels, conform, refuse, show } from "../../shared/document.ts";
+
+import { NODE_LOCAL_DRIVERS } from "../../shared/domain/network/node-local.ts";
 import { type IpamPool, NETWORK_SPEC, type NetworkSpec } from "../../shared/domain/spec.ts";
+import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
 import {
   contains,
   formatCidr,
@@ -11,8 +13,7 @@ import {
   parseCidr,
   parseIp,
   sameIp,
-} from "../../shared/ip.ts";
-import { NODE_LOCAL_DRIVERS } from "../../shared/network/node-local.ts";
+} from "../../shared/util/ip.ts";
 import { memberRange } from "../allocator/address-pool.ts";
 import { isPredefined } from "../allocator/needs.ts";
 import { checkDnsName } from "./name-rules.ts";

@@ -1,13 +1,14 @@
 /** Creates and removes networks, and allocates subnets in the same transaction. */
-import { refuse } from "../../shared/document.ts";
+
 import { dataAddressOf } from "../../shared/domain/data-address.ts";
+import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import type { NetworkId } from "../../shared/ids.ts";
-import { parseIpAddress } from "../../shared/ip.ts";
-import { isNodeLocal } from "../../shared/network/node-local.ts";
+import { refuse } from "../../shared/util/document.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
+import { parseIpAddress } from "../../shared/util/ip.ts";
 import { joinsIngress } from "../allocator/needs.ts";
 import { type NetworkPlan, planNetwork } from "../allocator/network-plan.ts";
 import { newMeta } from "../store/new-meta.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import { node } from "../../test/lib/objects.ts";
+import { updateRequest } from "../api/requests.ts";
 import { gatewayForTest } from "../gateway/testing/gateway.ts";
-import { updateRequest } from "./requests.ts";
 
 test.each([
   ["a new true becomes on", {}, "on"],

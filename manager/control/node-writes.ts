@@ -1,15 +1,15 @@
 /** Changes and removes nodes. */
 
-import type { Instant } from "../../shared/clock.ts";
-import { checkLabels, conform, refuse, show } from "../../shared/document.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
-import { EDGE_LABEL } from "../../shared/http/edge-nodes.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { parseSwitch } from "../../shared/typed-text.ts";
+import { EDGE_LABEL } from "../../shared/features/sites/edge-nodes.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { parseSwitch } from "../../shared/util/typed-text.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { node, service } from "../../test/lib/objects.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import { State } from "../store/state.ts";
 import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
 

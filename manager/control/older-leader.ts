@@ -3,15 +3,15 @@
  * store a field without acting on it, and cannot say that its version is the reason for a refusal.
  */
 
-import { conform, parseJson } from "../../shared/document.ts";
+import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/feature-level.ts";
-import type { NodeId, ServiceId } from "../../shared/ids.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { conform, parseJson } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { featuresByTable, newFeature } from "../store/new-feature.ts";
 import { KINDS, TABLE_NAMES } from "../store/schema.ts";

@@ -2,11 +2,11 @@
  * Parses a node's request to attach a container. Limits its size, because other nodes receive it.
  */
 import type { skep } from "../../proto/messages.ts";
-import { refuse, show } from "../../shared/document.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { parseIpAddress } from "../../shared/ip.ts";
-import { parseDnsName } from "../../shared/network/values.ts";
-import { plainLine } from "../../shared/plain-text.ts";
+import { parseDnsName } from "../../shared/domain/network/values.ts";
+import { refuse, show } from "../../shared/util/document.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { parseIpAddress } from "../../shared/util/ip.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
 import type { AttachRequest } from "./attachment-writes.ts";
 
 const CONTAINER = /^[a-zA-Z0-9][\w.-]{0,127}$/;

@@ -1,10 +1,11 @@
 /** Parses a request's JSON document, unless it is too large. */
-import { parseJson, refuse } from "../../shared/document.ts";
+
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
-import type { ClusterId, ConfigId, NodeId, SecretId } from "../../shared/ids.ts";
+import { parseJson, refuse } from "../../shared/util/document.ts";
+import type { ClusterId, ConfigId, NodeId, SecretId } from "../../shared/util/ids.ts";
+import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
 import type { ReadTx } from "../store/types.ts";
 import { parseLargeService } from "./port-rules.ts";
-import type { CreateRequest, UpdateRequest } from "./requests.ts";
 
 /**
  * The leader parses a document in one go, which delays heartbeats. An entry holds a service's spec

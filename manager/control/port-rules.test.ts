@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { portsForTask, portsOf } from "../allocator/allocation.ts";
 import { changedService, newService } from "../orchestrator/next-spec.ts";
 import { storeForTest } from "../store/testing.ts";

@@ -1,8 +1,9 @@
 /** Limits the ports of a service, and warns of what long ranges do. */
-import { refuse } from "../../shared/document.ts";
+
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import type { PortConfig } from "../../shared/domain/published-ports.ts";
 import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { refuse } from "../../shared/util/document.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT } from "../allocator/port-book.ts";
 

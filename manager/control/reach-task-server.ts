@@ -1,14 +1,14 @@
 /** On the leader: asks a node to open a stream to a manager, for a task or for the node's images. */
 import type { skep } from "../../proto/messages.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { ReachTaskRequest } from "../api/requests.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";
 import { find } from "./find.ts";
-import type { ReachTaskRequest } from "./requests.ts";
 
 const RECONNECT_MS = 200;
 

@@ -1,6 +1,6 @@
 /** Orphans the tasks of removed nodes, because no agent will report on them. */
-import type { Instant } from "../../shared/clock.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { WriteTx } from "../store/types.ts";

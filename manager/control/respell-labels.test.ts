@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import { labelWarnings } from "./label-rules.ts";
 import { parseServiceSpec } from "./service-spec.ts";
 

@@ -2,11 +2,12 @@
  * Gives the `skep.*` labels that a request sets their clean spelling. The store then holds only
  * what every release reads alike, and a value that an earlier release stored keeps its meaning.
  */
-import { refuse, show } from "../../shared/document.ts";
+
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { bareLabelName } from "../../shared/domain/unknown-labels.ts";
-import { bareText, type Unclear } from "../../shared/typed-text.ts";
+import { refuse, show } from "../../shared/util/document.ts";
+import { bareText, type Unclear } from "../../shared/util/typed-text.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -2,8 +2,9 @@
  * What the core can do with a service beyond Docker's API: `POST /skep/v1/services/NAME/ACTION`,
  * with the arguments as a JSON object. Features add their own actions.
  */
-import { object, uint64 } from "../../shared/document.ts";
+
 import type { Service } from "../../shared/domain/objects.ts";
+import { object, uint64 } from "../../shared/util/document.ts";
 import { type ActionContext, type ServiceAction, serviceAction } from "../api/action.ts";
 import { restartedService } from "../orchestrator/next-spec.ts";
 import type { WriteTx } from "../store/types.ts";

@@ -1,9 +1,9 @@
 /** The checks of a service against the cluster's state, for every request that gives it a spec. */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { labelsOf, type ManagerFeature } from "../feature.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { labelsOf, type ManagerFeature } from "../api/feature.ts";
 import { inPlaceWarnings } from "../orchestrator/slot-successor.ts";
 import type { ReadTx } from "../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";

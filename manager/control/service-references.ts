@@ -1,7 +1,8 @@
 /** Validates a service against the cluster's secrets, configs, networks and ports. */
 
-import { cached } from "../../shared/cached.ts";
-import { refuse } from "../../shared/document.ts";
+import type { BindAddress } from "../../shared/domain/network/bind-address.ts";
+import { collide } from "../../shared/domain/network/bind-address.ts";
+import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import type { Network, Port, PublishMode, Service } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
 import { publishedSpec } from "../../shared/domain/served-spec.ts";
@@ -10,13 +11,12 @@ import {
   type NetworkAttachmentConfig,
   type ServiceSpec,
 } from "../../shared/domain/spec.ts";
-import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/ids.ts";
-import type { BindAddress } from "../../shared/network/bind-address.ts";
-import { collide } from "../../shared/network/bind-address.ts";
-import { boundAddresses } from "../../shared/network/port-bindings.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { refuse } from "../../shared/util/document.ts";
+import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/util/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { isPredefined, joinsIngress } from "../allocator/needs.ts";
-import type { FileKind } from "../secret-rollouts/versions.ts";
+import type { FileKind } from "../features/secret-rollouts/versions.ts";
 import type { ReadTx } from "../store/types.ts";
 import { type FileReference, idAndName } from "./container-rules.ts";
 

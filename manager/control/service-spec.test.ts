@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import { parseServiceSpec } from "./service-spec.ts";
 
 const parse = (document: unknown, stored?: object) =>

@@ -3,7 +3,6 @@
  * match on them.
  */
 
-import { checkLabels, conform, refuse, show } from "../../shared/document.ts";
 import { parseConstraints } from "../../shared/domain/constraint.ts";
 import { countActions, expandSpec } from "../../shared/domain/expand-spec.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
@@ -19,6 +18,7 @@ import {
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
 import { TemplateError } from "../../shared/domain/template.ts";
+import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
 import { checkContainer } from "./container-rules.ts";
 import { checkServiceLabels } from "./label-rules.ts";
 import { checkDnsName } from "./name-rules.ts";

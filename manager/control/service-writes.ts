@@ -1,14 +1,22 @@
 /** Creates, updates, rolls back and removes services. */
 
-import type { Instant } from "../../shared/clock.ts";
-import { refuse } from "../../shared/document.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
+import { isSameSpec } from "../../shared/domain/same-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
-import { plainLine } from "../../shared/plain-text.ts";
-import { isSameSpec } from "../../shared/stacks/same-spec.ts";
-import { completeSpec, type ManagerFeature, overruleSpec, type ServiceWrite } from "../feature.ts";
-import { noteLastingVolumes } from "../image-volumes/removal.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
+import {
+  completeSpec,
+  type ManagerFeature,
+  overruleSpec,
+  type ServiceWrite,
+} from "../api/feature.ts";
+import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
+import { noteLastingVolumes } from "../features/image-volumes/removal.ts";
+import { withoutUndeployed } from "../features/secret-rollouts/undeployed.ts";
+import { keepVersions } from "../features/secret-rollouts/versions.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
   changedService,
@@ -17,14 +25,11 @@ import {
   type ServiceWithRevision,
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
-import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
-import { keepVersions } from "../secret-rollouts/versions.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
-import type { CreateRequest, UpdateRequest } from "./requests.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 

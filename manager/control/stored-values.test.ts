@@ -3,8 +3,8 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ContainerSpec, Labels, ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ConfigId, ServiceId } from "../../shared/ids.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import type { ConfigId, ServiceId } from "../../shared/util/ids.ts";
+import { NO_BYTES, type UpdateRequest, updateRequest } from "../api/requests.ts";
 import {
   CLUSTER_ID,
   type GatewayForTest,
@@ -12,8 +12,8 @@ import {
   NODE_ID,
 } from "../gateway/testing/gateway.ts";
 import { newService } from "../orchestrator/next-spec.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import { newMeta } from "../store/new-meta.ts";
-import { NO_BYTES, type UpdateRequest, updateRequest } from "./requests.ts";
 
 const { signal } = new AbortController();
 const ID = "web" as ServiceId;

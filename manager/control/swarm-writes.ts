@@ -2,8 +2,9 @@
 import type { Cluster, RootCa } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { mergeSwarmSpec } from "../../shared/domain/swarm-spec.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId } from "../../shared/ids.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId } from "../../shared/util/ids.ts";
+import type { UpdateRequest } from "../api/requests.ts";
 import {
   type PreparedRotation,
   rotationBasis,
@@ -13,7 +14,6 @@ import {
 import type { WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
-import type { UpdateRequest } from "./requests.ts";
 
 /** Made before the transaction, which may run twice. */
 export interface FreshSecrets {

@@ -2,14 +2,15 @@
  * Writes the tokens that let people use the web page. The client that makes a token sends only its
  * digest, so that neither the API nor the Raft log ever has a token that works.
  */
-import type { Instant } from "../../shared/clock.ts";
-import { choice, conform, integer, object, refuse, string } from "../../shared/document.ts";
+
 import {
   MAX_UI_TOKEN_MS,
   UI_ROLES,
   type UiRole,
   type UiToken,
 } from "../../shared/domain/objects.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { choice, conform, integer, object, refuse, string } from "../../shared/util/document.ts";
 import type { WriteTx } from "../store/types.ts";
 import { onlyCluster } from "./node-writes.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nearMissOf, unknownLabelWarning } from "../../shared/domain/unknown-labels.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 
 test.each([
   ...[

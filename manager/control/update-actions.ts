@@ -1,9 +1,9 @@
 /** `skep update`: promotes, pauses, resumes and aborts a service's update; and goes back further. */
 
-import { refuse } from "../../shared/document.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
-import { specRevisionId } from "../../shared/ids.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";

@@ -1,23 +1,35 @@
 /** On the leader: validates each request that writes, and stores its result. */
 
-import type { Instant } from "../../shared/clock.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { nodeLocalId } from "../../shared/domain/network/node-local.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import {
   type ClusterId,
   type NetworkId,
   type NodeId,
   newId,
   type ServiceId,
-} from "../../shared/ids.ts";
-import { nodeLocalId } from "../../shared/network/node-local.ts";
-import type { Rng } from "../../shared/rng.ts";
+} from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import { parseAction } from "../api/action.ts";
+import { labelsOf, type ManagerFeature } from "../api/feature.ts";
+import {
+  type ClusterActionRequest,
+  type ClusterActionResult,
+  type CreateRequest,
+  type CreateResult,
+  NO_BYTES,
+  type RemoveRequest,
+  type ServiceActionRequest,
+  type ServiceActionResult,
+  type UpdateRequest,
+  type UpdateResult,
+} from "../api/requests.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
-import { labelsOf, type ManagerFeature } from "../feature.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
@@ -36,18 +48,6 @@ import {
   updateNode,
 } from "./node-writes.ts";
 import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
-import {
-  type ClusterActionRequest,
-  type ClusterActionResult,
-  type CreateRequest,
-  type CreateResult,
-  NO_BYTES,
-  type RemoveRequest,
-  type ServiceActionRequest,
-  type ServiceActionResult,
-  type UpdateRequest,
-  type UpdateResult,
-} from "./requests.ts";
 import { SERVICE_ACTIONS } from "./service-actions.ts";
 import { parseServiceSpec } from "./service-spec.ts";
 import {

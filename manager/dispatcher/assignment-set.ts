@@ -7,6 +7,7 @@
  */
 import type { skep } from "../../proto/messages.ts";
 import { encodeConfig, encodeSecret, encodeTask } from "../../shared/domain/gen/objects.ts";
+import { withoutBoundHostPorts } from "../../shared/domain/network/port-bindings.ts";
 import type { Config, Secret, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
@@ -17,8 +18,7 @@ import {
   type SpecRevisionId,
   specRevisionId,
   type TaskId,
-} from "../../shared/ids.ts";
-import { withoutBoundHostPorts } from "../../shared/network/port-bindings.ts";
+} from "../../shared/util/ids.ts";
 
 type Assignments = skep.v1.Assignments.$Properties;
 

@@ -3,7 +3,7 @@
  * agent sends new connections there; a node uses its next WireGuard key once its peers know it. An
  * agent that hangs causes this delay only once.
  */
-import type { Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 
 export interface Asked {
   /** Its answer did not come in time. */

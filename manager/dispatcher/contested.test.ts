@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { node } from "../../test/lib/objects.ts";
 import { networkFor } from "../allocator/testing.ts";
 import { storeForTest } from "../store/testing.ts";

@@ -3,8 +3,8 @@
  * could attract another's pinned tasks or packets. Machines may still share a name, as in Swarm.
  */
 import { dataAddressOf } from "../../shared/domain/data-address.ts";
+import { parseWireguardKey } from "../../shared/domain/network/values.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
-import { parseWireguardKey } from "../../shared/network/values.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isInside, subnetsOf } from "./data-addresses.ts";

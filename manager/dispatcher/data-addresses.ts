@@ -4,8 +4,8 @@
  */
 import { dataAddressOf, lacksAddress } from "../../shared/domain/data-address.ts";
 import type { Network, Node } from "../../shared/domain/objects.ts";
-import type { NetworkId, NodeId } from "../../shared/ids.ts";
-import { contains, type IpNetwork, parseCidr, parseIp } from "../../shared/ip.ts";
+import type { NetworkId, NodeId } from "../../shared/util/ids.ts";
+import { contains, type IpNetwork, parseCidr, parseIp } from "../../shared/util/ip.ts";
 
 export function subnetsOf(network: Network | undefined): readonly IpNetwork[] {
   return (network?.ipam?.pools ?? []).flatMap(({ subnet }) => parseCidr(subnet) ?? []);

@@ -4,14 +4,14 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import { type Clock, every, type Timer } from "../../shared/clock.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId, ServiceId } from "../../shared/ids.ts";
-import { newId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { Rng } from "../../shared/rng.ts";
-import { checkProtocol, PROTOCOL_VERSION } from "../../shared/version.ts";
+import { checkProtocol, PROTOCOL_VERSION } from "../../shared/domain/version.ts";
+import { type Clock, every, type Timer } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
+import { newId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
 import { TopicHub } from "../topics/topic-hub.ts";

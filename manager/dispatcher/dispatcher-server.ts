@@ -1,8 +1,8 @@
 /** Serves the Dispatcher API on every manager; followers redirect agents to the leader. */
 
 import { dispatcherService } from "../../proto/gen/services.ts";
-import { asClusterError, ClusterError } from "../../shared/errors.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
+import { asClusterError, ClusterError } from "../../shared/util/errors.ts";
 import type { LeaderTopics } from "../topics/leader-topic.ts";
 import { redirectTo } from "./agent-view.ts";
 import { type DispatcherOptions, LeaderLoop } from "./dispatcher-loop.ts";

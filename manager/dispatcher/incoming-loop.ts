@@ -3,12 +3,12 @@
  * no other. An invalid message ends the session and marks the node as down.
  */
 import type { skep } from "../../proto/messages.ts";
-import { Allowances } from "../../shared/allowance.ts";
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { RepeatedWarning } from "../../shared/repeated-warning.ts";
+import { Allowances } from "../../shared/util/allowance.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import { RepeatedWarning } from "../../shared/util/repeated-warning.ts";
 import { nodeAddresses } from "../ca/node-address.ts";
 import type { Store } from "../store/types.ts";
 import type { TelemetryStore } from "../telemetry/telemetry-store.ts";

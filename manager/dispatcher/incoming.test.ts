@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { node, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import {
   HEARTBEAT_FAILURE,
   Liveness,

@@ -12,8 +12,8 @@
  *
  * All instants are RunningTime's.
  */
-import type { Instant } from "../../shared/clock.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { Timing } from "./timing.ts";
 
 /**

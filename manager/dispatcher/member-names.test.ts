@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
-import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { MemberNames } from "./member-names.ts";
 
 const SERVICE = "s" as ServiceId;

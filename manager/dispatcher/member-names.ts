@@ -1,10 +1,10 @@
 /** Gives a task's member rows the names of its container: its host name and its short id. */
 import { expandHostname, type TemplateContext } from "../../shared/domain/expand-spec.ts";
+import { parseDnsName } from "../../shared/domain/network/values.ts";
 import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { TemplateError } from "../../shared/domain/template.ts";
-import { type SpecRevisionId, specRevisionId } from "../../shared/ids.ts";
-import { parseDnsName } from "../../shared/network/values.ts";
+import { type SpecRevisionId, specRevisionId } from "../../shared/util/ids.ts";
 import { isUnwanted, type MemberRow } from "./network-wire.ts";
 
 type Names = Pick<MemberRow, "hostname" | "hostnameFromNode" | "containerId" | "leaving">;

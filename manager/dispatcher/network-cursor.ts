@@ -3,8 +3,8 @@
  * object that changed twice is sent once.
  */
 import type { skep } from "../../proto/messages.ts";
-import type { Instant } from "../../shared/clock.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import type { Asked, Confirmation } from "./confirmation.ts";
 import type { MemberRow, NetworkRow, PeerRow, ServiceRow } from "./network-wire.ts";
 

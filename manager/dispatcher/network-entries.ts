@@ -1,6 +1,6 @@
 /** Declares what the view of networks keeps of each network, network host and service. */
 import type { Network, NetworkAttachment, Service } from "../../shared/domain/objects.ts";
-import type { NetworkId, NodeId, ServiceId } from "../../shared/ids.ts";
+import type { NetworkId, NodeId, ServiceId } from "../../shared/util/ids.ts";
 import type { NetworkCursor } from "./network-cursor.ts";
 import type { MemberRow, ServiceRow } from "./network-wire.ts";
 

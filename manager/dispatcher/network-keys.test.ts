@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Node } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { network, node, Tables } from "../../test/lib/network-world.ts";
 import type { NetworkCursor, NetworkState } from "./network-cursor.ts";
 import { NetworkView } from "./network-view.ts";

@@ -2,7 +2,7 @@
 import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
-import { isSame } from "../is-same.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 
 export function networkHostOf(node: Node | undefined): string {
   return node?.description?.networkHost ?? "";

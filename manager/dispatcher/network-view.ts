@@ -6,7 +6,6 @@
  * for its network host.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type {
   Cluster,
   Network,
@@ -15,9 +14,10 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/http/edge-nodes.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { isSame } from "../is-same.ts";
+import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";

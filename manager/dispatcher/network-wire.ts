@@ -4,9 +4,11 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import { cached } from "../../shared/cached.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
+import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
+import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
+import { isWithin } from "../../shared/domain/network/segments.ts";
 import type {
   Network,
   NetworkAttachment,
@@ -18,12 +20,10 @@ import type {
 import { publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import { hasRoutes } from "../../shared/http/labels.ts";
-import type { NetworkId, TaskId } from "../../shared/ids.ts";
-import { leavesPortsToSwarm, TAKES_PORTS_LABEL } from "../../shared/migration/stage.ts";
-import { NETWORK_LABELS } from "../../shared/network/labels.ts";
-import { boundAddresses } from "../../shared/network/port-bindings.ts";
-import { isWithin } from "../../shared/network/segments.ts";
+import { leavesPortsToSwarm, TAKES_PORTS_LABEL } from "../../shared/features/migration/stage.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { NetworkId, TaskId } from "../../shared/util/ids.ts";
 import { networksOf, overlaysOf } from "../allocator/needs.ts";
 
 export type MemberRow = skep.v1.NetworkMember.$Properties;

@@ -1,9 +1,10 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
-import type { Instant } from "../../shared/clock.ts";
+
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { settleAddresses } from "../ca/address-claim.ts";
 import type { AddressClaim } from "../ca/node-address.ts";
 import { neverFailsOver } from "../orchestrator/failover.ts";

@@ -1,5 +1,5 @@
 /** Lets the sessions that have something to say send it, a few in each turn of the event loop. */
-import type { Clock, Timer } from "../../shared/clock.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
 import type { DispatcherSession } from "./session-loop.ts";
 
 /** Some milliseconds of work. */

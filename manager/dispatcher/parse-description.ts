@@ -3,19 +3,19 @@
  * affects placement or names marks the node as down, and its message names the field.
  */
 import { skep } from "../../proto/messages.ts";
-import { refuse, show } from "../../shared/document.ts";
 import { decodeNodeDescription, encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
+import { parseSubnet } from "../../shared/domain/network/subnet.ts";
+import { parsePort, parseWireguardKey } from "../../shared/domain/network/values.ts";
 import {
   type GenericResource,
   type NodeDescription,
   type Resources,
   RUNTIMES,
 } from "../../shared/domain/objects.ts";
-import { parseIp, parseIpAddress } from "../../shared/ip.ts";
-import { parseSubnet } from "../../shared/network/subnet.ts";
-import { parsePort, parseWireguardKey } from "../../shared/network/values.ts";
 import { networkHostId } from "../../shared/node/network-host.ts";
-import { parseHostname, plainLine } from "../../shared/plain-text.ts";
+import { refuse, show } from "../../shared/util/document.ts";
+import { parseIp, parseIpAddress } from "../../shared/util/ip.ts";
+import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
 import { parseDevices } from "./parse-devices.ts";
 
 type Wire = skep.v1.NodeDescription.$Properties;

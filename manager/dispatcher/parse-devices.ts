@@ -1,8 +1,9 @@
 /** Validates a node's report of its devices. A name that no service can ask for is dropped. */
-import { isDevicePath } from "../../shared/devices/device-names.ts";
-import { isCdiName, MAX_REPORTED } from "../../shared/devices/node-devices.ts";
-import { refuse } from "../../shared/document.ts";
+
 import type { NodeDevices } from "../../shared/domain/objects.ts";
+import { isDevicePath } from "../../shared/features/devices/device-names.ts";
+import { isCdiName, MAX_REPORTED } from "../../shared/features/devices/node-devices.ts";
+import { refuse } from "../../shared/util/document.ts";
 
 const RUNTIME = /^[\w.+-]{1,128}$/;
 

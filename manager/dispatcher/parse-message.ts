@@ -4,22 +4,22 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import { refuse } from "../../shared/document.ts";
+import { parsePort, parseProtocol } from "../../shared/domain/network/values.ts";
 import type { ContainerStatus, TaskStatus } from "../../shared/domain/objects.ts";
 import {
   TASK_STATES,
   type TaskState,
   taskStateFromNumber,
 } from "../../shared/domain/task-state.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import { parsePort, parseProtocol } from "../../shared/network/values.ts";
-import { plainLine, plainText } from "../../shared/plain-text.ts";
 import {
   MAX_KEY_LENGTH,
   MAX_PART_ROWS,
   MAX_REPORT_BYTES,
   type WireRow,
-} from "../../shared/topic.ts";
+} from "../../shared/domain/topic.ts";
+import { refuse } from "../../shared/util/document.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import { plainLine, plainText } from "../../shared/util/plain-text.ts";
 import type {
   HealthRecord,
   NodeUsageSample,

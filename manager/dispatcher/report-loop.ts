@@ -2,13 +2,14 @@
  * Writes what agents report, in one batch at a time. Drops a report that cannot be written, with a
  * warning that names its node.
  */
-import type { Clock } from "../../shared/clock.ts";
+
 import type { NodeDescription } from "../../shared/domain/objects.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { AddressClaim } from "../ca/node-address.ts";
 import type { Change, Store, WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDevices } from "../../shared/domain/objects.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { node, service } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { parseDescription } from "./parse-description.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { type TaskState, taskStateNumber } from "../../shared/domain/task-state.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { node, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { CHANGES_A_WRITE } from "../store/types.ts";

@@ -4,10 +4,10 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import type { Instant } from "../../shared/clock.ts";
-import { asClusterError, ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import type { MessageStream } from "../../shared/node/grpc/stream.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { asClusterError, ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { TopicLink } from "../topics/topic-link.ts";
 import { type AgentView, sameView } from "./agent-view.ts";
 import { AssignmentSet, type AssignmentSource } from "./assignment-set.ts";

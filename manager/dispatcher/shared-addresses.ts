@@ -5,7 +5,7 @@
  */
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { NetworkAttachment, Node, Task } from "../../shared/domain/objects.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { isUnwanted } from "./network-wire.ts";
 import { SetMap } from "./set-map.ts";
 

@@ -3,10 +3,11 @@
  * of a large service. The node counts and not the task, because an agent sends no new statuses
  * until its earlier ones are written.
  */
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
+
 import type { Task } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { type Change, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 
 const NONE: ReadonlySet<NodeId> = new Set();

@@ -1,11 +1,11 @@
 /** Encodes tasks' specs, once for all agents. */
 import type { skep } from "../../proto/messages.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { NetworkId, SpecRevisionId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
-import { isNodeLocal } from "../../shared/network/node-local.ts";
+import type { NetworkId, SpecRevisionId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { networksOf } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { SourceSpec } from "./assignment-set.ts";

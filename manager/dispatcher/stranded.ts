@@ -3,9 +3,9 @@
  * changed or is gone. Their silence says nothing about them, so their tasks are not replaced.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { bareHost } from "../../shared/host-port.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { bareHost } from "../../shared/util/host-port.ts";
 import { goneMessage } from "../ca/address-claim.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { NodeUpdate } from "./node-writes.ts";

@@ -2,6 +2,8 @@
 import type { Config, Secret } from "../../shared/domain/objects.ts";
 import { filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { lookUp } from "../api/lookup.ts";
+import type { GatewayPorts } from "../api/ports.ts";
+import { NO_BYTES, updateRequest } from "../api/requests.ts";
 import {
   type ApiRequest,
   empty,
@@ -12,10 +14,8 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import { NO_BYTES, updateRequest } from "../control/requests.ts";
-import type { FileKind } from "../secret-rollouts/versions.ts";
+import type { FileKind } from "../features/secret-rollouts/versions.ts";
 import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
-import type { GatewayPorts } from "./ports.ts";
 import { renderConfig, renderSecret } from "./render-file.ts";
 
 function idIn(kind: FileKind, request: ApiRequest, ports: GatewayPorts): Promise<string> {

@@ -3,11 +3,11 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { formatApiVersion, MAX_API_VERSION, requireJson } from "../../shared/docker-api.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import { formatApiVersion, MAX_API_VERSION, requireJson } from "../../shared/domain/docker-api.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { GatewayPorts } from "../api/ports.ts";
 import { refusalOf } from "../api/refusal.ts";
 import type { ApiAnswer } from "../api/route.ts";
-import type { GatewayPorts } from "./ports.ts";
 import { createRouter } from "./router.ts";
 
 /** A config of 1000 KiB in base64, and its labels. */

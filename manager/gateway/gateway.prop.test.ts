@@ -5,11 +5,11 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Method } from "../../proto/method.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { serveControl } from "../control/adapters/remote-control-server.ts";
-import { FEATURES } from "../features.ts";
+import { FEATURES } from "../process/features.ts";
 import { routesOf } from "./router.ts";
 import { type GatewayForTest, gatewayForTest } from "./testing/gateway.ts";
 import { listen, type TestClient } from "./testing/http-client.ts";

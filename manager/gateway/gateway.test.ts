@@ -1,7 +1,7 @@
 /** Checks what clients rely on: statuses, messages and shapes. */
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
-import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { type GatewayForTest, gatewayForTest, NODE_ID, nodeForTest } from "./testing/gateway.ts";
 import { listen, type TestClient } from "./testing/http-client.ts";

@@ -1,20 +1,20 @@
 /** The swarm's part of /networks. Lists hide the predefined networks, as in Docker. */
-import { isBefore } from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import { isBefore } from "../../shared/domain/docker-api.ts";
 import { booleanOf, filtersOf, givenFiltersOf } from "../../shared/node/docker-query.ts";
 import {
   labelsAllowPrune,
   NETWORK_PRUNE_FILTERS,
   untilOf,
 } from "../../shared/node/prune-filter.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { PREDEFINED_NETWORKS } from "../allocator/needs.ts";
 import { lookUp } from "../api/lookup.ts";
+import type { GatewayPorts } from "../api/ports.ts";
 import { asRpcError } from "../api/refusal.ts";
+import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
-import { NO_BYTES } from "../control/requests.ts";
 import { checkNetworkFilters, NETWORK_FILTERS, networkMatches } from "./network-filter.ts";
-import type { GatewayPorts } from "./ports.ts";
 import { renderInspected, renderNetwork, renderStatus } from "./render-network.ts";
 
 const listNetworks: Handler = (request, ports) => {

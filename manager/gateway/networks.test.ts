@@ -1,6 +1,6 @@
 /** Tests /networks over HTTP. */
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { task } from "../../test/lib/objects.ts";
 import { renderInspected } from "./render-network.ts";
 import { type GatewayForTest, gatewayForTest, nodeForTest } from "./testing/gateway.ts";

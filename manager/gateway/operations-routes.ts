@@ -1,16 +1,17 @@
 /** Raft's status, the comparison and repair of states, and backups: beyond Docker's API. */
-import { boolean, conform, list, object, parseJson, string } from "../../shared/document.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { levelOf } from "../../shared/feature-level.ts";
+
+import { levelOf } from "../../shared/domain/feature-level.ts";
 import { BACKUP_CONTENT_TYPE } from "../../shared/node/backup-file.ts";
+import { boolean, conform, list, object, parseJson, string } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { GatewayPorts } from "../api/ports.ts";
 import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
-import { takeBackup } from "../backup/backup-driver.ts";
+import { takeBackup } from "../cluster-backup/backup-driver.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
 import { renderComparison } from "../consistency/render-comparison.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { ReadTx } from "../store/types.ts";
-import type { GatewayPorts } from "./ports.ts";
 
 const REPAIR = object({ From: string, DryRun: boolean, BackedUp: list(string) });
 

@@ -1,8 +1,8 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
 import type { WhyReport } from "../../shared/domain/plan-report.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { GatewayPorts, Plans } from "../api/ports.ts";
 import { empty, type Handler, idOf, json, type Route } from "../api/route.ts";
-import type { GatewayPorts, Plans } from "./ports.ts";
 
 /** Its own gateway answers what follows in the path. */
 const DOCKER = "/docker";

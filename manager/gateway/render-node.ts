@@ -1,6 +1,7 @@
 /** Renders a node for the API. */
+
+import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
-import { levelOf } from "../../shared/feature-level.ts";
 import { bareAddress, renderMeta, toBase64 } from "../api/json.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import { renderGeneric } from "./render-task.ts";

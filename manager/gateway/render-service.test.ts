@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { EndpointSpec } from "../../shared/domain/spec.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { service } from "../../test/lib/objects.ts";
 import { renderService } from "./render-service.ts";
 

@@ -1,6 +1,5 @@
 /** Renders a service, with all fields that Go's encoder always writes. */
 
-import { shownSpec } from "../../shared/autoscale/count.ts";
 import type { Port, Service, UpdateStatus } from "../../shared/domain/objects.ts";
 import {
   DEFAULTS,
@@ -10,9 +9,10 @@ import {
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
 import { defaultOrderOf } from "../../shared/domain/update-order.ts";
-import { hasRoutes } from "../../shared/http/labels.ts";
+import { shownSpec } from "../../shared/features/autoscale/count.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
-import { describeSchedule } from "../cron/render-schedule.ts";
+import { describeSchedule } from "../features/cron/render-schedule.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";
 
 export interface ServiceStatus {

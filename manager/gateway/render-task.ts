@@ -1,12 +1,12 @@
 /** Renders a task for the API. */
 
-import { cached } from "../../shared/cached.ts";
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
-import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
+import { holdExplainer } from "../features/start-order/shown-tasks.ts";
 import { absenceExplainer } from "../orchestrator/failover.ts";
-import { holdExplainer } from "../start-order/shown-tasks.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { vniOptions } from "./render-network.ts";
 import { renderPort, renderTaskSpec } from "./render-service.ts";

@@ -1,6 +1,5 @@
 /** Renders a task's way to RUNNING as spans. */
 import { createHash } from "node:crypto";
-import type { Instant } from "../../shared/clock.ts";
 import { milestonesOf } from "../../shared/domain/milestones.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
@@ -12,7 +11,8 @@ import {
   type Span,
   type TraceReport,
 } from "../../shared/domain/trace-report.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 const OK = { code: SPAN_STATUS.ok };
 

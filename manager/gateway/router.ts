@@ -1,15 +1,15 @@
 /** Finds the handler of a request, whatever connection the request came over. */
 
 import findMyWay, { type HTTPMethod } from "find-my-way";
-import { MAX_API_VERSION, requireSupported, splitTarget } from "../../shared/docker-api.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { MAX_API_VERSION, requireSupported, splitTarget } from "../../shared/domain/docker-api.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ManagerFeature } from "../api/feature.ts";
+import type { GatewayPorts } from "../api/ports.ts";
 import type { ApiAnswer, ApiRequest, Handler, Route } from "../api/route.ts";
-import type { ManagerFeature } from "../feature.ts";
 import { FILE_ROUTES } from "./file-routes.ts";
 import { NETWORK_ROUTES } from "./network-routes.ts";
 import { OPERATIONS_ROUTES } from "./operations-routes.ts";
 import { PLAN_ROUTES } from "./plan-routes.ts";
-import type { GatewayPorts } from "./ports.ts";
 import { SERVICE_ROUTES } from "./service-routes.ts";
 import { STREAM_ROUTES } from "./stream-routes.ts";
 import { SWARM_ROUTES } from "./swarm-routes.ts";

@@ -1,9 +1,7 @@
 /** /services and /tasks. */
 
-import { AGENT_HEADER, CLIENT_HEADER, isBefore } from "../../shared/docker-api.ts";
+import { AGENT_HEADER, CLIENT_HEADER, isBefore } from "../../shared/domain/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import {
   type Filters,
   filtersOf,
@@ -11,7 +9,10 @@ import {
   strictBooleanOf,
   versionOf,
 } from "../../shared/node/docker-query.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "../api/lookup.ts";
+import { NO_BYTES, updateRequest } from "../api/requests.ts";
 import {
   type ApiRequest,
   empty,
@@ -23,9 +24,8 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import { NO_BYTES, updateRequest } from "../control/requests.ts";
+import { comingTasks } from "../features/start-order/shown-tasks.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
-import { comingTasks } from "../start-order/shown-tasks.ts";
 import type { ReadTx } from "../store/types.ts";
 import {
   checkServiceFilters,

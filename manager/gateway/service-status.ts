@@ -1,8 +1,9 @@
 /** Counts tasks for `docker service ls`. Pure. */
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
+
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { ServiceStatus } from "./render-service.ts";
 
 export function serviceStatus(

@@ -1,6 +1,6 @@
 /** Streams logs and events. */
-import { isBefore } from "../../shared/docker-api.ts";
-import { eventFormatOf } from "../../shared/event-stream.ts";
+import { isBefore } from "../../shared/domain/docker-api.ts";
+import { eventFormatOf } from "../../shared/domain/event-stream.ts";
 import { encodeLine, encodeWarning, type LineFormat } from "../../shared/node/docker-frames.ts";
 import {
   booleanOf,
@@ -10,6 +10,7 @@ import {
   refuse,
 } from "../../shared/node/docker-query.ts";
 import { lookUp, lookUpTask } from "../api/lookup.ts";
+import type { GatewayPorts, LogOptions, LogSelector } from "../api/ports.ts";
 import {
   type ApiAnswer,
   type ApiRequest,
@@ -20,7 +21,6 @@ import {
 } from "../api/route.ts";
 import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import { encodeEvent, eventMatches } from "./event-filter.ts";
-import type { GatewayPorts, LogOptions, LogSelector } from "./ports.ts";
 import { specOf } from "./render-task.ts";
 
 function logOptions(request: ApiRequest): LogOptions {

@@ -1,12 +1,12 @@
 /** /swarm and /nodes. */
 
-import { ClusterError } from "../../shared/errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
-import { SWARM_TEXTS } from "../../shared/swarm-errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { lookUpNode } from "../api/lookup.ts";
+import { updateRequest } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, list, type Route, read, write } from "../api/route.ts";
 import { onlyCluster } from "../control/node-writes.ts";
-import { updateRequest } from "../control/requests.ts";
 import { levelWarnings } from "../store/managers-level.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
 import { policyWarnings } from "../volumes/warnings.ts";

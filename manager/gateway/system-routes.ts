@@ -1,8 +1,12 @@
 /** /_ping, /version, health and usage. */
-import { formatApiVersion, MAX_API_VERSION, MIN_API_VERSION } from "../../shared/docker-api.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
+import {
+  formatApiVersion,
+  MAX_API_VERSION,
+  MIN_API_VERSION,
+} from "../../shared/domain/docker-api.ts";
 import { instantOf } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { type Handler, json, type Route, read, write } from "../api/route.ts";
 import type { UsageHistory } from "../telemetry/telemetry-store.ts";
 import { TOP_KINDS, topOf } from "../telemetry/top.ts";

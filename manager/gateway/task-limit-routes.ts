@@ -1,10 +1,10 @@
 /** Shows and sets the limit on the cluster's tasks. */
 
+import type { GatewayPorts } from "../api/ports.ts";
 import { type Handler, json, type Route, read, write } from "../api/route.ts";
 import type { ReadTx } from "../store/types.ts";
 import { demandsOf, heldWarnings, sumOf } from "../task-limit/demand.ts";
 import { capacityText, taskLimitOf } from "../task-limit/limit.ts";
-import type { GatewayPorts } from "./ports.ts";
 
 const showLimit: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {

@@ -1,11 +1,11 @@
 /** The tokens that let people use the web page. */
 import type { UiToken } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { timestamp } from "../api/json.ts";
+import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
 import { onlyCluster } from "../control/node-writes.ts";
-import { NO_BYTES } from "../control/requests.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** skepd asks every few seconds while somebody uses the page. */

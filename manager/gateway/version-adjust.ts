@@ -1,7 +1,7 @@
 /** Lets a client neither set nor remove the fields that are newer than its API version. */
-import { type ApiVersion, isBefore } from "../../shared/docker-api.ts";
-import { dropYoungerFields, type Shape, versionsOf } from "../../shared/document.ts";
+import { type ApiVersion, isBefore } from "../../shared/domain/docker-api.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { dropYoungerFields, type Shape, versionsOf } from "../../shared/util/document.ts";
 
 type Fields = Record<string, unknown>;
 

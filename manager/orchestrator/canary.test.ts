@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import type { ActionContext } from "../api/action.ts";
 import {
@@ -11,7 +11,7 @@ import {
   resumeUpdate,
   returnToVersion,
 } from "../control/update-actions.ts";
-import { FEATURES } from "../features.ts";
+import { FEATURES } from "../process/features.ts";
 import type { WriteTx } from "../store/types.ts";
 
 const MINUTE_MS = 60_000;

@@ -3,11 +3,11 @@
  * health or for a user, and replaces the others then. `Service.canary` says how far it is.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { Canary, Service } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isFinished } from "./history.ts";
 import { CANARY_LABEL, CANARY_WAIT_LABEL } from "./labels.ts";

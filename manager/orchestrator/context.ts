@@ -1,13 +1,13 @@
 /** The input and output of plans. */
 
-import type { Instant } from "../../shared/clock.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { pinnedNodeOf } from "../../shared/migration/stage.ts";
-import type { Rng } from "../../shared/rng.ts";
+import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { Change } from "../store/types.ts";
 import { hasRun } from "../volumes/home.ts";
 import {

@@ -4,8 +4,8 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { succeeds } from "../../shared/domain/successor.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import type { NodeId, ServiceId } from "../../shared/ids.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { isHeldBack } from "./canary.ts";
 

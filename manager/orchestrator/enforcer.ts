@@ -2,12 +2,13 @@
  * Rejects tasks that no longer fit their node after it changed. Other rules handle paused and
  * drained nodes.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { NO_LONGER_FITS } from "../../shared/domain/interrupted.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import type { Change } from "../store/types.ts";
 import { isFinished } from "./history.ts";
 import { changeTask } from "./orchestrator-actions.ts";

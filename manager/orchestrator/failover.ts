@@ -9,16 +9,16 @@
  * | beyond 15 s | a task ends once its replacement runs |
  */
 
-import { rangeOf } from "../../shared/autoscale/range.ts";
-import { cached } from "../../shared/cached.ts";
-import type { Instant } from "../../shared/clock.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { rangeOf } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { isScheduled } from "../cron/labels.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { isScheduled } from "../features/cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { clusterWaits, homedVolumesOf, waitsFor } from "../volumes/policy.ts";
 import { FAILOVER_LABEL } from "./labels.ts";

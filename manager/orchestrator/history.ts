@@ -4,9 +4,9 @@
  * is the last one, unless its update is unfinished. A version keeps its number until it is dropped.
  */
 
-import { cached } from "../../shared/cached.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { specRevisionId } from "../../shared/ids.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { compareSpecs } from "./dirty.ts";
 import type { ServiceView } from "./service-view.ts";

@@ -1,18 +1,18 @@
 /**
  * Holds the update of a service with the label `skep.after.updates`. Every new spec that needs new
- * tasks begins held, because its transaction may yet change the awaited services. ../start-order
+ * tasks begins held, because its transaction may yet change the awaited services. ../features/start-order
  * judges the conditions afterwards, and releases the service.
  *
  * INVARIANT: while a service is held, `previousSpec` is the spec that it serves.
  */
 
-import { rangeOf } from "../../shared/autoscale/range.ts";
-import type { Instant } from "../../shared/clock.ts";
 import { describeDependencies, updateDependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Hold, Port, Service, Task } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
+import { rangeOf } from "../../shared/domain/replica-range.ts";
 import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { endpointOf, portsOf } from "../allocator/allocation.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isSkipped } from "./one-shot.ts";

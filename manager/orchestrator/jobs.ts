@@ -1,15 +1,15 @@
 /**
  * Plans jobs, whose tasks run until they complete. A new iteration starts with an update of the
- * service, or as its schedule says (../cron).
+ * service, or as its schedule says (../features/cron).
  */
 
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { isScheduled } from "../cron/labels.ts";
-import { currentRun, scheduleOf } from "../cron/schedule.ts";
-import { isStopping, planSchedule } from "../cron/scheduled-job.ts";
+import { isScheduled } from "../features/cron/labels.ts";
+import { currentRun, scheduleOf } from "../features/cron/schedule.ts";
+import { isStopping, planSchedule } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { desire, removals } from "./orchestrator-actions.ts";

@@ -4,13 +4,13 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { seededRng } from "../../shared/rng.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { parseAction } from "../api/action.ts";
-import { NO_BYTES } from "../control/requests.ts";
+import { NO_BYTES } from "../api/requests.ts";
 import { SERVICE_ACTIONS } from "../control/service-actions.ts";
-import { FEATURES } from "../features.ts";
-import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
+import { SETTLE_MS } from "../features/rebalance/rebalance-loop.ts";
+import { FEATURES } from "../process/features.ts";
 
 const REPLICAS = 4;
 const NODES = ["n1", "n2", "n3"] as const;

@@ -1,9 +1,10 @@
 /** Creates a service's tasks. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
-import { type NodeId, newId } from "../../shared/ids.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { type NodeId, newId } from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import { planAllocation } from "../allocator/allocation.ts";
 import { newMeta } from "../store/new-meta.ts";
 

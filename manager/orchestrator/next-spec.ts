@@ -4,16 +4,16 @@
  * whether to replace tasks.
  */
 
-import { scaleAfter } from "../../shared/autoscale/count.ts";
-import type { Instant } from "../../shared/clock.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import { isHeld, publishedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { type ServiceId, specRevisionId } from "../../shared/ids.ts";
+import { scaleAfter } from "../../shared/features/autoscale/count.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
-import { isScheduled } from "../cron/labels.ts";
-import { scheduleOf } from "../cron/schedule.ts";
+import { isScheduled } from "../features/cron/labels.ts";
+import { scheduleOf } from "../features/cron/schedule.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { canaryAfter, previousAfter } from "./canary.ts";

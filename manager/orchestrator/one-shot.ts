@@ -3,11 +3,11 @@
  * policy lets a task rest after exit code 0.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { NOT_RUN_AGAIN } from "../../shared/domain/start-condition.ts";
-import { isScheduled } from "../cron/labels.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { isScheduled } from "../features/cron/labels.ts";
 import { compareSpecs } from "./dirty.ts";
 import { withVersion } from "./history.ts";
 import { isJob, modeOf, replicasOf, restartRulesOf } from "./policy.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ServiceId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { revision, service } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";

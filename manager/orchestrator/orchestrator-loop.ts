@@ -2,10 +2,11 @@
  * Runs the orchestrators on the leader: reconciles changed services and writes the plans in
  * batches.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Task } from "../../shared/domain/objects.ts";
-import type { ServiceId } from "../../shared/ids.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { NewTaskPlacer, WithNode } from "../scheduler/new-tasks.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";

@@ -1,7 +1,7 @@
 /** The orchestrators' view of the store. No I/O, no clock. */
 import { awaitsCompletion, dependenciesOf } from "../../shared/domain/after-labels.ts";
 import type { Cluster, Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "../volumes/followers.ts";
 import { homedVolumesOf } from "../volumes/policy.ts";

@@ -1,14 +1,14 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
 
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
 import { isOwnFailure } from "../../shared/domain/interrupted.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
+import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { orderOf } from "../../shared/domain/update-order.ts";
-import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
-import { isScheduled } from "../cron/labels.ts";
+import { isScheduled } from "../features/cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { isHeldForMigration } from "../../shared/migration/stage.ts";
+import { isHeldForMigration } from "../../shared/features/migration/stage.ts";
 import { Plan, type PlanContext } from "./context.ts";
 import { participation, planGlobalNode } from "./global.ts";
 import { unneededRevisions } from "./history.ts";

@@ -1,8 +1,8 @@
 /** Plans replicated services: as many occupied slots as replicas. */
 
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
 import { hasLastingMounts } from "../../shared/domain/image-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";

@@ -2,14 +2,15 @@
  * One service's tasks by slot, with marks for changed slots, so that reconciling costs only what
  * changed. A slot's key is its number, or its node for global services.
  */
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
-import { cached } from "../../shared/cached.ts";
+
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import type { ServiceId } from "../../shared/ids.ts";
-import { tally } from "../../shared/tally.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 import { changeSince, isDirty } from "./dirty.ts";
 import {
   isPaused,

@@ -4,7 +4,7 @@ import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { NOT_RUN_AGAIN } from "../../shared/domain/start-condition.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { orphanSomeTasks } from "../control/removed-nodes.ts";
 import { rolledBackService } from "./next-spec.ts";

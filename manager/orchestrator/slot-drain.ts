@@ -3,11 +3,11 @@
  * the old one stops, so that the service never has too few.
  */
 
+import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { orderOf } from "../../shared/domain/update-order.ts";
-import { hasFixedAddress } from "../../shared/network/fixed-addresses.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";

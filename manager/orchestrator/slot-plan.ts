@@ -2,7 +2,7 @@
  * Restarts, starts and removes the tasks of one slot, for any kind of service. It uses only stored
  * tasks, so that a new leader decides alike.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
@@ -14,7 +14,8 @@ import {
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
-import { isLostRun } from "../cron/scheduled-job.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { AT_ONCE, NEVER } from "./failover.ts";

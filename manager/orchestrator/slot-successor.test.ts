@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
-import { explainName } from "../plan/why.ts";
+import { explainName } from "../features/plan/why.ts";
 import { SchedulerLoop } from "../scheduler/scheduler-loop.ts";
 import { inPlaceWarnings } from "./slot-successor.ts";
 

@@ -1,6 +1,7 @@
 /** Names what differs between two specs, in one line for a service's history. */
+
+import { keepUnchanged } from "../../shared/domain/same-spec.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
-import { keepUnchanged } from "../../shared/stacks/same-spec.ts";
 import { deepEqual } from "./dirty.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@
  * a scaling still match.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { specRevisionId } from "../../shared/ids.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { isDirty } from "./dirty.ts";
 

@@ -3,8 +3,8 @@
  * replaces an outdated slot, waits until the new task runs, then for the configured delay. A new
  * leader continues, but forgets counted failures, as in Swarm.
  */
-import type { Instant } from "../../shared/clock.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 export interface UpdateRun {
   readonly specVersion: number;

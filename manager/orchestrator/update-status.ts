@@ -1,7 +1,8 @@
 /** Writes how an update goes on, pauses, goes back or ends. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
-import { plainLine } from "../../shared/plain-text.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
 import type { Plan } from "./context.ts";
 import { withVersion } from "./history.ts";
 import { automaticallyRolledBack } from "./next-spec.ts";

@@ -11,7 +11,7 @@ import {
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Change } from "../store/types.ts";
 import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";

@@ -1,6 +1,6 @@
 /** Timers for slots; each slot has only its earliest. */
-import type { Instant } from "../../shared/clock.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { Heap } from "../scheduler/heap.ts";
 import type { Wake } from "./context.ts";
 

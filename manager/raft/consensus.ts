@@ -1,5 +1,5 @@
 /** What the rest of a manager sees of Raft: a worker thread in production, a loopback in tests. */
-import type { LogIndex, NodeId, Term } from "../../shared/ids.ts";
+import type { LogIndex, NodeId, Term } from "../../shared/util/ids.ts";
 
 export interface CommittedEntry {
   readonly index: LogIndex;

@@ -2,7 +2,7 @@
  * Messages between the main thread and the raft thread. Each is cloned, so they are plain values;
  * `pack` puts many byte strings into one buffer, which is moved instead.
  */
-import { ClusterError, type ErrorCode } from "../../shared/errors.ts";
+import { ClusterError, type ErrorCode } from "../../shared/util/errors.ts";
 import type { Member } from "./membership.ts";
 import type { KeyChange, LogPolicy, RaftDetails, TlsMaterial } from "./options.ts";
 import type { JoinRequest } from "./peers/transport.ts";

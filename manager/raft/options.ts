@@ -1,6 +1,6 @@
 /** What a manager needs to take part in consensus, and what it gets back. */
-import type { NodeId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { Consensus, StateMachine } from "./consensus.ts";
 import type { HistogramCounts } from "./histogram.ts";
 import type { JoinRequest, JoinResponse } from "./peers/transport.ts";

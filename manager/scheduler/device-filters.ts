@@ -1,5 +1,9 @@
 /** Keeps a task off nodes that can't give its container what the service's labels ask for. */
-import { type DeviceNeeds, deviceNeedsOf, lackOf } from "../../shared/devices/node-devices.ts";
+import {
+  type DeviceNeeds,
+  deviceNeedsOf,
+  lackOf,
+} from "../../shared/features/devices/node-devices.ts";
 import type { Filter } from "./filters.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 

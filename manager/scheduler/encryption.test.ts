@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Network, Node } from "../../shared/domain/objects.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
 import { explain, type Rejection, rejectionOf } from "./filters.ts";
 import { SchedulerView } from "./scheduler-view.ts";

@@ -1,9 +1,10 @@
 /** Says of each node why a task could run there or not, and in which order they are taken. */
-import type { Instant } from "../../shared/clock.ts";
+
 import { titleOf } from "../../shared/domain/folders.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer } from "../../shared/domain/plan-report.ts";
-import { specRevisionId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import { needsOf } from "../volumes/claim.ts";
 import { isAt } from "../volumes/home.ts";
 import { comesBefore, type SchedulerNode } from "./scheduler-node.ts";

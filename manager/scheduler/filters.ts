@@ -3,7 +3,7 @@
  * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
  * `runtime` and those after it are Skep's own.
  */
-import { GPU } from "../../shared/devices/node-devices.ts";
+
 import {
   type Constraint,
   matchesConstraint,
@@ -14,6 +14,7 @@ import { lacksAddress } from "../../shared/domain/data-address.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
 import { type Platform, platformFits } from "../../shared/domain/platform.ts";
 import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
+import { GPU } from "../../shared/features/devices/node-devices.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
 import { levelFilter } from "./level-filter.ts";

@@ -5,9 +5,10 @@
  * The task goes to that node and is only prepared there. The orchestrator stops the old task once
  * it is, and then starts it (../orchestrator/slot-successor.ts).
  */
-import { cached } from "../../shared/cached.ts";
+
 import type { Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { cached } from "../../shared/util/cached.ts";
 import { needsOf } from "../volumes/claim.ts";
 import { isAt } from "../volumes/home.ts";
 import { holdReason } from "../volumes/moving.ts";

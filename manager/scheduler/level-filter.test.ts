@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { atLevel, object, string } from "../../shared/document.ts";
+import { atLevel, object, string } from "../../shared/util/document.ts";
 import { node } from "../../test/lib/objects.ts";
 import { levelFilter } from "./level-filter.ts";
 import { SchedulerNode } from "./scheduler-node.ts";

@@ -2,15 +2,16 @@
  * Keeps a task off agents that would ignore a field of its spec, or a label that agents act on.
  * Other labels of services need no level of a worker, because managers act on them.
  */
-import type { Shape } from "../../shared/document.ts";
-import type { TaskSpec } from "../../shared/domain/spec.ts";
+
 import {
   type Feature,
   featuresOfShape,
   levelOf,
   runsVersion,
   valuesOf,
-} from "../../shared/feature-level.ts";
+} from "../../shared/domain/feature-level.ts";
+import type { TaskSpec } from "../../shared/domain/spec.ts";
+import type { Shape } from "../../shared/util/document.ts";
 import type { Filter } from "./filters.ts";
 
 /** An older agent would mount the engine's own socket. */

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { node, revision, service, task } from "../../test/lib/objects.ts";
 import { OrchestratorLoop } from "../orchestrator/orchestrator-loop.ts";

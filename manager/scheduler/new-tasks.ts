@@ -2,9 +2,10 @@
  * Places tasks before they are stored, so that one write creates a task and assigns it. That saves
  * every manager a third of the changes that start a task.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Task } from "../../shared/domain/objects.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { Placer, TaskPlacement } from "./placer.ts";
 import type { SchedulerView } from "./scheduler-view.ts";

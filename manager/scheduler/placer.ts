@@ -6,10 +6,10 @@
  * The commit checks that the view was current.
  */
 
-import { cached } from "../../shared/cached.ts";
-import type { Instant } from "../../shared/clock.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { type Claim, claimsOf, needsOf } from "../volumes/claim.ts";
 import { holdReason } from "../volumes/moving.ts";
 import { Candidates, type GroupLoad } from "./candidates.ts";

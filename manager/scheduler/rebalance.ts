@@ -9,9 +9,10 @@
  * INVARIANT: these sums only fall, from the first level on, so no sequence of moves comes back to
  * where it began.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { type NodeId, specRevisionId, type TaskId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { type NodeId, specRevisionId, type TaskId } from "../../shared/util/ids.ts";
 import { rejectionOf } from "./filters.ts";
 import { Placer } from "./placer.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";

@@ -4,8 +4,8 @@
  */
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ServiceId, TaskId } from "../../shared/ids.ts";
-import { specRevisionId } from "../../shared/ids.ts";
+import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import type { Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { TasksByNode } from "./service-load.ts";

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
-import type { Clock } from "../../shared/clock.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { node, revision, service, task } from "../../test/lib/objects.ts";
 import { type StoreForTest, storeForTest } from "../store/testing.ts";
 import { SchedulerLoop } from "./scheduler-loop.ts";

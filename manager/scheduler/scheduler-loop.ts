@@ -2,10 +2,11 @@
  * Runs the scheduler on the leader, in time slices. It commits decisions in batches while it makes
  * the next ones.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { messageOf } from "../../shared/errors.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";

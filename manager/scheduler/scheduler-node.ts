@@ -1,6 +1,6 @@
 /** A node's free resources. */
 import type { GenericResource, Node } from "../../shared/domain/objects.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { GenericStock } from "./generic-resources.ts";
 import { release, withdraw } from "./generic-resources.ts";
 

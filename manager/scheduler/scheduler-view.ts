@@ -5,13 +5,13 @@
  * (uses its node's resources). New and ended tasks are not kept.
  */
 
-import type { Instant } from "../../shared/clock.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
 import { mayStartFirst } from "../../shared/domain/update-order.ts";
-import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { specRevisionId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";

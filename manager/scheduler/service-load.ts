@@ -1,5 +1,5 @@
 /** A service's tasks and recent failures by node. */
-import type { Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import type { SmallMap } from "./small-map.ts";
 
 /** As in Swarm, a node with this many failures in the window comes last. */

@@ -2,7 +2,7 @@
 import type { Task } from "../../shared/domain/objects.ts";
 import { predecessorIdOf, succeeds } from "../../shared/domain/successor.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { TaskRecord } from "./records.ts";
 
 export class Successors {

@@ -1,12 +1,12 @@
 /** Decides where a task with local volumes or folders may run, or what it waits for. */
 
-import type { Instant } from "../../shared/clock.ts";
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { isLost, nodeWord, recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";

@@ -5,7 +5,7 @@
 import { skep } from "../../proto/messages.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { whyLater } from "./entry-form.ts";
 import { batchOf, raisedLevel } from "./entry-level.ts";
 import type { Row } from "./schema.ts";

@@ -7,10 +7,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 import { expect, test } from "vitest";
-import type { Shape } from "../../shared/document.ts";
-import { BASE_LEVEL, FEATURE_LEVEL, levelOfVersion } from "../../shared/feature-level.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import { BASE_LEVEL, FEATURE_LEVEL, levelOfVersion } from "../../shared/domain/feature-level.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import type { Shape } from "../../shared/util/document.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import { KINDS, TABLE_NAMES, tableNamed } from "./schema.ts";
 
 const RELEASED = new URL("testdata/released-levels.txt", import.meta.url);

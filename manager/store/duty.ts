@@ -1,8 +1,9 @@
 /** Runs a duty of the leader: loads its view of the store, then reconciles after each change. */
-import type { Clock, Instant } from "../../shared/clock.ts";
-import { messageOf } from "../../shared/errors.ts";
-import type { Logger } from "../../shared/logger.ts";
+
 import { Reconciler } from "../../shared/node/reconciler.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import type { Change, ReadTx, Store } from "./types.ts";
 
 const RETRY_MS = 200;

@@ -1,7 +1,7 @@
 /** Checks quickly whether a log entry looks like a StoreBatch, and whether this build knows it. */
 import { everyField } from "../../proto/wire-fields.ts";
-import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { batchOf, raisedLevel } from "./entry-level.ts";
 import { TABLE_NAMES } from "./schema.ts";
 

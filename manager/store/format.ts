@@ -1,5 +1,5 @@
 /** Tells Raft which entries the store can read. */
-import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { StateFormat } from "../raft/log/state-format.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";
 import { raisedLevel } from "./entry-level.ts";

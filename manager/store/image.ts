@@ -3,8 +3,8 @@
  * anywhere.
  */
 import { skep } from "../../proto/messages.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { BASE_LEVEL, FEATURE_LEVEL } from "../../shared/feature-level.ts";
+import { BASE_LEVEL, FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { needsLevel } from "./entry-form.ts";
 import { decodeStoreObject, encodeStoreObject, type Row, TABLE_NAMES } from "./schema.ts";
 import { State } from "./state.ts";

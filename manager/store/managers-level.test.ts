@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Node, NodeRole, NodeState } from "../../shared/domain/objects.ts";
-import { FEATURE_LEVEL } from "../../shared/feature-level.ts";
-import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/ids.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/util/ids.ts";
 import { META, node, service, task } from "../../test/lib/objects.ts";
 import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";

@@ -1,7 +1,5 @@
 /** Tells which features the leader may store, and which nodes may manage what is stored. */
-import { hostnameOf } from "../../shared/domain/hostname.ts";
-import type { Node } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
+
 import {
   FEATURE_LEVEL,
   type Feature,
@@ -9,8 +7,11 @@ import {
   levelOfVersion,
   releasesWith,
   runsVersion,
-} from "../../shared/feature-level.ts";
-import type { NodeId } from "../../shared/ids.ts";
+} from "../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
+import type { Node } from "../../shared/domain/objects.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "./types.ts";
 
 /**

@@ -1,9 +1,14 @@
 /** Tells which features a write begins to use. */
 
+import {
+  BASE_LEVEL,
+  type Feature,
+  featuresOfShape,
+  valuesOf,
+} from "../../shared/domain/feature-level.ts";
 import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
-import { BASE_LEVEL, type Feature, featuresOfShape, valuesOf } from "../../shared/feature-level.ts";
-import { isSame } from "../is-same.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { KINDS, TABLE_NAMES } from "./schema.ts";
 import type { TableName } from "./types.ts";
 

@@ -7,8 +7,8 @@
  */
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { encodeUpdate } from "./actions.ts";
 import type { DraftPosition, EntryDraft } from "./entry-draft.ts";
 import { checkManagersKnow } from "./managers-level.ts";

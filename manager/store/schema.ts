@@ -4,7 +4,6 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import type { Shape } from "../../shared/document.ts";
 import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import {
   decodeCluster,
@@ -42,6 +41,8 @@ import {
   encodeVolumeHome,
   encodeVolumeMove,
 } from "../../shared/domain/gen/objects.ts";
+import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
+import { parseWireguardKey } from "../../shared/domain/network/values.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import { servedSpec } from "../../shared/domain/served-spec.ts";
@@ -53,10 +54,9 @@ import {
   type ServiceSpec,
   SWARM_SPEC,
 } from "../../shared/domain/spec.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { hasRoutes, placesOf } from "../../shared/http/labels.ts";
-import { fixedAddressesOf } from "../../shared/network/fixed-addresses.ts";
-import { parseWireguardKey } from "../../shared/network/values.ts";
+import { hasRoutes, placesOf } from "../../shared/features/sites/labels.ts";
+import type { Shape } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
 
 export interface IndexRule<T> {

@@ -1,6 +1,6 @@
 /** Looks up the sites and the edges. Routes and certificates both start from them. */
 import type { Node, Service } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/http/edge-nodes.ts";
+import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import { EVERY_SITE } from "./schema.ts";
 import type { ReadTx } from "./types.ts";
 

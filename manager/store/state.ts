@@ -1,5 +1,5 @@
 /** The committed state at one Raft index. Only log entries change it. No I/O, no clock. */
-import { BASE_LEVEL } from "../../shared/feature-level.ts";
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { BucketTable, type FrozenTable } from "./bucket-table.ts";
 import { type Row, TABLE_NAMES } from "./schema.ts";
 import { TableIndexes } from "./table-indexes.ts";

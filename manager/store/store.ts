@@ -1,9 +1,9 @@
 /** One manager's store: Raft's state machine, and the API to read, write and watch it. */
 
-import type { Clock } from "../../shared/clock.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { LogIndex, NodeId } from "../../shared/ids.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { LogIndex, NodeId } from "../../shared/util/ids.ts";
 import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raft/consensus.ts";
 import { type AppliedEntry, applyBatch } from "./actions.ts";
 import { EntryDraft } from "./entry-draft.ts";

@@ -10,7 +10,7 @@ import {
 } from "../../shared/domain/gen/objects.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { taskStateNumber } from "../../shared/domain/task-state.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { State } from "./state.ts";
 import type { Change } from "./types.ts";
 

@@ -1,7 +1,7 @@
 /** A RaftStore on a single-member consensus, for tests and benchmarks. */
 
-import type { Clock } from "../../shared/clock.ts";
-import { SERVICE_LABELS } from "../features.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { SERVICE_LABELS } from "../process/features.ts";
 import type { CommittedEntry } from "../raft/consensus.ts";
 import { LoopbackConsensus, type LoopbackOptions } from "../raft/host/loopback-consensus.ts";
 import { RaftStore } from "./store.ts";

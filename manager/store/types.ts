@@ -2,7 +2,7 @@
  * The store's interface. A read sees one consistent version. A write sees all earlier writes of
  * this leader, and is durable once its promise resolves.
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type {
   Cluster,
   Config,
@@ -22,6 +22,7 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 
 export interface Tables {
   readonly node: Node;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { node } from "../../test/lib/objects.ts";
 import { storeForTest } from "./testing.ts";
 import type { WriteTx } from "./types.ts";

@@ -2,7 +2,7 @@
  * Writes many senders' items in one closure. If one is refused, writes each separately, so that it
  * does not affect the others.
  */
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { Store, WriteTx } from "./types.ts";
 
 export interface Refused<T> {

@@ -2,9 +2,10 @@
  * Gathers a flood of small writes, as when many nodes join. Each comes alone, after a handshake,
  * and an entry of its own would cost every manager messages and a sync of the disk.
  */
-import { Allowance } from "../../shared/allowance.ts";
-import type { Clock } from "../../shared/clock.ts";
+
 import { sleep } from "../../shared/node/sleep.ts";
+import { Allowance } from "../../shared/util/allowance.ts";
+import type { Clock } from "../../shared/util/clock.ts";
 
 /** So many writes wait for nothing. */
 export const UNPACED_WRITES = 20;

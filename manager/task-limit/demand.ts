@@ -1,9 +1,10 @@
 /** Counts the tasks that services ask for, and shares the limit when they ask for more. */
-import { rangeOf } from "../../shared/autoscale/range.ts";
-import { cached } from "../../shared/cached.ts";
+
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import { rangeOf } from "../../shared/domain/replica-range.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { isPerNode, modeOf, replicasOf } from "../orchestrator/policy.ts";
 import type { ReadTx } from "../store/types.ts";
 import { howToRaise, limitText, type TaskLimit } from "./limit.ts";

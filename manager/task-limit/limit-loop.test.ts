@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { replicated, SMALL_HEAP, worldOf } from "../../test/lib/leader-world.ts";
 import { hostPort, node, service, type TaskOptions, task } from "../../test/lib/objects.ts";
 import { removeNode } from "../control/node-writes.ts";

@@ -1,5 +1,5 @@
 /** On the leader: keeps a cluster that asks for more tasks than its limit within the limit. */
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";

@@ -1,10 +1,10 @@
 /** Sends requests to a plan, which runs the managers' own gateway, control and duties. */
 import { expect, onTestFinished, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { replicated, SMALL_HEAP, type Stored, worldOf } from "../../test/lib/leader-world.ts";
 import { node } from "../../test/lib/objects.ts";
-import { PlannedCluster } from "../plan/planned-cluster-driver.ts";
+import { PlannedCluster } from "../features/plan/planned-cluster-driver.ts";
 
 const LIMIT = "/skep/v1/task-limit";
 

@@ -1,8 +1,8 @@
 /** Refuses writes that ask for more tasks than the limit, and sets the limit. */
-import { RANGE_LABEL, rangeOf } from "../../shared/autoscale/range.ts";
-import { conform, integer, object, refuse } from "../../shared/document.ts";
+import { RANGE_LABEL, rangeOf } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import { conform, integer, object, refuse } from "../../shared/util/document.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { demandsOf, isSurelyWithin, sumOf, taskCounter } from "./demand.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { MIB, manager, replicated, worldOf } from "../../test/lib/leader-world.ts";
 import { node } from "../../test/lib/objects.ts";
 import { heldServices } from "./demand.ts";

@@ -1,5 +1,5 @@
 /** Says how many tasks a cluster may have: as set, or what its smallest manager can hold. */
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { theCluster } from "../ca/issuance.ts";
 import type { ReadTx, Subscription } from "../store/types.ts";
 

@@ -1,7 +1,7 @@
 /** Chooses the tasks to delete from a store that has more than its managers can hold. */
 import type { Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import type { ServiceId, TaskId } from "../../shared/ids.ts";
+import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { heldServices } from "./demand.ts";
 import type { TaskLimit } from "./limit.ts";

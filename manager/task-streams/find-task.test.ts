@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { service, type TaskOptions, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { findTask } from "./find-task.ts";

@@ -2,8 +2,8 @@
 import type { Task } from "../../shared/domain/objects.ts";
 import { slotName, taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** Docker shortens ids to this length. A shorter one could hit another node's container by chance. */

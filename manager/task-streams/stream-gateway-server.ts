@@ -5,14 +5,14 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { TASK_STREAM_PATH } from "../../shared/docker-api.ts";
+import { TASK_STREAM_PATH } from "../../shared/domain/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { ClusterError, messageOf } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import type { Logger } from "../../shared/logger.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 import { refusalOf } from "../api/refusal.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";

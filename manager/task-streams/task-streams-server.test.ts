@@ -1,12 +1,12 @@
 import { duplexPair } from "node:stream";
 import { expect, test } from "vitest";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
 import type { ChunkStream } from "../../shared/node/grpc/byte-stream.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import { StreamLife } from "../../shared/node/grpc/stream.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
-import { seededRng } from "../../shared/rng.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { TaskStreams } from "./task-streams-server.ts";
 
 /** A call of a node, which sends `streamId` and then fails. */

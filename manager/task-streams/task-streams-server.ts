@@ -7,12 +7,12 @@
 import { createServer, type RequestListener } from "node:http";
 import type { Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { type NodeId, newId, type TaskId } from "../../shared/ids.ts";
 import { ByteStream, type ChunkStream } from "../../shared/node/grpc/byte-stream.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { Rng } from "../../shared/rng.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import { type NodeId, newId, type TaskId } from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 import type { Control } from "../control/control-server.ts";
 import { type TransferEnds, TransferRelay } from "./transfer-relay.ts";
 

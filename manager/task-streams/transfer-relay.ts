@@ -3,9 +3,9 @@
  * so neither needs an open port. The relay holds a few chunks, and then slows the sender.
  */
 import type { Duplex } from "node:stream";
-import { ClusterError } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 
 /** Returns the two nodes of a transfer that the store has, while they may exchange its data. */
 export type TransferEnds = (

@@ -1,7 +1,8 @@
 /** Sends events to readers, and disconnects slow readers. */
-import { ClusterError } from "../../shared/errors.ts";
+
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { ItemQueue } from "../item-queue.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import { ItemQueue } from "../../shared/util/item-queue.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
 import type { EventRange } from "./telemetry-store.ts";
 

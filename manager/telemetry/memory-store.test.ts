@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
 import { DEFAULT_RETENTION, type TaskUsageSample } from "./telemetry-store.ts";
 

@@ -1,5 +1,5 @@
 /** Telemetry in this process's memory, the default. */
-import type { Instant } from "../../shared/clock.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { LiveEvents } from "./live-events.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Network } from "../../shared/domain/objects.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { hostPort, META, node, service, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";

@@ -5,10 +5,11 @@
  *     prometheus.scrape=true   prometheus.port=9090   prometheus.path=/metrics
  *     prometheus.job=NAME      prometheus.scheme=http prometheus.network=NAME
  */
+
+import { parsePort } from "../../shared/domain/network/values.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { isLoopback, parseIpAddress } from "../../shared/ip.ts";
-import { parsePort } from "../../shared/network/values.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export interface TargetGroup {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { RecentUsage } from "./recent-usage.ts";
 import type { TaskUsageSample } from "./telemetry-store.ts";
 

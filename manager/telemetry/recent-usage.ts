@@ -1,9 +1,9 @@
 /** Keeps each node's last report of usage, for the page's sums and for the leader's duties. */
 
-import { cached } from "../../shared/cached.ts";
-import type { Instant } from "../../shared/clock.ts";
-import type { ServiceId } from "../../shared/ids.ts";
-import type { Usage, UsageTotals } from "../../shared/live/protocol.ts";
+import type { Usage, UsageTotals } from "../../shared/features/live/protocol.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import type { TaskUsageSample, UsageBatch } from "./telemetry-store.ts";
 
 interface NodeReport {

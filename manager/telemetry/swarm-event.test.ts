@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { JobRun, Network, Node, Service } from "../../shared/domain/objects.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { META, node, service, task } from "../../test/lib/objects.ts";
-import { FEATURES } from "../features.ts";
+import { FEATURES } from "../process/features.ts";
 import type { Change } from "../store/types.ts";
 import { eventsOf } from "./swarm-event.ts";
 

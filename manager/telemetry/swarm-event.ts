@@ -1,11 +1,11 @@
 /** Derives Docker's events from the store's changes. As in Swarm, tasks have none. */
 
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
-import type { Instant } from "../../shared/clock.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { changeOf, type EventAttributes, type FeatureEvent } from "../api/event.ts";
-import type { ManagerFeature } from "../feature.ts";
-import { isSame } from "../is-same.ts";
+import type { ManagerFeature } from "../api/feature.ts";
 import { hasEvents } from "../store/schema.ts";
 import type { Change, EventTable } from "../store/types.ts";
 

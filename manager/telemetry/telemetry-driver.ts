@@ -1,11 +1,11 @@
 /** Opens the configured telemetry store. */
 
-import type { Clock, Instant } from "../../shared/clock.ts";
-import type { RequestTotals } from "../../shared/live/activity.ts";
-import { type UsagePoint, usageChart } from "../../shared/live/usage-lines.ts";
-import type { Logger } from "../../shared/logger.ts";
-import type { LiveUsageRequest } from "../control/requests.ts";
-import type { ManagerFeature } from "../feature.ts";
+import type { RequestTotals } from "../../shared/features/live/activity.ts";
+import { type UsagePoint, usageChart } from "../../shared/features/live/usage-lines.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { ManagerFeature } from "../api/feature.ts";
+import type { LiveUsageRequest } from "../api/requests.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { ReadTx, Store } from "../store/types.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";

@@ -5,8 +5,8 @@
  * Recording never blocks or throws; an outage costs only history. Reading may reject with
  * UNAVAILABLE.
  */
-import type { Instant } from "../../shared/clock.ts";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
 
 export interface TaskUsageSample {

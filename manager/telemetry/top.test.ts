@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeId, TaskId } from "../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import type { TaskUsageSample } from "./telemetry-store.ts";

@@ -1,6 +1,7 @@
-/** The leader's side of a topic (shared/topic.ts), as a feature's duty uses it. */
-import type { NodeId } from "../../shared/ids.ts";
-import type { Rows, Topic } from "../../shared/topic.ts";
+/** The leader's side of a topic (shared/domain/topic.ts), as a feature's duty uses it. */
+
+import type { Rows, Topic } from "../../shared/domain/topic.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 
 export interface LeaderTopics {
   /**

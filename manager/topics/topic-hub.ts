@@ -1,9 +1,9 @@
 /** Joins the duties' topics with the nodes' sessions, for one term. */
 
-import { parseJson, refuse } from "../../shared/document.ts";
-import { invariant, messageOf } from "../../shared/errors.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import type { Rows, Topic, WireRow } from "../../shared/topic.ts";
+import type { Rows, Topic, WireRow } from "../../shared/domain/topic.ts";
+import { parseJson, refuse } from "../../shared/util/document.ts";
+import { invariant, messageOf } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { LeaderTopic, LeaderTopics } from "./leader-topic.ts";
 import { TopicLink } from "./topic-link.ts";
 

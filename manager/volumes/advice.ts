@@ -2,11 +2,12 @@
  * Tells a person where the data of a lost volume are: in a copy on some node, or else in a backup.
  * A backup comes first only if it is newer than every copy.
  */
-import { formatMinute } from "../../shared/age.ts";
-import type { Instant } from "../../shared/clock.ts";
+
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { UNMARKED } from "../../shared/domain/volume-identity.ts";
-import { formatBytes } from "../../shared/size.ts";
+import { formatMinute } from "../../shared/util/age.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { formatBytes } from "../../shared/util/size.ts";
 import { awaitsSetAside, canAnswer, copiesOf } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";
 import { backupAdvice, lastBackupOf } from "./last-backup.ts";

@@ -2,7 +2,7 @@
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { succeeds } from "../../shared/domain/successor.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";

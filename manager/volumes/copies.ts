@@ -1,5 +1,6 @@
-/** The records of a volume's copies besides the one at its home (../volume-copies). */
+/** The records of a volume's copies besides the one at its home (../features/volume-copies). */
 
+import { levelOf } from "../../shared/domain/feature-level.ts";
 import type {
   CopyHolder,
   MovedVolume,
@@ -9,10 +10,9 @@ import type {
   VolumeMove,
 } from "../../shared/domain/objects.ts";
 import { isSameVolume, markedIdentity } from "../../shared/domain/volume-identity.ts";
-import { levelOf } from "../../shared/feature-level.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { migrationObstacle } from "../../shared/migration/swarm-volumes.ts";
-import { oldCopyName } from "../../shared/volumes/copy-names.ts";
+import { migrationObstacle } from "../../shared/features/migration/swarm-volumes.ts";
+import { oldCopyName } from "../../shared/features/volume-copies/copy-names.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { KINDS } from "../store/schema.ts";

@@ -7,7 +7,7 @@ import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { binds, formerHome, hasRun, homeAt, isAt, isReachable } from "./home.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 

@@ -14,9 +14,10 @@
  * | H | has a holder that its node does not find, or finds empty     | `unique`  |
  * | I | is anything else                                             | `delete`  |
  */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { VolumeCopy } from "../../shared/domain/objects.ts";
-import type { CopyAnswer } from "../../shared/volumes/copies-topic.ts";
+import type { CopyAnswer } from "../../shared/features/volume-copies/copies-topic.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { isHolder } from "./copies.ts";
 import { isUnderWay, KEEP_MS } from "./moving.ts";
 import type { VolumeRecords } from "./records.ts";

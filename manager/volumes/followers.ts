@@ -1,7 +1,7 @@
 /** Knows the services whose volumes follow them. Without any, each question costs one comparison. */
 import type { Service } from "../../shared/domain/objects.ts";
-import type { ServiceId } from "../../shared/ids.ts";
-import { tally } from "../../shared/tally.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 import { hasFollowingVolumes, homedVolumesOf } from "./policy.ts";
 
 export class Followers {

@@ -9,7 +9,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { AS_AT_HOME, EXTERNAL, isSameVolume, SHARED } from "../../shared/domain/volume-identity.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
 

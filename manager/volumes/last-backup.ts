@@ -1,7 +1,5 @@
 /** Says what a volume's backups offer, above all to a person whose volume or node is lost. */
 
-import { formatAge, formatMinute, nextAge } from "../../shared/age.ts";
-import type { Instant } from "../../shared/clock.ts";
 import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
 import type {
   GoodBackup,
@@ -10,9 +8,11 @@ import type {
   VolumeBackup,
   VolumeHome,
 } from "../../shared/domain/objects.ts";
-import type { BackupSummary } from "../../shared/volumes/backup-report.ts";
-import { shortSnapshotId } from "../../shared/volumes/backups-topic.ts";
-import { dropText } from "../../shared/volumes/size-drop.ts";
+import type { BackupSummary } from "../../shared/features/volume-backups/backup-report.ts";
+import { shortSnapshotId } from "../../shared/features/volume-backups/backups-topic.ts";
+import { dropText } from "../../shared/features/volume-backups/size-drop.ts";
+import { formatAge, formatMinute, nextAge } from "../../shared/util/age.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { VolumeRecords } from "./records.ts";
 

@@ -14,15 +14,15 @@ import {
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/spec-parts.ts";
 import {
   isKept,
   isUnnamed,
   mountsOf,
   targetOf,
   withMounts,
-} from "../../shared/migration/kept-mounts.ts";
+} from "../../shared/features/migration/kept-mounts.ts";
 import { lastingName } from "../../shared/node/lasting-name.ts";
-import { imageOf } from "../../shared/stacks/spec-parts.ts";
 
 export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
   return mounts.find((mount) => targetOf(mount) === path);

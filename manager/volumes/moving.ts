@@ -1,8 +1,9 @@
-/** What the moves of ../volume-moves and the copies of ../volume-copies mean for placements. */
-import type { Instant } from "../../shared/clock.ts";
+/** What the moves of ../features/volume-moves and the copies of ../features/volume-copies mean for placements. */
+
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { MoveStep, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
-import { type NodeId, specRevisionId } from "../../shared/ids.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { disputeAdvice } from "./advice.ts";
 import { reportsCopies } from "./copies.ts";

@@ -12,10 +12,9 @@
  * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
  * service of an upgraded cluster relies on a start with an empty one.
  *
- * A service with lasting mounts (../image-volumes) has the policy `home` whatever the cluster says.
+ * A service with lasting mounts (../features/image-volumes) has the policy `home` whatever the cluster says.
  */
 
-import { mostReplicas } from "../../shared/autoscale/range.ts";
 import {
   firstNameOf,
   hasLastingMounts,
@@ -25,9 +24,10 @@ import {
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { mostReplicas } from "../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
-import { mountsOf } from "../../shared/migration/kept-mounts.ts";
+import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 

@@ -1,5 +1,5 @@
 /** Reads the secrets of a volume's repository from the store, always in their newest version. */
-import { refuse } from "../../shared/document.ts";
+
 import { utf8Text } from "../../shared/domain/json-bytes.ts";
 import type { BackupSecrets } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -7,8 +7,12 @@ import {
   backupSecretsOf,
   SECRET_LABELS,
   SECRET_ROLES,
-} from "../../shared/volumes/backup-secrets.ts";
-import { parseAccess, type RepositoryAccess } from "../../shared/volumes/repository.ts";
+} from "../../shared/features/volume-backups/backup-secrets.ts";
+import {
+  parseAccess,
+  type RepositoryAccess,
+} from "../../shared/features/volume-backups/repository.ts";
+import { refuse } from "../../shared/util/document.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export function secretsOfService(tx: ReadTx, spec: ServiceSpec): BackupSecrets {

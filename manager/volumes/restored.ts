@@ -1,7 +1,8 @@
 /** Makes the volumes' records of a cluster's backup safe for nodes that have moved on since. Pure. */
-import type { Instant } from "../../shared/clock.ts";
+
 import type { VolumeMove } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { KINDS } from "../store/schema.ts";
 import type { State } from "../store/state.ts";
 import { binds, forgotten, formerHome } from "./home.ts";
@@ -12,7 +13,7 @@ function isAtRest({ step, volumes }: VolumeMove): boolean {
   return step === "keeping" && volumes.every(({ oldCopy }) => oldCopy !== undefined);
 }
 
-/** ../volume-copies then asks each node what it has. */
+/** ../features/volume-copies then asks each node what it has. */
 export function doubtVolumes(state: State, backupMs: Instant, atMs: Instant): void {
   state.level = Math.max(state.level, KINDS.volumeCopy.level);
   for (const cluster of [...state.all("cluster")])

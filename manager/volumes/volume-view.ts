@@ -3,8 +3,6 @@
  * services cost it one lookup for each change. No I/O, no clock.
  */
 
-import { cached } from "../../shared/cached.ts";
-import type { Instant } from "../../shared/clock.ts";
 import {
   type LocalVolume,
   localVolumesOf,
@@ -23,7 +21,9 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
 import { isOnEveryNode, type Rules } from "./home.ts";

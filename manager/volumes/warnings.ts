@@ -6,7 +6,7 @@ import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { asksToStartFirst } from "../../shared/domain/update-order.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";

@@ -1,5 +1,5 @@
 /** Reads which Docker API a service's tasks get, and recognizes the usual paths of its sockets. */
-import { ClusterError } from "../errors.ts";
+import { ClusterError } from "../util/errors.ts";
 import { labelOf } from "./label-values.ts";
 import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";

@@ -1,5 +1,5 @@
 /** What the generated mapping between messages and objects (gen/objects.ts) calls. */
-import { ClusterError } from "../errors.ts";
+import { ClusterError } from "../util/errors.ts";
 import type { DesiredState, TaskState } from "./task-state.ts";
 import { DESIRED_STATES, taskStateFromNumber, taskStateNumber } from "./task-state.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { NodeId } from "../ids.ts";
+import type { NodeId } from "../util/ids.ts";
 import type { ConstrainedNode } from "./constraint.ts";
 import { nodeMeets, parseConstraints, spreadValue } from "./constraint.ts";
 import { platformFits } from "./platform.ts";

@@ -2,7 +2,7 @@
  * Placement constraints, as in Swarm: KEY==VALUE or KEY!=VALUE, and all must hold. Values ignore
  * case, label names don't. An unknown key matches no node.
  */
-import { contains, parseCidr, parseIp, sameIp } from "../ip.ts";
+import { contains, parseCidr, parseIp, sameIp } from "../util/ip.ts";
 import type { Node } from "./objects.ts";
 import type { Labels } from "./spec.ts";
 

@@ -2,7 +2,7 @@
  * Expands templates in the same fields of a service's spec as Swarm: hostname, environment values
  * and mounts.
  */
-import type { NodeId, TaskId } from "../ids.ts";
+import type { NodeId, TaskId } from "../util/ids.ts";
 import type { Labels, Mount, ServiceSpec } from "./spec.ts";
 import { taskName } from "./task-name.ts";
 import {

@@ -1,12 +1,13 @@
 /**
  * An engine gives each container a new anonymous volume at each `VOLUME` of its image. A *lasting*
- * mount puts a named volume there instead. manager/image-volumes decides who gets one.
+ * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
  */
-import { mostReplicas } from "../autoscale/range.ts";
-import { parseEngineOptions } from "../devices/engine-options.ts";
-import { LABELS } from "../gen/labels.ts";
-import { isUnnamed, mountsOf, targetOf } from "../migration/kept-mounts.ts";
+
+import { parseEngineOptions } from "../features/devices/engine-options.ts";
+import { isUnnamed, mountsOf, targetOf } from "../features/migration/kept-mounts.ts";
+import { LABELS } from "./gen/labels.ts";
 import { labelOf } from "./label-values.ts";
+import { mostReplicas } from "./replica-range.ts";
 import { type Label, oneOf } from "./service-labels.ts";
 import { isPerNode } from "./service-mode.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";

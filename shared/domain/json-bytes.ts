@@ -1,5 +1,5 @@
 /** Converts JSON documents to and from bytes. */
-import { ClusterError } from "../errors.ts";
+import { ClusterError } from "../util/errors.ts";
 
 // This project compiles without any host's types.
 declare class TextEncoder {

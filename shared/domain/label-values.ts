@@ -2,8 +2,8 @@
  * Reads the `skep.*` labels of a service. A release that did not know a label stored it with any
  * value, on any service. Such a value must change nothing, so read labels with `labelOf`.
  */
-import { cached } from "../cached.ts";
-import { show } from "../document.ts";
+import { cached } from "../util/cached.ts";
+import { show } from "../util/document.ts";
 import type { Label } from "./service-labels.ts";
 import type { ServiceSpec } from "./spec.ts";
 

@@ -1,5 +1,5 @@
 /** Finds the named volumes and the folders of a spec whose data lie on the task's node. */
-import { cached } from "../cached.ts";
+import { cached } from "../util/cached.ts";
 import { expandSpec } from "./expand-spec.ts";
 import { folderName, isSystemPath, PATHS_LABEL, type PathNote } from "./folders.ts";
 import { labelOf } from "./label-values.ts";

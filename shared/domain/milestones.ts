@@ -2,7 +2,7 @@
  * Records when a task passed each hop on its way to RUNNING, for `skep trace`. The times are part
  * of the task, so every manager has them, and they need no write of their own.
  */
-import type { Instant } from "../clock.ts";
+import type { Instant } from "../util/clock.ts";
 import type { Task, TaskStatus } from "./objects.ts";
 import type { TaskState } from "./task-state.ts";
 

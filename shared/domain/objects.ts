@@ -3,8 +3,8 @@
  *
  * INVARIANT: stored objects are never mutated, because all readers share them.
  */
-import type { Instant } from "../clock.ts";
-import type { Protocol } from "../network/values.ts";
+import type { Instant } from "../util/clock.ts";
+import type { Protocol } from "./network/values.ts";
 
 export type {
   AcmeAccount,
@@ -88,7 +88,7 @@ export type NodeState = (typeof NODE_STATES)[number];
 export type NodeRole = "worker" | "manager";
 export type NodeMembership = "accepted" | "pending";
 
-/** manager/volume-moves/steps.ts says what each step does, and which may follow it. */
+/** manager/features/volume-moves/steps.ts says what each step does, and which may follow it. */
 export type MoveStep =
   | "probing"
   | "copying"

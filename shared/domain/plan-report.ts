@@ -1,5 +1,5 @@
 /** What `skep plan` and `skep why` answer, in the spelling of the Docker API. */
-import type { ScaleReport } from "../autoscale/scale-report.ts";
+import type { ScaleReport } from "../features/autoscale/scale-report.ts";
 import type { VolumeReport } from "./volume-report.ts";
 
 export interface FieldChange {

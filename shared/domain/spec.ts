@@ -24,7 +24,7 @@ import {
   uint32,
   uint64,
   withDefault,
-} from "../document.ts";
+} from "../util/document.ts";
 
 const SECOND = 1_000_000_000;
 
@@ -104,7 +104,7 @@ const HOOK = object({
   Env: list(string),
 });
 
-/** Managers write this from the service's labels, and the API hides it. See manager/devices. */
+/** Managers write this from the service's labels, and the API hides it. See manager/features/devices. */
 const FROM_LABELS = object({
   Privileged: boolean,
   ShmSize: int64,

@@ -1,5 +1,5 @@
 /** Parses the label `skep.after`: `db:healthy,migrate:completed`. */
-import { bareText, respellList, type Unclear } from "../typed-text.ts";
+import { bareText, respellList, type Unclear } from "../util/typed-text.ts";
 
 export const CONDITIONS = ["started", "healthy", "completed"] as const;
 export type StartCondition = (typeof CONDITIONS)[number];

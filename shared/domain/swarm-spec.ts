@@ -1,5 +1,5 @@
 /** Merges SwarmSpecs. As in Swarm, missing fields keep their value, except for plain switches. */
-import { checkLabels, conform, refuse, show } from "../document.ts";
+import { checkLabels, conform, refuse, show } from "../util/document.ts";
 import { SWARM_SPEC, type SwarmSpec } from "./spec.ts";
 
 const HOUR_NS = 3_600_000_000_000;

@@ -1,5 +1,5 @@
 /** Tells a mistyped `skep.*` label from one that a user or a later version has made up. */
-import { lettersOf, nearestTo } from "../spelling.ts";
+import { lettersOf, nearestTo } from "../util/spelling.ts";
 import { LABEL_PREFIX, type Label } from "./service-labels.ts";
 
 /** The CLI knows the names of the labels, but not their values. */

@@ -1,6 +1,6 @@
 /** The order in which a service's tasks are replaced. */
-import { hasRoutes } from "../http/labels.ts";
-import { hasFixedAddress } from "../network/fixed-addresses.ts";
+import { hasRoutes } from "../features/sites/labels.ts";
+import { hasFixedAddress } from "./network/fixed-addresses.ts";
 import { DEFAULTS, type ServiceSpec, type UpdateConfig } from "./spec.ts";
 
 type Order = NonNullable<UpdateConfig["Order"]>;

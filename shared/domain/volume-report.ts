@@ -1,7 +1,7 @@
 /** What GET /skep/v1/volumes answers. */
 
-import type { BackupSummary } from "../volumes/backup-report.ts";
-import type { CopyReport } from "../volumes/copy-report.ts";
+import type { BackupSummary } from "../features/volume-backups/backup-report.ts";
+import type { CopyReport } from "../features/volume-copies/copy-report.ts";
 
 export interface VolumeReport {
   /** A volume's name, or a folder's path. */

@@ -5,7 +5,7 @@
  * root's key, tokens and secrets.
  */
 import { createHash, type Hash } from "node:crypto";
-import { ClusterError } from "../errors.ts";
+import { ClusterError } from "../util/errors.ts";
 
 export interface BackupFacts {
   readonly clusterId: string;

@@ -2,7 +2,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import type { ClusterId, NodeId } from "../ids.ts";
+import type { ClusterId, NodeId } from "../util/ids.ts";
 import { type NodeCertificates, readCertificates, writeCertificates } from "./certificate-files.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "./pki.ts";
 

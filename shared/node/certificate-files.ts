@@ -8,8 +8,8 @@
 import { createPrivateKey } from "node:crypto";
 import { mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "../errors.ts";
-import { formatUnlockKey } from "../join-token.ts";
+import { formatUnlockKey } from "../domain/join-token.ts";
+import { messageOf } from "../util/errors.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "./atomic-file.ts";
 import { checkKeyPair } from "./pki.ts";
 import type { KeyPair } from "./tls.ts";

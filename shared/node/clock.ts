@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import type { Clock } from "../clock.ts";
-import type { Rng } from "../rng.ts";
-import { rngFrom } from "../rng.ts";
+import type { Clock } from "../util/clock.ts";
+import type { Rng } from "../util/rng.ts";
+import { rngFrom } from "../util/rng.ts";
 
 // setTimeout turns longer delays into 1 ms.
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;

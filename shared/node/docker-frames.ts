@@ -1,5 +1,5 @@
 /** Encodes output as Docker's API sends it. Pure. */
-import type { Instant } from "../clock.ts";
+import type { Instant } from "../util/clock.ts";
 
 const STREAMS = { stdout: 1, stderr: 2 } as const;
 /** Clients show it as the daemon's error. */

@@ -1,6 +1,6 @@
 /** Parses query strings as the API does. Pure. */
-import type { Instant } from "../clock.ts";
-import { ClusterError } from "../errors.ts";
+import type { Instant } from "../util/clock.ts";
+import { ClusterError } from "../util/errors.ts";
 
 export function refuse(parameter: string, message: string): never {
   throw new ClusterError("INVALID_ARGUMENT", `${parameter}: ${message}`);

@@ -4,7 +4,7 @@
  * Browsers name the page in `Origin` and `Sec-Fetch-Site`. With DNS rebinding (the page's own name
  * resolves to this machine) both match `Host`, so the name in `Host` is checked as well.
  */
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../util/errors.ts";
 
 export type HeaderValues = Readonly<Record<string, readonly string[] | undefined>>;
 

@@ -3,7 +3,7 @@
  * that takes longer than `leaseMs` (a pull, a stop) is mostly waiting, so another may use its slot:
  * one slow registry must not block all tasks, nor one slow node the images of the others.
  */
-import type { Clock } from "../clock.ts";
+import type { Clock } from "../util/clock.ts";
 import { Slots } from "./slots.ts";
 
 export class LeasedSlots {

@@ -1,7 +1,7 @@
 /** Logs to standard error. */
 import pino from "pino";
 import pretty from "pino-pretty";
-import type { Logger } from "../logger.ts";
+import type { Logger } from "../util/logger.ts";
 
 export const LOG_LEVELS = ["debug", "info", "warn", "error", "fatal"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];

@@ -4,7 +4,7 @@
  */
 import { lstatSync, mkdirSync, realpathSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { ClusterError } from "../errors.ts";
+import { ClusterError } from "../util/errors.ts";
 
 const GROUP_WRITES = 0o020;
 const OTHERS_WRITE = 0o002;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { needing } from "../../test/lib/later.ts";
 import type { NodeRole } from "../domain/objects.ts";
-import type { ClusterId, NodeId } from "../ids.ts";
+import type { ClusterId, NodeId } from "../util/ids.ts";
 import {
   checkKeyPair,
   createRoot,

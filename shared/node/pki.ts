@@ -8,12 +8,12 @@ import {
 } from "node:crypto";
 // In Node 20, `toLegacyObject` breaks node:tls for the whole process unless that is loaded first.
 import "node:tls";
-import { type Caller, callerFromSubject, certificateNames, ROLE_UNITS } from "../caller.ts";
-import type { Instant } from "../clock.ts";
-import { refuse } from "../document.ts";
+import { type Caller, callerFromSubject, certificateNames, ROLE_UNITS } from "../domain/caller.ts";
 import type { NodeRole } from "../domain/objects.ts";
-import { messageOf } from "../errors.ts";
-import type { ClusterId, NodeId } from "../ids.ts";
+import type { Instant } from "../util/clock.ts";
+import { refuse } from "../util/document.ts";
+import { messageOf } from "../util/errors.ts";
+import type { ClusterId, NodeId } from "../util/ids.ts";
 import { splitPem } from "./split-pem.ts";
 import type { KeyPair } from "./tls.ts";
 import {

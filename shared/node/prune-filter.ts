@@ -1,6 +1,6 @@
 /** Decides what the filters of a prune call select, as Docker does. Pure. */
-import type { Instant } from "../clock.ts";
-import { parseDuration } from "../duration.ts";
+import type { Instant } from "../util/clock.ts";
+import { parseDuration } from "../util/duration.ts";
 import { type Filters, refuse } from "./docker-query.ts";
 
 export const NETWORK_PRUNE_FILTERS = ["label", "label!", "until"] as const;

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
 import { HandClock } from "../../test/lib/hand-clock.ts";
-import type { Instant } from "../clock.ts";
+import type { Instant } from "../util/clock.ts";
 import { Reconciler } from "./reconciler.ts";
 
 let clock: HandClock;

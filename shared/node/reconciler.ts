@@ -1,7 +1,7 @@
 /**
  * Runs passes one at a time. A `wake` during a pass causes one more, and a failed pass runs again.
  */
-import type { Clock, Instant, Timer } from "../clock.ts";
+import type { Clock, Instant, Timer } from "../util/clock.ts";
 
 export interface ReconcilerOptions {
   readonly clock: Clock;

@@ -5,8 +5,8 @@
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import * as vm from "node:vm";
-import { messageOf } from "../errors.ts";
-import type { Logger } from "../logger.ts";
+import { messageOf } from "../util/errors.ts";
+import type { Logger } from "../util/logger.ts";
 
 const MIB = 2 ** 20;
 const LOOK_MS = 5_000;

@@ -3,9 +3,9 @@
  * accept the new one's certificates.
  */
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import type { Instant } from "../clock.ts";
-import { refuse } from "../document.ts";
-import { messageOf } from "../errors.ts";
+import type { Instant } from "../util/clock.ts";
+import { refuse } from "../util/document.ts";
+import { messageOf } from "../util/errors.ts";
 import { BACKDATE_MS, CA_KEY_USAGE, issuerOf } from "./pki.ts";
 import { splitPem } from "./split-pem.ts";
 import type { KeyPair } from "./tls.ts";

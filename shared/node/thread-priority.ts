@@ -1,6 +1,6 @@
 /** Raises a thread's priority in the kernel. */
 import { getPriority, setPriority } from "node:os";
-import { messageOf } from "../errors.ts";
+import { messageOf } from "../util/errors.ts";
 
 /** A thread of 0 that competes with one of -7 gets a fifth of its time. */
 const NICE = { "above-normal": -7, high: -14 } as const;

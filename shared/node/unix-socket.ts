@@ -2,7 +2,7 @@
 import { chmodSync, chownSync } from "node:fs";
 import type { Server } from "node:net";
 import { isMainThread } from "node:worker_threads";
-import { ClusterError, messageOf } from "../errors.ts";
+import { ClusterError, messageOf } from "../util/errors.ts";
 
 /** sockaddr_un's limit without the final zero byte. Node.js silently cuts longer paths. */
 const MAX_PATH_BYTES = 107;

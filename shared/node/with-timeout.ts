@@ -8,9 +8,9 @@
  * | `waitInBackground` | a `Clock` | the caller gets an error, and the work continues |
  */
 
-import type { Clock } from "../clock.ts";
-import { messageOf } from "../errors.ts";
-import type { Logger } from "../logger.ts";
+import type { Clock } from "../util/clock.ts";
+import { messageOf } from "../util/errors.ts";
+import type { Logger } from "../util/logger.ts";
 import { abortWith } from "./abort-with.ts";
 
 /** Returns a signal that aborts with `signal`, or after `ms`. */

@@ -13,9 +13,9 @@ import {
   X509Certificate,
 } from "node:crypto";
 import { promisify } from "node:util";
-import type { Instant } from "../clock.ts";
-import { ClusterError } from "../errors.ts";
-import { parseIp } from "../ip.ts";
+import type { Instant } from "../util/clock.ts";
+import { ClusterError } from "../util/errors.ts";
+import { parseIp } from "../util/ip.ts";
 import {
   bitString,
   type DerElement,

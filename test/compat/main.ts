@@ -8,7 +8,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { levelOfVersion } from "../../shared/feature-level.ts";
+import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { formSwarm, runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
 import { RELEASES, releaseProgram } from "../lib/release.ts";

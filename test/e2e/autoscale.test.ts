@@ -1,9 +1,9 @@
-/** Replicas follow real load, down to zero. See test/autoscale/README.md. */
+/** Replicas follow real load, down to zero. See test/features/autoscale/README.md. */
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
-import { requests } from "../autoscale/requests.ts";
-import { servers } from "../autoscale/servers.ts";
-import { usage } from "../autoscale/usage.ts";
-import { LONG, type ScaleWorld, startWorld } from "../autoscale/world.ts";
+import { requests } from "../features/autoscale/requests.ts";
+import { servers } from "../features/autoscale/servers.ts";
+import { usage } from "../features/autoscale/usage.ts";
+import { LONG, type ScaleWorld, startWorld } from "../features/autoscale/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 

@@ -1,6 +1,6 @@
 /** Real managers under random faults. */
 import { describe, expect, test } from "vitest";
-import { runChaos } from "../chaos/run.ts";
+import { runChaos } from "../core/chaos/run.ts";
 import { unavailable } from "../lib/machine.ts";
 
 const SEED = 1;

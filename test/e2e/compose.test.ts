@@ -1,13 +1,13 @@
-/** Compose files do under Skep what they do under Compose. See test/compose/README.md. */
+/** Compose files do under Skep what they do under Compose. See test/features/stacks/README.md. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, test, vi } from "vitest";
-import { LONG, runCase, type Sites } from "../compose/compare.ts";
-import { CDI_SPEC, CONTAINERS } from "../compose/containers.ts";
-import { DATA } from "../compose/data.ts";
-import { DEPLOYS } from "../compose/deploys.ts";
-import { NETWORKS } from "../compose/networks.ts";
-import { runShop } from "../compose/shop.ts";
-import { runUpgrade } from "../compose/upgrade.ts";
+import { LONG, runCase, type Sites } from "../features/stacks/compare.ts";
+import { CDI_SPEC, CONTAINERS } from "../features/stacks/containers.ts";
+import { DATA } from "../features/stacks/data.ts";
+import { DEPLOYS } from "../features/stacks/deploys.ts";
+import { NETWORKS } from "../features/stacks/networks.ts";
+import { runShop } from "../features/stacks/shop.ts";
+import { runUpgrade } from "../features/stacks/upgrade.ts";
 import { HOSTS_NEED, type Hosts, type HostsOptions, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseUnavailable } from "../lib/release.ts";

@@ -1,7 +1,7 @@
-/** PostgreSQL through an upgrade from 0.2.0 and through faults: a short run of test/entrusted. */
+/** PostgreSQL through an upgrade from 0.2.0 and through faults: a short run of test/features/volumes/entrusted. */
 import { describe, expect, test } from "vitest";
-import { runEntrusted } from "../entrusted/run.ts";
-import type { Step } from "../entrusted/steps.ts";
+import { runEntrusted } from "../features/volumes/entrusted/run.ts";
+import type { Step } from "../features/volumes/entrusted/steps.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseUnavailable } from "../lib/release.ts";

@@ -1,14 +1,14 @@
-/** A label gives a site HTTPS, and no change fails a request. See test/https/README.md. */
+/** A label gives a site HTTPS, and no change fails a request. See test/features/sites/README.md. */
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";
-import { certificates } from "../https/certificates.ts";
-import { deploys } from "../https/deploys.ts";
-import { notReady } from "../https/not-ready.ts";
-import { oneHost } from "../https/one-host.ts";
-import { refusals } from "../https/refusals.ts";
-import { restarts } from "../https/restarts.ts";
-import { routes } from "../https/routes.ts";
-import { upkeep } from "../https/upkeep.ts";
-import { World } from "../https/world.ts";
+import { certificates } from "../features/sites/certificates.ts";
+import { deploys } from "../features/sites/deploys.ts";
+import { notReady } from "../features/sites/not-ready.ts";
+import { oneHost } from "../features/sites/one-host.ts";
+import { refusals } from "../features/sites/refusals.ts";
+import { restarts } from "../features/sites/restarts.ts";
+import { routes } from "../features/sites/routes.ts";
+import { upkeep } from "../features/sites/upkeep.ts";
+import { World } from "../features/sites/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 

@@ -1,8 +1,8 @@
-/** A Docker Swarm moves to Skep, back, and again: a short run of test/migrate. */
+/** A Docker Swarm moves to Skep, back, and again: a short run of test/features/migration. */
 import { describe, expect, test } from "vitest";
+import { runMigration } from "../features/migration/whole/run.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
-import { runMigration } from "../migrate/whole/run.ts";
 
 describe.skipIf(unavailable(...HOSTS_NEED, "registry", "htpasswd"))("a Swarm", () => {
   test("moves with its rows, volumes and secrets", { timeout: 900_000 }, async () => {

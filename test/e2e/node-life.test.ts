@@ -14,10 +14,10 @@ import type {
   SwarmJoinRequest,
 } from "../../agent/membership/lifecycle.ts";
 import { NodeLifecycle } from "../../agent/node/node-loop.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
 import { createRoot } from "../../shared/node/pki.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { bundle } from "../lib/bundle.ts";
 import type { StubCommand, StubState } from "../lib/stub-manager.ts";
 import { eventually } from "../lib/wait.ts";

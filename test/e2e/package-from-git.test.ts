@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { expectToRunCluster } from "../lib/installed-skep.ts";
 import { unavailable } from "../lib/machine.ts";

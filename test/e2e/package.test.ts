@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { layOutBusybox } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";

@@ -1,14 +1,14 @@
-/** What Swarm's users rely on, on three hosts. See test/scenarios/README.md. */
+/** What Swarm's users rely on, on three hosts. See test/features/swarm/README.md. */
 import { afterAll, beforeAll, describe } from "vitest";
+import { addresses } from "../features/swarm/addresses.ts";
+import { daemon } from "../features/swarm/daemon.ts";
+import { engines } from "../features/swarm/engines.ts";
+import { names } from "../features/swarm/names.ts";
+import { ports } from "../features/swarm/ports.ts";
+import { Site } from "../features/swarm/site.ts";
+import { sockets } from "../features/swarm/sockets.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
-import { addresses } from "../scenarios/addresses.ts";
-import { daemon } from "../scenarios/daemon.ts";
-import { engines } from "../scenarios/engines.ts";
-import { names } from "../scenarios/names.ts";
-import { ports } from "../scenarios/ports.ts";
-import { Site } from "../scenarios/site.ts";
-import { sockets } from "../scenarios/sockets.ts";
 
 // The last two restart daemons and change a host's address.
 const SCENARIOS = { sockets, names, ports, engines, daemon, addresses };

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { receiverForTest } from "../../manager/notify/testing.ts";
+import { receiverForTest } from "../../manager/features/notify/testing.ts";
 import { addressFlags, type CommandResult, runCommand, TestCluster } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 

@@ -1,12 +1,12 @@
 /** The Docker sockets of tasks on every runtime, while daemons and leaders come and go. */
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { LONG, ON_SWARM, on } from "../features/swarm/site.ts";
+import { bind, SOCKET } from "../features/swarm/sockets/client.ts";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
-import { LONG, ON_SWARM, on } from "../scenarios/site.ts";
-import { bind, SOCKET } from "../scenarios/sockets/client.ts";
 
 const WAIT_MS = 60_000;
 const ENGINES = ["docker-28", "podman", "docker-20", "none"] as const;

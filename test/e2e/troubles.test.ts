@@ -1,12 +1,12 @@
-/** The page, the CLI and a message say what is wrong. See test/troubles/README.md. */
+/** The page, the CLI and a message say what is wrong. See test/features/problems/README.md. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { PICTURES } from "../features/problems/pictures.ts";
+import { takeTour } from "../features/problems/tour.ts";
+import { runTrial } from "../features/problems/trial.ts";
+import { TROUBLES } from "../features/problems/troubles.ts";
+import { LONG, startWorld, type TroubleWorld } from "../features/problems/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
-import { PICTURES } from "../troubles/pictures.ts";
-import { takeTour } from "../troubles/tour.ts";
-import { runTrial } from "../troubles/trial.ts";
-import { TROUBLES } from "../troubles/troubles.ts";
-import { LONG, startWorld, type TroubleWorld } from "../troubles/world.ts";
 
 describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("troubles:", () => {
   let world: TroubleWorld;

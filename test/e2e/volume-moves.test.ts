@@ -1,8 +1,8 @@
-/** PostgreSQL and an `mmap` writer through moves with kills: a short run of test/volumes. */
+/** PostgreSQL and an `mmap` writer through moves with kills: a short run of test/features/volume-moves. */
 import { describe, expect, test } from "vitest";
+import { type Kill, runMoves } from "../features/volume-moves/moves.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
-import { type Kill, runMoves } from "../volumes/moves.ts";
 
 const KILLS: readonly Kill[] = [
   { victim: "target", step: "copying", afterMs: 100 },

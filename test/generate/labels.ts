@@ -1,5 +1,5 @@
 /** Writes what the CLI, the page and the manual need to know of the features' labels. */
-import { SERVICE_LABELS } from "../../manager/features.ts";
+import { SERVICE_LABELS } from "../../manager/process/features.ts";
 import { LABEL_PREFIX } from "../../shared/domain/service-labels.ts";
 
 const LABELS = SERVICE_LABELS.toSorted((a, b) => (a.name < b.name ? -1 : 1));
@@ -14,7 +14,7 @@ export function renderLabelNames(): string {
     const words = otherWords === undefined ? "" : `, otherWords: ${JSON.stringify(otherWords)}`;
     return `  ${keyOf(name)}: { name: ${JSON.stringify(name)}${words} },`;
   });
-  return `// \`npm run generate\` writes this file from manager/features.ts. Do not edit it.
+  return `// \`npm run generate\` writes this file from manager/process/features.ts. Do not edit it.
 
 /** The labels of services, for the programs that cannot import a manager's features. */
 export const LABELS = {

@@ -13,11 +13,11 @@ export interface Output {
 }
 
 export const OUTPUTS: readonly Output[] = [
-  { file: "shared/gen/routes.ts", render: renderRouteTable },
+  { file: "shared/domain/gen/routes.ts", render: renderRouteTable },
   { file: "docs/reference/routes.md", render: renderRoutesReference },
   { file: "docs/reference/skepd.md", render: renderSkepdReference },
   { file: "docs/reference/spec.md", render: renderSpecReference },
-  { file: "shared/gen/labels.ts", render: renderLabelNames },
+  { file: "shared/domain/gen/labels.ts", render: renderLabelNames },
   { file: "docs/reference/labels.md", render: renderLabelsReference },
   // The CLI imports files of shared/gen, so it is loaded after they are written.
   {

@@ -1,11 +1,11 @@
-/** Collects the routes' declarations into one table, and writes it as shared/gen/routes.ts. */
+/** Collects the routes' declarations into one table, and writes it as shared/domain/gen/routes.ts. */
 import { NODE_ROUTES } from "../../agent/engine-proxy/adapters/node-routes.ts";
 import { PASSED_ROUTES } from "../../agent/engine-proxy/passed-routes.ts";
-import { FEATURES } from "../../manager/features.ts";
+import { LIVE_ROUTES } from "../../manager/features/live/live-server.ts";
 import { routesOf } from "../../manager/gateway/router.ts";
-import { LIVE_ROUTES } from "../../manager/live/live-server.ts";
-import type { RouteFacts, RouteRow } from "../../shared/routes/route-facts.ts";
-import { compareRoutes, createRouteFinder } from "../../shared/routes/route-finder.ts";
+import { FEATURES } from "../../manager/process/features.ts";
+import type { RouteFacts, RouteRow } from "../../shared/domain/routes/route-facts.ts";
+import { compareRoutes, createRouteFinder } from "../../shared/domain/routes/route-finder.ts";
 
 export type DeclaredRoute = RouteRow & RouteFacts;
 

@@ -1,6 +1,6 @@
 /** Writes the manual's page of routes. */
 import { PASSED_ROUTES } from "../../agent/engine-proxy/passed-routes.ts";
-import type { Answerer } from "../../shared/routes/route-facts.ts";
+import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
 import { collectRoutes, type DeclaredRoute } from "./route-table.ts";
 
 const ANSWERERS: Readonly<Record<Answerer, string>> = {

@@ -1,5 +1,5 @@
-import type { Fields, Shape } from "../../shared/document.ts";
 import { SERVICE_SPEC } from "../../shared/domain/spec.ts";
+import type { Fields, Shape } from "../../shared/util/document.ts";
 import { code, table } from "./markdown.ts";
 
 /** Writes the manual's page of the fields of a service's spec. */

@@ -1,16 +1,16 @@
 /** The leader's side of backups, on virtual time. A test answers the orders in the nodes' place. */
 import { parseAction } from "../../manager/api/action.ts";
-import { backupFindings } from "../../manager/problems/backups.ts";
-import { addVersion } from "../../manager/secret-rollouts/versions.ts";
+import { backupFindings } from "../../manager/features/problems/backups.ts";
+import { addVersion } from "../../manager/features/secret-rollouts/versions.ts";
+import { VOLUME_BACKUPS } from "../../manager/features/volume-backups/feature.ts";
+import { backupMetrics } from "../../manager/features/volume-backups/metrics.ts";
 import { newMeta } from "../../manager/store/new-meta.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
-import { VOLUME_BACKUPS } from "../../manager/volume-backups/feature.ts";
-import { backupMetrics } from "../../manager/volume-backups/metrics.ts";
 import { utf8Bytes } from "../../shared/domain/json-bytes.ts";
-import { newId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
-import { BACKUPS } from "../../shared/volumes/backups-topic.ts";
+import { BACKUPS } from "../../shared/features/volume-backups/backups-topic.ts";
+import { newId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { mounting, VolumeCluster } from "./volume-cluster.ts";
 
 export const HOUR_MS = 3_600_000;

@@ -1,7 +1,8 @@
 /** Issues certificates as the cluster's root does. */
-import type { ClusterId, NodeId } from "../../shared/ids.ts";
+
 import { createSigningRequest, issueCertificate } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
+import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 
 /** A manager's, valid for this host name. */
 export async function issued(root: KeyPair, name: string): Promise<KeyPair> {

@@ -1,7 +1,7 @@
 /** A real cluster whose nodes share one real engine. */
 import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
-import { silentLogger } from "../../shared/logger.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { TestCluster, type TestNode } from "./cluster.ts";
 import { BUSYBOX_IMAGE, buildTestImages, type Engine, startEngine } from "./engine.ts";
 import { eventually } from "./wait.ts";

@@ -10,10 +10,10 @@ import { LogBroker } from "../../manager/dispatcher/log-broker/log-broker-server
 import { storeForTest } from "../../manager/store/testing.ts";
 import type { skep } from "../../proto/messages.ts";
 import type { Cluster, Node, NodeDescription, Task } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId, NodeId, TaskId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId, TaskId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "./hand-clock.ts";
 import { node, revision, service, task } from "./objects.ts";
 import { type StreamPair, streamPair } from "./stream-pair.ts";

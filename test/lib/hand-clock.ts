@@ -1,5 +1,5 @@
 /** A clock that tests move by hand. */
-import type { Clock, Instant, Timer } from "../../shared/clock.ts";
+import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
 
 interface Entry {
   readonly at: Instant;

@@ -2,9 +2,9 @@
 
 import { setMaxListeners } from "node:events";
 import { onTestFinished } from "vitest";
-import { startDeciding } from "../../manager/deciding-duties.ts";
-import { FEATURES } from "../../manager/features.ts";
+import { startDeciding } from "../../manager/duties/deciding-duties.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
+import { FEATURES } from "../../manager/process/features.ts";
 import { type StoreForTest, storeForTest } from "../../manager/store/testing.ts";
 import { updateInParts } from "../../manager/store/update-in-parts.ts";
 import type { ManagersMemory } from "../../manager/task-limit/limit.ts";
@@ -12,9 +12,9 @@ import { dropSurplusTasks } from "../../manager/task-limit/limit-loop.ts";
 import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "./hand-clock.ts";
 import { node, revision, service } from "./objects.ts";
 

@@ -1,6 +1,6 @@
 /** Collects the lines of a live state's stream, for as long as it is open. */
 import type { Readable } from "node:stream";
-import type { LiveLine } from "../../shared/live/protocol.ts";
+import type { LiveLine } from "../../shared/features/live/protocol.ts";
 
 export function collectLines(stream: Readable): readonly LiveLine[] {
   const lines: LiveLine[] = [];

@@ -1,17 +1,18 @@
 /** A real store and orchestrator on virtual time; `step` plays scheduler and agents. */
+
+import { RebalanceLoop } from "../../manager/features/rebalance/rebalance-loop.ts";
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
 import { isLost } from "../../manager/orchestrator/policy.ts";
-import { RebalanceLoop } from "../../manager/rebalance/rebalance-loop.ts";
 import { type StoreForTest, storeForTest } from "../../manager/store/testing.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
-import type { NodeId, ServiceId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 
 /** The state that the task ends up in, or stays in; undefined for normal progress. */
 export type Fate = (task: Task) => TaskState | undefined;

@@ -1,17 +1,25 @@
 /**
- * A model of a node's part in moves (shared/volumes/transfer-topic.ts). A volume's content is the
+ * A model of a node's part in moves (shared/features/volume-moves/transfer-topic.ts). A volume's content is the
  * number of writes that it has got, so a lost write shows as a smaller number.
  */
 
+import type { Rows } from "../../shared/domain/topic.ts";
 import { markedIdentity } from "../../shared/domain/volume-identity.ts";
-import type { Rows } from "../../shared/topic.ts";
-import type { CopyOrder, CopyReportRow, FoundCopy } from "../../shared/volumes/copies-topic.ts";
-import { oldCopyName, parseCopyName, stagingName } from "../../shared/volumes/copy-names.ts";
+import type {
+  CopyOrder,
+  CopyReportRow,
+  FoundCopy,
+} from "../../shared/features/volume-copies/copies-topic.ts";
+import {
+  oldCopyName,
+  parseCopyName,
+  stagingName,
+} from "../../shared/features/volume-copies/copy-names.ts";
 import type {
   TransferAction,
   TransferOrder,
   TransferReport,
-} from "../../shared/volumes/transfer-topic.ts";
+} from "../../shared/features/volume-moves/transfer-topic.ts";
 
 export interface ModelNode {
   /** Whether a container runs with the volume. */

@@ -4,10 +4,10 @@ import { type CommandText, cmd } from "../../agent/network/kernel/commands/comma
 import type { NetworkUpdate } from "../../agent/network/model.ts";
 import { parseUpdate } from "../../agent/network/parse-rows.ts";
 import type { skep } from "../../proto/messages.ts";
-import { type IpAddress, parseIpAddress } from "../../shared/ip.ts";
-import { type MacAddress, parseMac } from "../../shared/network/mac.ts";
-import { type IpSubnet, parseSubnet } from "../../shared/network/subnet.ts";
-import { parseWireguardKey, type WireguardKey } from "../../shared/network/values.ts";
+import { type MacAddress, parseMac } from "../../shared/domain/network/mac.ts";
+import { type IpSubnet, parseSubnet } from "../../shared/domain/network/subnet.ts";
+import { parseWireguardKey, type WireguardKey } from "../../shared/domain/network/values.ts";
+import { type IpAddress, parseIpAddress } from "../../shared/util/ip.ts";
 
 function must<T>(value: T | undefined, text: string): T {
   if (value === undefined) throw new Error(`the test's own value is wrong: ${text}`);

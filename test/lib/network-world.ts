@@ -2,6 +2,7 @@
 import type { NetworkUpdate } from "../../agent/network/model.ts";
 import type { Change, ReadTx } from "../../manager/store/types.ts";
 import type { skep } from "../../proto/messages.ts";
+import { isWithin } from "../../shared/domain/network/segments.ts";
 import type {
   Network,
   NetworkAttachment,
@@ -9,8 +10,7 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { isWithin } from "../../shared/network/segments.ts";
+import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { networkUpdate } from "./network-values.ts";
 
 const meta = { versionIndex: 1, createdMs: 0, updatedMs: 0 };

@@ -12,9 +12,9 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { Labels, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
-import type { NodeId, ServiceId, TaskId } from "../../shared/ids.ts";
-import { specRevisionId } from "../../shared/ids.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 
 export const META: Meta = { versionIndex: 0, createdMs: 0, updatedMs: 0 };
 

@@ -2,16 +2,16 @@
 
 import { setMaxListeners } from "node:events";
 import { type ClusterAct, parseAction } from "../../manager/api/action.ts";
+import { updateRequest } from "../../manager/api/requests.ts";
 import { createFile, parseFile, updateFile } from "../../manager/control/file-writes.ts";
-import { updateRequest } from "../../manager/control/requests.ts";
 import { SERVICE_ACTIONS } from "../../manager/control/service-actions.ts";
 import { createService, updateService } from "../../manager/control/service-writes.ts";
-import { startDeciding } from "../../manager/deciding-duties.ts";
-import { FEATURES } from "../../manager/features.ts";
+import { startDeciding } from "../../manager/duties/deciding-duties.ts";
+import { explainName } from "../../manager/features/plan/why.ts";
+import { deployStack } from "../../manager/features/stacks/deploy.ts";
+import { rollBackStack } from "../../manager/features/stacks/rollback.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
-import { explainName } from "../../manager/plan/why.ts";
-import { deployStack } from "../../manager/stacks/deploy.ts";
-import { rollBackStack } from "../../manager/stacks/rollback.ts";
+import { FEATURES } from "../../manager/process/features.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
@@ -20,9 +20,9 @@ import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { StackResult } from "../../shared/domain/stack.ts";
 import { isOnNode, isWanted, type TaskState } from "../../shared/domain/task-state.ts";
-import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
+import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "./hand-clock.ts";
 import { node } from "./objects.ts";
 

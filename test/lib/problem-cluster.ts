@@ -1,14 +1,14 @@
 /** A VolumeCluster with three managers' lists of problems. The managers share its store. */
 import { onTestFinished } from "vitest";
+import { ProblemsLoop } from "../../manager/features/problems/problems-loop.ts";
+import type { KeptProblems } from "../../manager/features/problems/source.ts";
+import { admit } from "../../manager/features/start-order/writes.ts";
 import { newService } from "../../manager/orchestrator/next-spec.ts";
-import { ProblemsLoop } from "../../manager/problems/problems-loop.ts";
-import type { KeptProblems } from "../../manager/problems/source.ts";
 import type { RaftStatus } from "../../manager/raft/consensus.ts";
-import { admit } from "../../manager/start-order/writes.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import type { Problem } from "../../shared/problems/problem.ts";
+import type { Problem } from "../../shared/features/problems/problem.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { MoveCluster } from "./move-cluster.ts";
 
 const MANAGERS = ["a", "b", "c"];

@@ -1,28 +1,28 @@
 /** An `OrderCluster` with the autoscaler's duty. The node `a` is its only edge. */
 
 import { setMaxListeners } from "node:events";
-import { describeScale } from "../../manager/autoscale/describe.ts";
-import { AUTOSCALE } from "../../manager/autoscale/feature.ts";
-import { SCALED_SERVICES } from "../../manager/autoscale/scaled-service.ts";
-import { rangeIn } from "../../manager/autoscale/writes.ts";
 import { parseNetworkSpec } from "../../manager/control/network-rules.ts";
 import { createNetwork } from "../../manager/control/network-writes.ts";
+import { describeScale } from "../../manager/features/autoscale/describe.ts";
+import { AUTOSCALE } from "../../manager/features/autoscale/feature.ts";
+import { SCALED_SERVICES } from "../../manager/features/autoscale/scaled-service.ts";
+import { rangeIn } from "../../manager/features/autoscale/writes.ts";
+import { EDGE_REPORTS } from "../../manager/features/sites/edge-reports.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
-import { EDGE_REPORTS } from "../../manager/http/edge-reports.ts";
 import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
-import { wantedReplicas } from "../../shared/autoscale/range.ts";
+import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Rows } from "../../shared/domain/topic.ts";
 import {
   type Answer,
   SIGNALS_TOPIC,
   type SignalOrder,
   type SignalReport,
-} from "../../shared/autoscale/signals-topic.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { NetworkId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import { seededRng } from "../../shared/rng.ts";
-import type { Rows } from "../../shared/topic.ts";
+} from "../../shared/features/autoscale/signals-topic.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import { seededRng } from "../../shared/util/rng.ts";
 import { node } from "./objects.ts";
 import { OrderCluster } from "./order-cluster.ts";
 

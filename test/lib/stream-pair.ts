@@ -1,6 +1,7 @@
 /** Both ends of a gRPC call in memory. */
-import { ClusterError } from "../../shared/errors.ts";
+
 import type { MessageStream } from "../../shared/node/grpc/stream.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 class End<In, Out> implements MessageStream<In, Out> {
   readonly peer = "127.0.0.1:1";

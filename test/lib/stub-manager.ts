@@ -9,15 +9,15 @@ import { authorizationFacts, registerNodeCa } from "../../manager/ca/ca-server.t
 import { removeNode } from "../../manager/control/node-writes.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import { controlService } from "../../proto/gen/services.ts";
+import { formatUnlockKey, parseUnlockKey } from "../../shared/domain/join-token.ts";
+import type { FromManager, ManagerStart, ToManager } from "../../shared/domain/manager-ipc.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
-import type { NodeId } from "../../shared/ids.ts";
-import { formatUnlockKey, parseUnlockKey } from "../../shared/join-token.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import type { FromManager, ManagerStart, ToManager } from "../../shared/manager-ipc.ts";
 import { readCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 
 export type StubCommand =
   | { readonly do: "state" }

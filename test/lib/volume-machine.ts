@@ -1,11 +1,11 @@
 /** A runtime in memory that keeps volumes as an engine does, and records who ran with them. */
 import type { Observed, RunnableTask, Runtime, RuntimeEvent } from "../../agent/runtime/runtime.ts";
 import { TaskRejected } from "../../agent/runtime/runtime.ts";
-import type { Clock } from "../../shared/clock.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import { CREATOR_LABEL, MISSING, markedIdentity } from "../../shared/domain/volume-identity.ts";
-import type { TaskId } from "../../shared/ids.ts";
 import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 
 interface Container {
   readonly service: string;

@@ -6,10 +6,10 @@ import {
   logsService,
   nodeCaService,
 } from "../../proto/gen/services.ts";
-import type { ClusterError } from "../../shared/errors.ts";
+import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
-import { PROTOCOL_VERSION } from "../../shared/version.ts";
+import type { ClusterError } from "../../shared/util/errors.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";

@@ -8,9 +8,9 @@ import {
   taskStreamsService,
 } from "../../proto/gen/services.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { eventually } from "../lib/wait.ts";
 import { dialAs, stolenIdentity } from "./attacker.ts";

@@ -1,8 +1,8 @@
 /** Poses as a node's agent with its certificate. */
 import { dispatcherService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
+import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
-import { PROTOCOL_VERSION } from "../../shared/version.ts";
 import { eventually } from "../lib/wait.ts";
 
 export type Description = skep.v1.NodeDescription.$Properties;

@@ -1,8 +1,8 @@
 /** The managers' web page lets people do what their token allows, for as long as it allows it. */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { FEATURES } from "../../manager/features.ts";
 import { routesOf } from "../../manager/gateway/router.ts";
+import { FEATURES } from "../../manager/process/features.ts";
 import { runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { PageClient } from "../lib/page-client.ts";

@@ -1,5 +1,5 @@
 /** Real agents on fake engines, whose containers outlive them. */
-import { SignalsLoop } from "../../agent/load-signals/signals-loop.ts";
+import { SignalsLoop } from "../../agent/features/autoscale/signals-loop.ts";
 import { NetworkModel } from "../../agent/network/model.ts";
 import { FakeRuntime } from "../../agent/runtime/fake/fake-runtime.ts";
 import type { Runtime } from "../../agent/runtime/runtime.ts";
@@ -8,11 +8,11 @@ import type { ManagerConnection } from "../../agent/session/manager-connection.t
 import { replay, type SavedTasks, type StoredTask, type TaskDb } from "../../agent/task/task-db.ts";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { skep } from "../../proto/messages.ts";
-import { SIGNALS_TOPIC } from "../../shared/autoscale/signals-topic.ts";
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import type { ClusterId, NodeId, TaskId } from "../../shared/ids.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import { SIGNALS_TOPIC } from "../../shared/features/autoscale/signals-topic.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { ClusterId, NodeId, TaskId } from "../../shared/util/ids.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import { node } from "../lib/objects.ts";
 import { AgentNetworks, type NetworkMachine } from "./agent-networks.ts";
 import { Life } from "./life.ts";

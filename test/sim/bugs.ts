@@ -4,10 +4,10 @@ import { Wal } from "../../manager/raft/log/wal.ts";
 import type { WalRecord } from "../../manager/raft/log/wal-record.ts";
 import { SchedulerNode } from "../../manager/scheduler/scheduler-node.ts";
 import { RaftStore } from "../../manager/store/store.ts";
-import type { LogIndex } from "../../shared/ids.ts";
 import { RaftLog } from "../../shared/raft-ts/src/log.ts";
 import { Raft } from "../../shared/raft-ts/src/raft.ts";
 import { Tracker } from "../../shared/raft-ts/src/tracker.ts";
+import type { LogIndex } from "../../shared/util/ids.ts";
 import type { SimulationOptions } from "./simulation.ts";
 
 export interface PlantedBug {

@@ -11,9 +11,9 @@ import {
   TABLE_NAMES,
 } from "../../manager/store/schema.ts";
 import { skep } from "../../proto/messages.ts";
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
-import { BASE_LEVEL } from "../../shared/feature-level.ts";
-import { SKEP_VERSION } from "../../shared/version.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 
 export interface Build {
   readonly version: string;

@@ -4,10 +4,10 @@
  * never run two of a service that must have one, or a database away from its volume.
  */
 import { expect } from "vitest";
-import { updateRequest } from "../../manager/control/requests.ts";
+import { updateRequest } from "../../manager/api/requests.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { TaskId } from "../../shared/ids.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { AgentHost } from "./agents.ts";
 import { askLeader, cutOff, setAvailability } from "./scenario.ts";
 import { testSeeds } from "./seeds.ts";

@@ -1,5 +1,5 @@
 /** A binary heap; simultaneous events keep their order. */
-import type { Timer } from "../../shared/clock.ts";
+import type { Timer } from "../../shared/util/clock.ts";
 
 export interface SimEvent {
   readonly at: number;

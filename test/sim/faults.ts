@@ -2,7 +2,7 @@
  * Injects temporary faults. The seed also selects a run's kinds: with fewer, it explores each more
  * deeply.
  */
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { AgentHost } from "./agents.ts";
 import { figure8 } from "./figure-8.ts";
 import type { ManagerHost, Managers } from "./managers.ts";

@@ -1,5 +1,5 @@
 /** One run of a process. All waits use its clock, so a crash or a pause can hit it anywhere. */
-import type { Clock } from "../../shared/clock.ts";
+import type { Clock } from "../../shared/util/clock.ts";
 import { EPOCH_MS, type World } from "./world.ts";
 
 export class Life {

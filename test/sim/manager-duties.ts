@@ -1,22 +1,22 @@
-/** A manager's parts besides Raft, as in manager/services-driver.ts. */
+/** A manager's parts besides Raft, as in manager/process/services-driver.ts. */
 
+import { startActing } from "../../manager/api/feature.ts";
 import { theCluster } from "../../manager/ca/issuance.ts";
 import { startRoleLoop } from "../../manager/ca/role-loop.ts";
 import { Control, type LeaderControl } from "../../manager/control/control-server.ts";
-import { startDeciding } from "../../manager/deciding-duties.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
-import { startActing } from "../../manager/feature.ts";
-import { FEATURES } from "../../manager/features.ts";
-import { followLeadership } from "../../manager/leader-loop.ts";
+import { startDeciding } from "../../manager/duties/deciding-duties.ts";
+import { FEATURES } from "../../manager/process/features.ts";
+import { followLeadership } from "../../manager/process/leader-loop.ts";
 import type { RaftMember } from "../../manager/raft/consensus.ts";
 import type { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import { RecentUsage } from "../../manager/telemetry/recent-usage.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
-import type { Clock } from "../../shared/clock.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { silentLogger } from "../../shared/logger.ts";
-import type { Rng } from "../../shared/rng.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
 
 export interface DutyOptions {
   readonly store: RaftStore;

@@ -1,5 +1,5 @@
 /** A manager's consensus and store in simulated threads, as in a real process. */
-import { SERVICE_LABELS } from "../../manager/features.ts";
+import { SERVICE_LABELS } from "../../manager/process/features.ts";
 import type { CommittedEntry, StateMachine } from "../../manager/raft/consensus.ts";
 import { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
 import type { FromLoop, ToLoop } from "../../manager/raft/loop-protocol.ts";
@@ -8,7 +8,7 @@ import { startLoop } from "../../manager/raft/node/start.ts";
 import { DEFAULT_TIMING, type LogPolicy, type StartMode } from "../../manager/raft/options.ts";
 import { RaftStore } from "../../manager/store/store.ts";
 import type { ChangeBatch } from "../../manager/store/types.ts";
-import { silentLogger } from "../../shared/logger.ts";
+import { silentLogger } from "../../shared/util/logger.ts";
 import type { Build } from "./builds.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import type { Machine } from "./disk.ts";

@@ -1,7 +1,7 @@
 /** Managers, each with a supervisor that restarts it as skepd does. */
 import type { LogPolicy, StartMode, StopCause } from "../../manager/raft/options.ts";
 import type { ChangeBatch } from "../../manager/store/types.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { type Build, THIS_BUILD } from "./builds.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import { type Report, Violation } from "./checkers/violation.ts";

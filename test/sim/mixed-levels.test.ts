@@ -1,7 +1,7 @@
 /** Managers of two levels have equal states at equal indexes, whatever the operator does. */
 import { describe, expect, test, vi } from "vitest";
 import { OverlayTx } from "../../manager/store/overlay.ts";
-import { BASE_LEVEL } from "../../shared/feature-level.ts";
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { type Build, LEVEL_2, LEVEL_3 } from "./builds.ts";
 import { Upgrader } from "./mixed-levels.ts";
 import { testSeeds } from "./seeds.ts";

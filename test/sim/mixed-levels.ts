@@ -4,10 +4,10 @@
  */
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { ClusterError } from "../../shared/errors.ts";
-import { BASE_LEVEL } from "../../shared/feature-level.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import { META, node, service } from "../lib/objects.ts";
 import { type Build, THIS_BUILD } from "./builds.ts";
 import type { ManagerProcess } from "./manager-process.ts";

@@ -3,11 +3,11 @@
  * and removed tasks may leave nothing behind.
  */
 import { networkFor } from "../../manager/allocator/testing.ts";
-import { updateRequest } from "../../manager/control/requests.ts";
+import { updateRequest } from "../../manager/api/requests.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { holdsAddresses } from "../../shared/domain/task-networks.ts";
-import type { NetworkId } from "../../shared/ids.ts";
+import type { NetworkId } from "../../shared/util/ids.ts";
 import { expected, objectsIn, ordered } from "../lib/network-world.ts";
 import { NetworkMachine } from "./agent-networks.ts";
 import { AddressChecker } from "./checkers/addresses.ts";

@@ -1,6 +1,7 @@
 /** Changes services and nodes through Control. Calls may time out with an unknown result. */
+
+import { NO_BYTES, updateRequest } from "../../manager/api/requests.ts";
 import type { Control } from "../../manager/control/control-server.ts";
-import { NO_BYTES, updateRequest } from "../../manager/control/requests.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ManagerProcess } from "./manager-process.ts";

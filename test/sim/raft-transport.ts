@@ -12,7 +12,7 @@ import type {
   TransportEvents,
 } from "../../manager/raft/peers/transport.ts";
 import { skep } from "../../proto/messages.ts";
-import { ClusterError } from "../../shared/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import type { Life } from "./life.ts";
 import type { Network } from "./network.ts";

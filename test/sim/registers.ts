@@ -1,5 +1,5 @@
 /** Clients that use configs as registers, and create secrets that must not get lost. */
-import type { ConfigId, SecretId } from "../../shared/ids.ts";
+import type { ConfigId, SecretId } from "../../shared/util/ids.ts";
 import type { History, OpenCall } from "./history.ts";
 import type { ManagerProcess } from "./manager-process.ts";
 import type { Managers } from "./managers.ts";

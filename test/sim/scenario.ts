@@ -1,9 +1,10 @@
 /** What the scripted simulations do to a cluster. */
+
+import { updateRequest } from "../../manager/api/requests.ts";
 import type { Control } from "../../manager/control/control-server.ts";
-import { updateRequest } from "../../manager/control/requests.ts";
 import type { Store } from "../../manager/store/types.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
-import type { NodeId } from "../../shared/ids.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { Simulation } from "./simulation.ts";
 
 /** Asks the leader until it has answered. */

@@ -1,7 +1,7 @@
 /** A scheduled job runs once a tick, however often the lead changes. */
 import { expect } from "vitest";
 import { newService } from "../../manager/orchestrator/next-spec.ts";
-import type { ServiceId } from "../../shared/ids.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
 import { TickWitness } from "./checkers/schedule.ts";
 import type { Violation } from "./checkers/violation.ts";
 import { testSeeds } from "./seeds.ts";

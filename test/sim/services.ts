@@ -2,7 +2,7 @@
 import type { RaftMember } from "../../manager/raft/consensus.ts";
 import type { ChangeBatch, ReadTx } from "../../manager/store/types.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
-import type { ClusterId } from "../../shared/ids.ts";
+import type { ClusterId } from "../../shared/util/ids.ts";
 import { META, node } from "../lib/objects.ts";
 import { AgentHost, NODE_CPUS, NODE_MEMORY } from "./agents.ts";
 import { checkEntrusted } from "./checkers/entrusted.ts";

@@ -1,6 +1,7 @@
 /** Replaces gRPC over TCP. A cut delays messages, and later ends the connection on both sides. */
-import { ClusterError } from "../../shared/errors.ts";
+
 import type { MessageStream } from "../../shared/node/grpc/stream.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { Life } from "./life.ts";
 import type { Network } from "./network.ts";
 import type { World } from "./world.ts";

@@ -3,7 +3,7 @@
  * a version whose migration has not completed, and the last deploy reaches every replica.
  */
 import { expect } from "vitest";
-import { NO_BYTES, updateRequest } from "../../manager/control/requests.ts";
+import { NO_BYTES, updateRequest } from "../../manager/api/requests.ts";
 import type { Change } from "../../manager/store/types.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";

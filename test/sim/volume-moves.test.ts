@@ -5,13 +5,13 @@
 
 import { expect } from "vitest";
 import { followNeeds } from "../../agent/task-needs/needs-loop.ts";
-import { EDGES } from "../../manager/volume-moves/steps.ts";
+import { EDGES } from "../../manager/features/volume-moves/steps.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import type { MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { TaskId } from "../../shared/ids.ts";
-import { COPIES } from "../../shared/volumes/copies-topic.ts";
-import { TRANSFERS } from "../../shared/volumes/transfer-topic.ts";
+import { COPIES } from "../../shared/features/volume-copies/copies-topic.ts";
+import { TRANSFERS } from "../../shared/features/volume-moves/transfer-topic.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import { ModelDisk } from "../lib/model-disk.ts";
 import type { AgentHost } from "./agents.ts";
 import { checkVolume } from "./checkers/volumes.ts";

@@ -4,8 +4,8 @@
  */
 
 import { createHash } from "node:crypto";
-import type { Clock, Timer } from "../../shared/clock.ts";
-import { type Rng, seededRng } from "../../shared/rng.ts";
+import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { type Rng, seededRng } from "../../shared/util/rng.ts";
 import { Violation } from "./checkers/violation.ts";
 import { EventQueue } from "./event-queue.ts";
 

@@ -6,7 +6,7 @@ import type {
   Evidence,
   Problem,
   RecentDeploy,
-} from "../../shared/problems/problem.ts";
+} from "../../shared/features/problems/problem.ts";
 import { link } from "../address-client.ts";
 import { shownAt } from "../cluster.ts";
 import { formatCount, formatDuration, formatMoment, formatWhen, shortDigests } from "../format.ts";

@@ -2,7 +2,7 @@
 import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { LiveTask } from "../../shared/live/protocol.ts";
+import type { LiveTask } from "../../shared/features/live/protocol.ts";
 import { link } from "../address-client.ts";
 import { connection, nodes, taskName } from "../cluster.ts";
 import { canAct } from "../live-client.ts";

@@ -1,8 +1,8 @@
 /** What the lists of stacks, services, routes, volumes and schedules have in common. */
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { Instant } from "../../shared/clock.ts";
-import type { ProblemKind } from "../../shared/problems/problem.ts";
+import type { ProblemKind } from "../../shared/features/problems/problem.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { link, moment, query } from "../address-client.ts";
 import { now } from "../cluster.ts";
 import { formatCount, formatDuration, formatMoment } from "../format.ts";

@@ -1,7 +1,7 @@
 /** The logs view shows the log of all tasks of a service, or of one task. */
 import type { JSX } from "preact";
-import { compareNames } from "../../shared/compare-names.ts";
-import { groupBy } from "../../shared/group-by.ts";
+import { compareNames } from "../../shared/util/compare-names.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
 import { link, moment, query } from "../address-client.ts";
 import { connection, services } from "../cluster.ts";
 import { Card } from "../parts/card.tsx";

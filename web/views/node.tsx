@@ -1,6 +1,6 @@
 /** The view of one node: its state, its load, its tasks and what machine it is. */
 import type { JSX } from "preact";
-import type { LiveNode } from "../../shared/live/protocol.ts";
+import type { LiveNode } from "../../shared/features/live/protocol.ts";
 import { link } from "../address-client.ts";
 import { nodes, services, tasks, usageOf } from "../cluster.ts";
 import { formatBytes, formatCount, formatShare } from "../format.ts";

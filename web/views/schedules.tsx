@@ -1,7 +1,7 @@
 /** `/schedules` lists the scheduled jobs with their next run and the results of their last runs. */
 import type { JSX } from "preact";
-import { compareNames } from "../../shared/compare-names.ts";
 import type { Schedule, ScheduledRun } from "../../shared/domain/service-report.ts";
+import { compareNames } from "../../shared/util/compare-names.ts";
 import { link } from "../address-client.ts";
 import { services } from "../cluster.ts";
 import { formatCount, formatMoment } from "../format.ts";

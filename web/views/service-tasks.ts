@@ -1,6 +1,6 @@
 /** Provides the tasks of a service to the views that show them all. */
 import { untracked } from "@preact/signals";
-import type { LiveService, LiveTask } from "../../shared/live/protocol.ts";
+import type { LiveService, LiveTask } from "../../shared/features/live/protocol.ts";
 import { nodes, shownAt, tasks } from "../cluster.ts";
 
 const MANY = 500;

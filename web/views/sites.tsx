@@ -1,6 +1,10 @@
 /** `/routes` and `/sites` list the routes with their certificates, and the edges that serve them. */
 import type { JSX } from "preact";
-import type { EdgeStatus, HttpReport, RouteReport } from "../../shared/http/http-report.ts";
+import type {
+  EdgeStatus,
+  HttpReport,
+  RouteReport,
+} from "../../shared/features/sites/http-report.ts";
 import { moment, query } from "../address-client.ts";
 import { now } from "../cluster.ts";
 import { formatCount, formatDuration, formatMoment } from "../format.ts";

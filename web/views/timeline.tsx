@@ -5,7 +5,7 @@ import {
   TIMELINE_KINDS,
   type TimelineEvent,
   type TimelineKind,
-} from "../../shared/live/protocol.ts";
+} from "../../shared/features/live/protocol.ts";
 import { here, moment, query } from "../address-client.ts";
 import { formatMoment } from "../format.ts";
 import { Card } from "../parts/card.tsx";

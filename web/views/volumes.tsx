@@ -1,6 +1,6 @@
 /** `/volumes` lists the local volumes with their homes and backups, and their moves. */
 import type { JSX } from "preact";
-import type { MoveReport } from "../../shared/volumes/move-report.ts";
+import type { MoveReport } from "../../shared/features/volume-moves/move-report.ts";
 import { formatBytes, formatCount, formatDuration } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";

@@ -1,14 +1,14 @@
 /** Answers the calls that connect containers to the cluster's networks, or show such containers. */
 import type { ServerResponse } from "node:http";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { NetworkId } from "../../../shared/ids.ts";
 import {
   engineNetworkName,
   isEngineNetworkOf,
   overlayOfEngineNetwork,
-} from "../../../shared/network/engine-names.ts";
-import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
+} from "../../../shared/domain/network/engine-names.ts";
+import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { givenFiltersOf } from "../../../shared/node/docker-query.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { NetworkId } from "../../../shared/util/ids.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";

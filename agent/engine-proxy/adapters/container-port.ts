@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { forwardToPort } from "../../http/task-port/forward-driver.ts";
 import { engineOf, type ProxyParts } from "./exchange.ts";
 

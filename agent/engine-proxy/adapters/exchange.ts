@@ -6,12 +6,12 @@ import {
   formatApiVersion,
   MAX_API_VERSION,
   type VersionedPath,
-} from "../../../shared/docker-api.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+} from "../../../shared/domain/docker-api.ts";
+import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import type { RouteFacts } from "../../../shared/routes/route-facts.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";

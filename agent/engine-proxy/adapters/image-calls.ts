@@ -1,8 +1,8 @@
 /** Answers calls about images, and gives each service that is written its image. */
 
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
-import { messageOf } from "../../../shared/errors.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";

@@ -1,9 +1,9 @@
 /** Answers calls that need both the engine and the manager, or several steps. */
 import type { IncomingMessage } from "node:http";
-import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../../shared/docker-api.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import { eventFormatOf } from "../../../shared/event-stream.ts";
-import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
+import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../../shared/domain/docker-api.ts";
+import { eventFormatOf } from "../../../shared/domain/event-stream.ts";
+import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";

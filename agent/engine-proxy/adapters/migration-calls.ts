@@ -1,6 +1,7 @@
-/** Passes a call of `skep migrate` on to the node that it names (`agent/migration`). */
-import { ClusterError } from "../../../shared/errors.ts";
-import { NODES_PATH } from "../../../shared/migration/api.ts";
+/** Passes a call of `skep migrate` on to the node that it names (`agent/features/migration`). */
+
+import { NODES_PATH } from "../../../shared/features/migration/api.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";

@@ -1,7 +1,7 @@
 /** Finds out whether the engine or the swarm owns a network. */
-import { isBefore } from "../../../shared/docker-api.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
+import { isBefore } from "../../../shared/domain/docker-api.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";
 import { PREDEFINED } from "../attachable.ts";
 import { loweredTarget } from "../lowering.ts";

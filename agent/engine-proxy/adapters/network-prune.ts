@@ -1,8 +1,9 @@
 /** Runs `docker network prune` on the engine and in the swarm. */
-import { ClusterError } from "../../../shared/errors.ts";
-import { parseNodeLocalEngineName } from "../../../shared/network/node-local.ts";
+
+import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { type Filters, givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { NETWORK_PRUNE_FILTERS, untilOf } from "../../../shared/node/prune-filter.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";
 import { adding, withFilters } from "../engine-filters.ts";

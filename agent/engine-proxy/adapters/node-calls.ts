@@ -7,9 +7,9 @@ import {
   MAX_API_VERSION,
   MIN_API_VERSION,
   parseApiVersion,
-} from "../../../shared/docker-api.ts";
-import { messageOf } from "../../../shared/errors.ts";
+} from "../../../shared/domain/docker-api.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import type { EnginePing } from "../../http/upstream-driver.ts";
 import { loweredTarget } from "../lowering.ts";

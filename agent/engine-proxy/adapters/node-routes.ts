@@ -1,11 +1,14 @@
 /** Declares and answers the routes that skepd serves by itself. */
 
-import { refuse, show } from "../../../shared/document.ts";
 import type { PathReport } from "../../../shared/domain/path-report.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import {
+  createRouteFinder,
+  withoutTrailingSlashes,
+} from "../../../shared/domain/routes/route-finder.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
-import { createRouteFinder, withoutTrailingSlashes } from "../../../shared/routes/route-finder.ts";
+import { refuse, show } from "../../../shared/util/document.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import {

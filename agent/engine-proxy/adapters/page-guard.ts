@@ -2,11 +2,11 @@
 import type { IncomingMessage } from "node:http";
 import { hostname } from "node:os";
 import type { TLSSocket } from "node:tls";
-import type { Instant } from "../../../shared/clock.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { refuseForeignPages } from "../../../shared/node/foreign-pages.ts";
-import { RepeatedWarning } from "../../../shared/repeated-warning.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import { RepeatedWarning } from "../../../shared/util/repeated-warning.ts";
 
 export interface PageGuardOptions {
   readonly logger: Logger;

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import type { ApiVersion } from "../../../shared/docker-api.ts";
+import type { ApiVersion } from "../../../shared/domain/docker-api.ts";
 import {
   type ContainerCall,
   containerCallOf,

@@ -1,5 +1,15 @@
 /** Does for each object of a stack's deploy what skepd does on that object's own route. */
 
+import { discardsImageVolumes, isSingleReplica } from "../../../shared/domain/image-volumes.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import {
+  refusalText,
+  type SeenVolumes,
+  type StackRemark,
+  type StackResult,
+} from "../../../shared/domain/stack.ts";
+import { Slots } from "../../../shared/node/slots.ts";
 import {
   boolean,
   conform,
@@ -9,18 +19,8 @@ import {
   refuse,
   string,
   type TypeOf,
-} from "../../../shared/document.ts";
-import { discardsImageVolumes, isSingleReplica } from "../../../shared/domain/image-volumes.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import {
-  refusalText,
-  type SeenVolumes,
-  type StackRemark,
-  type StackResult,
-} from "../../../shared/domain/stack.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import { Slots } from "../../../shared/node/slots.ts";
-import { imageOf } from "../../../shared/stacks/spec-parts.ts";
+} from "../../../shared/util/document.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { imageOfSpec } from "../../images/service-image.ts";

@@ -1,7 +1,7 @@
 /** Limits a manager's connection to one container, whatever its requests name. */
 import type { IncomingMessage } from "node:http";
-import { splitTarget } from "../../../shared/docker-api.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { splitTarget } from "../../../shared/domain/docker-api.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { containerCallOf, pathAtEngine } from "../../engine/container-calls.ts";
 import { engineOf, type ProxyParts } from "./exchange.ts";
 

@@ -1,5 +1,5 @@
 /** Runs `docker volume prune`, also on engines that can't spare named volumes. */
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";

@@ -1,8 +1,9 @@
 /** Warns a client of the data in an image's `VOLUME` that end with their task. */
-import { conform } from "../../../shared/document.ts";
+
 import { unkeptWarnings } from "../../../shared/domain/image-volumes.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { conform } from "../../../shared/util/document.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ProxyParts } from "./exchange.ts";
 
 /** @returns undefined for a document that the manager will refuse, in its own words */

@@ -7,7 +7,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { messageOf } from "../../../shared/errors.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { identifier } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { linkLines, TAKE_QUERIES } from "../../network/kernel/plan-name-sockets.ts";

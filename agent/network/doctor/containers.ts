@@ -1,5 +1,5 @@
 /** Plans what the doctor asks from inside a container, and judges the answers. */
-import { isWithin } from "../../../shared/network/segments.ts";
+import { isWithin } from "../../../shared/domain/network/segments.ts";
 import { ENGINE_RESOLVER } from "../kernel/container/plan-resolver.ts";
 import { isIpv6 } from "../kernel/topology.ts";
 import type { NetworkModel } from "../model.ts";

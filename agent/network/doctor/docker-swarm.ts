@@ -5,7 +5,7 @@ import {
   findOverlaps,
   flagsOf,
   listOf,
-} from "../../../shared/network/beside-swarm.ts";
+} from "../../../shared/domain/network/beside-swarm.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 export interface SwarmFacts {

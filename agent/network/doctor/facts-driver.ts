@@ -1,10 +1,10 @@
 /** Collects the facts for doctor/findings.ts. Changes nothing on the node. */
 
 import { connect } from "node:net";
-import { messageOf } from "../../../shared/errors.ts";
-import { bareHost, portOf } from "../../../shared/host-port.ts";
-import type { NodeId } from "../../../shared/ids.ts";
-import type { BesideSwarm } from "../../../shared/network/beside-swarm.ts";
+import type { BesideSwarm } from "../../../shared/domain/network/beside-swarm.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import { bareHost, portOf } from "../../../shared/util/host-port.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import {
   type CommandOutcome,
   enterProcess,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { IpAddress } from "../../../shared/ip.ts";
-import type { IpSubnet } from "../../../shared/network/subnet.ts";
+import type { IpSubnet } from "../../../shared/domain/network/subnet.ts";
+import type { IpAddress } from "../../../shared/util/ip.ts";
 import { senderTo } from "./sender.ts";
 
 const subnet = (text: string, gateway: string, sharedGateway?: string) => ({

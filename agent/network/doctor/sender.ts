@@ -1,5 +1,5 @@
-import type { IpAddress } from "../../../shared/ip.ts";
-import { isWithin } from "../../../shared/network/segments.ts";
+import { isWithin } from "../../../shared/domain/network/segments.ts";
+import type { IpAddress } from "../../../shared/util/ip.ts";
 import { isIpv6 } from "../kernel/topology.ts";
 import type { NetworkSubnet, OverlayNetwork } from "../model.ts";
 

@@ -4,11 +4,11 @@
  */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Clock } from "../../../shared/clock.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { TaskId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { makeOwnFolder } from "../../../shared/node/own-folder.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { ContainerNetworking } from "../../runtime/runtime.ts";
 import { Ownership } from "../kernel/host/owner-driver.ts";
 import type { NetworkChange, NetworkModel } from "../model.ts";

@@ -2,9 +2,10 @@
  * Plans the published ports of a machine without a container engine. It is on no overlay, so it
  * reaches containers through a port that their node publishes.
  */
-import { groupBy } from "../../../shared/group-by.ts";
-import { isWildcard, parseBindAddress } from "../../../shared/network/bind-address.ts";
-import { ADDRESS_LABEL } from "../../../shared/network/labels.ts";
+
+import { isWildcard, parseBindAddress } from "../../../shared/domain/network/bind-address.ts";
+import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Backend, type Forward, forwardKey } from "../../sockets/forward.ts";
 import type { NetworkMember, NetworkModel } from "../model.ts";
 

@@ -1,6 +1,6 @@
 /** Keeps a socket open for each published port that the agent itself serves. */
 import { readFileSync } from "node:fs";
-import type { Logger } from "../../../shared/logger.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { Forward } from "../../sockets/forward.ts";
 import { Forwards, type ForwardsOptions } from "../../sockets/forwards-driver.ts";
 import { type Budgeted, withinOpenFiles } from "./plan-forwards.ts";

@@ -1,12 +1,12 @@
 /** Joins the parts of the data plane into the network of a machine with a container engine. */
 
 import { openSync } from "node:fs";
-import type { Clock } from "../../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { NetworkId, NodeId, TaskId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import type { Reconciler } from "../../../shared/node/reconciler.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { NetworkId, NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { JoinedNode } from "../../membership/lifecycle.ts";
 import {
   type ContainerNetworking,

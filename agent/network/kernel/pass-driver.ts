@@ -1,11 +1,11 @@
 /** Makes one pass over the data plane: the engine's networks, the host, tunnels and containers. */
 
-import type { Clock, Instant } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import { groupBy } from "../../../shared/group-by.ts";
-import type { TaskId } from "../../../shared/ids.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import type { NetworkModel } from "../model.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import type { Tunnels } from "../tunnel/tunnel-loop.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { IpAddress } from "../../../shared/ip.ts";
-import type { IpSubnet } from "../../../shared/network/subnet.ts";
+import type { IpSubnet } from "../../../shared/domain/network/subnet.ts";
+import type { IpAddress } from "../../../shared/util/ip.ts";
 import { cmd, identifier } from "./commands/command-text.ts";
 import type { NftChain } from "./nft/nft-table.ts";
 import { planNamePath, unansweredChains } from "./plan-name-path.ts";

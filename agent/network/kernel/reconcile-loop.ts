@@ -2,9 +2,10 @@
  * Runs passes over the data plane, one at a time, and retries failures. Checks for foreign changes
  * take long, so requested changes delay or interrupt them.
  */
-import type { Clock, Instant, Timer } from "../../../shared/clock.ts";
+
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 
 /**
  * Which foreign changes to look for. Each look includes those before it. "unwatched" stands for the

@@ -1,7 +1,8 @@
 /** The part of the model that plans need, sorted by id so that equal models give equal plans. */
+
+import type { WireguardKey } from "../../../shared/domain/network/values.ts";
 import type { Port } from "../../../shared/domain/objects.ts";
-import type { IpAddress } from "../../../shared/ip.ts";
-import type { WireguardKey } from "../../../shared/network/values.ts";
+import type { IpAddress } from "../../../shared/util/ip.ts";
 import type { NetworkMember, NetworkModel, NetworkPeer, NetworkService } from "../model.ts";
 import { type Overlay, overlaysOf, SegmentIndex } from "../segments.ts";
 

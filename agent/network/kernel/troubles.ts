@@ -1,6 +1,6 @@
 /** Collects what is not in force on this node, for the doctor, and logs each problem once. */
-import { messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { NetworkDiagnosis } from "../network.ts";
 import type { LeftOut } from "../parse-rows.ts";
 

@@ -2,8 +2,9 @@
  * Plans the nftables tables of a small imagined cluster, with the code that plans the real ones.
  * Checking them shows whether this host's nft and kernel take Skep's rules.
  */
+
+import { STICKY_LABEL } from "../../../shared/domain/network/labels.ts";
 import type { Port } from "../../../shared/domain/objects.ts";
-import { STICKY_LABEL } from "../../../shared/network/labels.ts";
 import { type CommandText, cmd, joined } from "../kernel/commands/command-text.ts";
 import { resolverChains, resolverOf } from "../kernel/container/plan-resolver.ts";
 import { NO_VIRTUAL, planVirtual } from "../kernel/container/plan-virtual.ts";

@@ -1,7 +1,7 @@
 /** Finds out whether this host can have the cluster's networks, and says so if it can't. */
 import { release } from "node:os";
-import { messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { LeftOut } from "../parse-rows.ts";
 import { describeNftRefusal } from "./nft-refusal.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { silentLogger } from "../../../shared/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { needing } from "../../../test/lib/later.ts";
 import { NetCommands } from "../kernel/commands/commands-driver.ts";
 import { describeNftRefusal } from "./nft-refusal.ts";

@@ -5,9 +5,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { Instant } from "../../../shared/clock.ts";
-import { parseWireguardKey } from "../../../shared/network/values.ts";
+import { parseWireguardKey } from "../../../shared/domain/network/values.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { createShared, SHARED_FOLDER } from "../shared-file-driver.ts";
 import { inodeOf } from "./plan-tunnel.ts";
 import { type Keyring, newRing, parseRing, type WireGuardKeyPair } from "./wireguard-keys.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseWireguardKey } from "../../../shared/network/values.ts";
+import { parseWireguardKey } from "../../../shared/domain/network/values.ts";
 import { ip, ips, raw, wireguardKey } from "../../../test/lib/network-values.ts";
 import type { Peer, Topology } from "../kernel/topology.ts";
 import type { Overlay } from "../segments.ts";

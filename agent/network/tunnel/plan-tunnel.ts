@@ -3,9 +3,9 @@
  * own, so that packets leave encrypted or not at all.
  */
 
-import { groupBy } from "../../../shared/group-by.ts";
-import type { IpAddress } from "../../../shared/ip.ts";
-import type { WireguardKey } from "../../../shared/network/values.ts";
+import type { WireguardKey } from "../../../shared/domain/network/values.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { IpAddress } from "../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";
 import { tunnelAddress } from "./tunnel-address.ts";

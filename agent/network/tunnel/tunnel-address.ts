@@ -2,8 +2,9 @@
  * Derives a WireGuard key's address inside the tunnels: `fd` and 120 bits of the key. So addresses
  * need no allocation, and can't be forged with another key.
  */
-import { formatIp, type IpAddress, parseIpAddress } from "../../../shared/ip.ts";
-import type { WireguardKey } from "../../../shared/network/values.ts";
+
+import type { WireguardKey } from "../../../shared/domain/network/values.ts";
+import { formatIp, type IpAddress, parseIpAddress } from "../../../shared/util/ip.ts";
 
 const BYTES = 15;
 const PREFIX = 0xfdn;

@@ -1,8 +1,9 @@
 /** Applies a TunnelPlan in the tunnels' namespace. */
-import type { Clock } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import { parseIpAddress } from "../../../shared/ip.ts";
-import type { WireguardKey } from "../../../shared/network/values.ts";
+
+import type { WireguardKey } from "../../../shared/domain/network/values.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { parseIpAddress } from "../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
 import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { LinkView } from "../kernel/commands/links.ts";

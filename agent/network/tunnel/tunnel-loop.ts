@@ -2,11 +2,12 @@
  * Manages encrypted networks' tunnels: keys, their rotation, and devices, which only the network
  * host's owner programs. Failures affect no other network.
  */
-import type { Clock, Instant } from "../../../shared/clock.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
+import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { Underlay } from "../kernel/overlay/plan-overlay.ts";
 import { isIpv6, type Topology } from "../kernel/topology.ts";

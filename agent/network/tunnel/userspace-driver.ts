@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { endProcesses } from "../../supervisor/leftovers-driver.ts";
 import { USERSPACE } from "./ability-driver.ts";
 

@@ -5,8 +5,9 @@
  *
  * INVARIANT: a ring's keys have different slots; `next` and `previous` never exist together.
  */
-import type { Instant } from "../../../shared/clock.ts";
-import type { WireguardKey } from "../../../shared/network/values.ts";
+
+import type { WireguardKey } from "../../../shared/domain/network/values.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 
 /** Index of the device and of the port. */
 export type KeySlot = 0 | 1;

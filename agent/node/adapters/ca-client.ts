@@ -1,16 +1,16 @@
 /** Gets certificates from the managers, the first one with a join token. */
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { controlService, nodeCaService } from "../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../../shared/caller.ts";
+import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
+import type { JoinToken } from "../../../shared/domain/join-token.ts";
+import type { DataPath } from "../../../shared/domain/network/beside-swarm.ts";
 import type { NodeRole } from "../../../shared/domain/objects.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../../shared/ids.ts";
-import type { JoinToken } from "../../../shared/join-token.ts";
-import type { DataPath } from "../../../shared/network/beside-swarm.ts";
 import type { NodeCertificates } from "../../../shared/node/certificate-files.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { checkKeyPair, createSigningRequest, rootDigest } from "../../../shared/node/pki.ts";
 import { TlsIdentity, unverifiedCredentials } from "../../../shared/node/tls.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";
 
 export interface IssuedCertificate extends NodeCertificates {
   readonly nodeId: NodeId;

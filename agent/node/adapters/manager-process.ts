@@ -1,9 +1,9 @@
 /** Runs the skep-manager child process, and talks to it over IPC. */
 import { type ChildProcess, fork } from "node:child_process";
-import { ClusterError, isErrorCode } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
-import type { FromManager, ManagerStart, ToManager } from "../../../shared/manager-ipc.ts";
+import type { FromManager, ManagerStart, ToManager } from "../../../shared/domain/manager-ipc.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
+import { ClusterError, isErrorCode } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { Child, ChildEvents } from "../../supervisor/supervisor-loop.ts";
 import { notePid } from "./orphan.ts";
 

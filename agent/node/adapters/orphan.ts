@@ -6,8 +6,8 @@ import { writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Logger } from "../../../shared/logger.ts";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { commandLineOf } from "../../supervisor/leftovers-driver.ts";
 
 const POLL_MS = 50;

@@ -3,9 +3,9 @@ import { createWriteStream, existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { messageOf } from "../../../shared/errors.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import type { ManagerAddr } from "../../membership/lifecycle.ts";
 import { type StoredNode, WAY_OUT } from "../phase.ts";
 

@@ -1,7 +1,8 @@
 /** Writes a member's files one after the other, so that no older write overtakes a newer one. */
-import { messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+
 import { SerialQueue } from "../../../shared/node/slots.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 
 export class StateWrites {
   readonly #queue = new SerialQueue();

@@ -1,6 +1,13 @@
 /** Reads from a spec of the Container Device Interface which devices it names, and what they need. */
-import { isCdiName } from "../../../shared/devices/node-devices.ts";
-import { conform, integer, list, object, string, type TypeOf } from "../../../shared/document.ts";
+import { isCdiName } from "../../../shared/features/devices/node-devices.ts";
+import {
+  conform,
+  integer,
+  list,
+  object,
+  string,
+  type TypeOf,
+} from "../../../shared/util/document.ts";
 
 const EDITS = object({
   deviceNodes: list(

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { FromLabels } from "../../../shared/domain/spec.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { task } from "../../../test/lib/objects.ts";
 import type { EngineInfo } from "../../engine/engine-types.ts";
 import { TaskRejected } from "../runtime.ts";

@@ -1,4 +1,7 @@
 /** Finds the devices that this node's engine can give to containers, and those for one task. */
+
+import type { NodeDevices, Task } from "../../../shared/domain/objects.ts";
+import type { FromLabels } from "../../../shared/domain/spec.ts";
 import {
   deviceNeedsOf,
   gpusNamed,
@@ -6,9 +9,7 @@ import {
   lackOf,
   MAX_REPORTED,
   ownDevicesOf,
-} from "../../../shared/devices/node-devices.ts";
-import type { NodeDevices, Task } from "../../../shared/domain/objects.ts";
-import type { FromLabels } from "../../../shared/domain/spec.ts";
+} from "../../../shared/features/devices/node-devices.ts";
 import type { EngineInfo } from "../../engine/engine-types.ts";
 import { TaskRejected } from "../runtime.ts";
 import type { HostFiles } from "./host-files-driver.ts";

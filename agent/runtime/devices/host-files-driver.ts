@@ -2,13 +2,13 @@
 
 import type { Dirent } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
-import { isDevicePath } from "../../../shared/devices/device-names.ts";
-import { MAX_REPORTED } from "../../../shared/devices/node-devices.ts";
 import { plainPath } from "../../../shared/domain/api-access.ts";
 import type { NodeDevices } from "../../../shared/domain/objects.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import { isDevicePath } from "../../../shared/features/devices/device-names.ts";
+import { MAX_REPORTED } from "../../../shared/features/devices/node-devices.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { type CdiDevice, parseCdiSpec } from "./cdi-spec.ts";
 
 export type ListedPaths = Pick<NodeDevices, "paths" | "unlistedFolders">;

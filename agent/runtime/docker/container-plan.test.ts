@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Port, Task } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec, TaskSpec } from "../../../shared/domain/spec.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { type ContainerNetworking, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type ContainerContext, containerPlan } from "./container-plan.ts";
 

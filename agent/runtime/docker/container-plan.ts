@@ -1,4 +1,7 @@
 /** Translates a task's container spec into the engine's create request. */
+
+import { isNodeLocal, nodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
+import { type BoundPort, hostPortsOfTask } from "../../../shared/domain/network/port-bindings.ts";
 import type { Port, Task } from "../../../shared/domain/objects.ts";
 import {
   type ContainerSpec,
@@ -10,8 +13,6 @@ import {
   type TaskSpec,
 } from "../../../shared/domain/spec.ts";
 import { taskName } from "../../../shared/domain/task-name.ts";
-import { isNodeLocal, nodeLocalEngineName } from "../../../shared/network/node-local.ts";
-import { type BoundPort, hostPortsOfTask } from "../../../shared/network/port-bindings.ts";
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";

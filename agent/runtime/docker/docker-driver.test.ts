@@ -1,8 +1,8 @@
 /** Counts a task's requests to the engine. test/conformance/runtime tests the driver with real engines. */
 import { expect, onTestFinished, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { silentLogger } from "../../../shared/logger.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { engineAddress } from "../../engine/testing.ts";
 import type { RunnableTask } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";

@@ -2,14 +2,14 @@
 
 import { setMaxListeners } from "node:events";
 import { uptime } from "node:os";
-import type { Clock } from "../../../shared/clock.ts";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { parseEngineAddress, speaks } from "../../engine/address.ts";
 import { EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type {

@@ -2,7 +2,7 @@
  * Finds out when the engine started, since containers that it stopped may exit with 0 and look
  * finished. dockerd creates its default bridge at each start, unless containers still run.
  */
-import type { Clock, Instant } from "../../../shared/clock.ts";
+import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import type { EngineNetwork } from "../../engine/engine-types.ts";
 

@@ -1,7 +1,7 @@
 /** Tests the parsers of the engine's answers. */
 
 import { describe, expect, test } from "vitest";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import { negotiateApi, parseEngineAddress } from "../../engine/address.ts";
 import type { EnginePlugin } from "../../engine/engine-types.ts";
 import { localName, parseImageReference, pullQuery } from "../../engine/image-reference.ts";

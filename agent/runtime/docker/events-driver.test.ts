@@ -1,7 +1,7 @@
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { silentLogger } from "../../../shared/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { eventually } from "../../../test/lib/wait.ts";
 import { EngineClient } from "../../engine/client-driver.ts";

@@ -2,13 +2,14 @@
  * Streams the engine's events about our containers. After a break it sends a "resync", because events
  * are lost. It sends "engine-ended" while no engine listens and no container runs.
  */
-import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
-import type { Clock } from "../../../shared/clock.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { TaskId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
+
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { connectionErrorOf, type EngineClient, jsonLines } from "../../engine/client-driver.ts";
 import type { EngineEvent } from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";

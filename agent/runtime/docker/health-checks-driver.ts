@@ -3,11 +3,11 @@
  * Podman reports the results as events.
  */
 import { existsSync } from "node:fs";
-import type { Clock } from "../../../shared/clock.ts";
 import type { HealthConfig } from "../../../shared/domain/spec.ts";
-import { messageOf } from "../../../shared/errors.ts";
-import type { TaskId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import { planHealth } from "../../health/health.ts";
 import { HealthLoop, type ProbeOutcome } from "../../health/health-loop.ts";

@@ -1,7 +1,7 @@
 /**
  * Creates the swarm's node-local networks for their first task, and removes them after the last.
  */
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { NodeLocalNetwork } from "../runtime.ts";
 import { engineNameOf } from "./container-plan.ts";

@@ -1,10 +1,11 @@
 /** Translates the engine's answers into the cluster's terms. */
-import type { Instant } from "../../../shared/clock.ts";
+
+import { overlayOfEngineNetwork } from "../../../shared/domain/network/engine-names.ts";
+import { parseSubnet } from "../../../shared/domain/network/subnet.ts";
 import type { GenericResource, NodeDescription, Port } from "../../../shared/domain/objects.ts";
-import type { TaskId } from "../../../shared/ids.ts";
-import { splitKeyValue } from "../../../shared/key-value.ts";
-import { overlayOfEngineNetwork } from "../../../shared/network/engine-names.ts";
-import { parseSubnet } from "../../../shared/network/subnet.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import { splitKeyValue } from "../../../shared/util/key-value.ts";
 import type {
   EngineContainer,
   EngineInfo,

@@ -1,6 +1,6 @@
 /** Keeps a pause from making a task unhealthy (paused-health.ts), and still finds a real sickness. */
-import type { Clock, Timer } from "../../../shared/clock.ts";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import type { EngineContainer } from "../../engine/engine-types.ts";
 import type { Pauses } from "../pause/pauses.ts";
 import type { Observed, RuntimeEvent } from "../runtime.ts";

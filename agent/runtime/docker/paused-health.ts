@@ -3,7 +3,7 @@
  * pause until its next good probe, without a failed one. Podman counts a probe that the pause held
  * up as failed, and has the status "reset" after the pause.
  */
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import type { EngineContainer } from "../../engine/engine-types.ts";
 import { DEFAULT_RETRIES } from "../../health/health.ts";
 import type { HealthStatus } from "../runtime.ts";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, test } from "vitest";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 
 const taskId = "t" as TaskId;

@@ -1,6 +1,6 @@
 /** Remembers the containers' processes, to tell without the engine whether any still runs. */
 import { readFile } from "node:fs/promises";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import type { Observed } from "../runtime.ts";
 
 type ContainerProcess = Pick<Observed, "pid" | "containerId">;

@@ -2,10 +2,11 @@
  * Pulls each image once for all waiting tasks. As in Swarm, a tag is pulled every time, since it
  * may have moved. A failed pull is ignored if the image is present.
  */
-import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
+
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import {
   type EngineClient,
   EngineError,

@@ -1,6 +1,7 @@
 /** Deletes a container, and waits for a removal that somebody else has begun. */
-import type { Clock } from "../../../shared/clock.ts";
+
 import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 
 export const REMOVAL_POLL_MS = 50;

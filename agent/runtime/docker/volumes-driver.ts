@@ -1,7 +1,6 @@
 /** Finds, makes and removes the engine's named volumes. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { backoffMs } from "../../../shared/backoff.ts";
 import { isLocalDriver } from "../../../shared/domain/local-volumes.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { predecessorIdOf } from "../../../shared/domain/successor.ts";
@@ -13,8 +12,9 @@ import {
   markedIdentity,
   UNMARKED,
 } from "../../../shared/domain/volume-identity.ts";
+import { parseCopyName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
-import { parseCopyName } from "../../../shared/volumes/copy-names.ts";
+import { backoffMs } from "../../../shared/util/backoff.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";

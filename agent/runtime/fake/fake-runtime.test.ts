@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { Clock, Instant, Timer } from "../../../shared/clock.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { HealthConfig } from "../../../shared/domain/spec.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import type { RunnableTask, RuntimeEvent } from "../runtime.ts";
 import { FakeRuntime } from "./fake-runtime.ts";
 import { parseProfile, profileOf } from "./profile.ts";

@@ -2,12 +2,13 @@
  * A runtime in memory, on virtual time. Its containers survive an agent's restart. Idle ones have
  * no timer, so they are cheap.
  */
-import type { Clock, Timer } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../../shared/ids.ts";
-import { hostPortsOfTask } from "../../../shared/network/port-bindings.ts";
+
+import { hostPortsOfTask } from "../../../shared/domain/network/port-bindings.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { Rng } from "../../../shared/rng.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import { applyProbe, type HealthPlan, planHealth, startHealth } from "../../health/health.ts";
 import {
   type HealthStatus,

@@ -4,7 +4,7 @@
  */
 
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { parseDuration } from "../../../shared/duration.ts";
+import { parseDuration } from "../../../shared/util/duration.ts";
 
 export interface FakeProfile {
   readonly pullMs: number;

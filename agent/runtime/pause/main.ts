@@ -4,7 +4,7 @@
  * or hangs. Its arguments are the limit in milliseconds and the targets as JSON.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { messageOf } from "../../../shared/errors.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { freeze, thaw } from "./freeze-driver.ts";
 import { GUARD_EXIT } from "./guard-exit.ts";
 import type { PauseTarget } from "./pauses.ts";

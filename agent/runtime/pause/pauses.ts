@@ -1,7 +1,7 @@
 /** What a runtime knows of its tasks' pauses, so that neither a stop nor a probe meets a frozen task. */
-import type { Clock, Instant } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 
 /** Tells another process how to freeze and thaw a task. */
 export type PauseTarget =

@@ -1,8 +1,8 @@
 /** Reads a process's log from its old and current files, and follows it. */
 import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
-import type { Clock } from "../../../shared/clock.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
 import { isInLog, type LogChunk, type LogRequest } from "../runtime.ts";
 import { decodeRecord } from "./log-record.ts";
 

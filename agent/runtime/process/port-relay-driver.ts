@@ -3,8 +3,8 @@
  * agent's address.
  */
 import { readFileSync } from "node:fs";
-import type { Clock } from "../../../shared/clock.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { Forward } from "../../sockets/forward.ts";
 import { Forwards } from "../../sockets/forwards-driver.ts";
 import type { LaunchPort } from "./launch.ts";

@@ -1,7 +1,7 @@
 /** Checks or chooses a process task's host ports before its start. */
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
-import { messageOf } from "../../../shared/errors.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { TaskRejected } from "../runtime.ts";
 import type { LaunchPort } from "./launch.ts";
 import { isPrivileged } from "./port-relay-driver.ts";

@@ -6,13 +6,13 @@
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as os from "node:os";
 import { join } from "node:path";
-import type { Clock } from "../../../shared/clock.ts";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { HealthLoop, type ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";

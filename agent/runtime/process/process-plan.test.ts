@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { TaskRejected } from "../runtime.ts";
 import type { Launch } from "./launch.ts";
 import { launchCommand } from "./launch-command.ts";

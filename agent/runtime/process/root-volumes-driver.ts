@@ -5,7 +5,7 @@
 import { chownSync, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { messageOf } from "../../../shared/errors.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { TaskRejected } from "../runtime.ts";
 import { handOver } from "./hand-over-driver.ts";
 import type { Launch } from "./launch.ts";

@@ -3,10 +3,10 @@ import { spawn } from "node:child_process";
 import { closeSync, constants, mkdirSync, openSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { join } from "node:path";
-import type { Clock } from "../../../shared/clock.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { atNormalPriority } from "../../../shared/node/thread-priority.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { DEFAULT_PATH, type StartedRecord } from "./launch.ts";
 import {
   receive,

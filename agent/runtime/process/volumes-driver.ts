@@ -5,7 +5,7 @@ import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { createdIdentity, MISSING, UNMARKED } from "../../../shared/domain/volume-identity.ts";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import {
   type NamedVolume,
   NO_SETTINGS,

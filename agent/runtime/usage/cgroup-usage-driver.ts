@@ -1,5 +1,5 @@
 /** Reads a task's usage from its cgroup, which is much cheaper than asking an engine. */
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import type { UsageSample } from "../runtime.ts";
 import {
   type CgroupPaths,

@@ -1,6 +1,6 @@
 /** Measures all processes of a session, for tasks without a cgroup. */
 import { readdir, readFile } from "node:fs/promises";
-import type { TaskId } from "../../../shared/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import type { UsageSample } from "../runtime.ts";
 
 /** The kernel uses this tick rate on all architectures that Node.js runs on. */

@@ -4,9 +4,9 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import type { Clock, Timer } from "../../../shared/clock.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { type Dial, dialDirectly } from "./dial-driver.ts";
 
 export interface DialerOptions {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { silentLogger } from "../../../shared/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { freePort } from "../../../test/lib/free-port.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { Dialer, IDLE_MS } from "./dialer-driver.ts";

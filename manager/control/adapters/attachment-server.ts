@@ -2,17 +2,17 @@
  * Gives nodes network addresses for containers that no service started, by way of the allocator.
  */
 import { resourceAllocatorService } from "../../../proto/gen/services.ts";
-import { Allowances } from "../../../shared/allowance.ts";
-import type { Clock } from "../../../shared/clock.ts";
 import { encodeNetworkAttachment } from "../../../shared/domain/gen/objects.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import { type NodeId, newId, type TaskId } from "../../../shared/ids.ts";
 import type { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { waitFor } from "../../../shared/node/wait-for.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import type { Rng } from "../../../shared/rng.ts";
+import { Allowances } from "../../../shared/util/allowance.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { type NodeId, newId, type TaskId } from "../../../shared/util/ids.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import {

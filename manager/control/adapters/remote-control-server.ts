@@ -1,20 +1,20 @@
 /** Control for other managers. Only the leader answers, so that no request is forwarded twice. */
 import { controlService } from "../../../proto/gen/services.ts";
 import type { Method } from "../../../proto/method.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { NodeId } from "../../../shared/ids.ts";
 import type { CallContext, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
-import type { Consensus } from "../../raft/consensus.ts";
-import type { Control } from "../control-server.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import {
   checkCreate,
   checkLiveUsage,
   checkRemove,
   checkUpdate,
   type DecodedRequest,
-} from "../requests.ts";
+} from "../../api/requests.ts";
+import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
+import type { Consensus } from "../../raft/consensus.ts";
+import type { Control } from "../control-server.ts";
 
 export function serveControl(
   server: Pick<GrpcServer, "unary">,

@@ -3,20 +3,20 @@
  */
 import { logsService } from "../../../proto/gen/services.ts";
 import type { skep } from "../../../proto/messages.ts";
-import type { Clock, Instant, Timer } from "../../../shared/clock.ts";
 import {
   decodeReadLogsRequest,
   encodeReadLogsRequest,
 } from "../../../shared/domain/gen/objects.ts";
-import { asClusterError, ClusterError } from "../../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../../shared/ids.ts";
-import { newId } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import type { CallContext, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import type { MessageStream } from "../../../shared/node/grpc/stream.ts";
-import { plainLine } from "../../../shared/plain-text.ts";
-import type { Rng } from "../../../shared/rng.ts";
-import { ItemQueue } from "../../item-queue.ts";
+import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
+import { asClusterError, ClusterError } from "../../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import { newId } from "../../../shared/util/ids.ts";
+import { ItemQueue } from "../../../shared/util/item-queue.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { LeaderLoop } from "../dispatcher-loop.ts";

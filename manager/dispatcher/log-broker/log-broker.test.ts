@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { ItemQueue } from "../../../shared/util/item-queue.ts";
 import { task } from "../../../test/lib/objects.ts";
-import { ItemQueue } from "../../item-queue.ts";
 import { storeForTest } from "../../store/testing.ts";
 import type { LogLine } from "./log-types.ts";
 import { Reading, tasksToRead } from "./reading.ts";

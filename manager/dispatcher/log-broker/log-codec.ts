@@ -1,7 +1,7 @@
 /** Encodes and decodes log lines. */
 import type { skep } from "../../../proto/messages.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
-import { plainLine } from "../../../shared/plain-text.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { LogItem, LogLine } from "./log-types.ts";
 
 const MAX_ATTRIBUTES = 4_096;

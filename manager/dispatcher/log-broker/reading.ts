@@ -3,12 +3,12 @@
  * in Swarm.
  */
 
-import type { Instant } from "../../../shared/clock.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
 import { compareTaskStates } from "../../../shared/domain/task-state.ts";
-import { isNotListening } from "../../../shared/http/listening.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
+import { isNotListening } from "../../../shared/features/sites/listening.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { LogLine, ReadLogs } from "./log-types.ts";
 

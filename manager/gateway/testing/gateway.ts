@@ -2,15 +2,16 @@
 
 import type { RequestListener } from "node:http";
 import type { Cluster, Node, RootRotation } from "../../../shared/domain/objects.ts";
-import type { ClusterId, NodeId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
-import { seededRng } from "../../../shared/rng.ts";
-import { SKEP_VERSION } from "../../../shared/version.ts";
+import { SKEP_VERSION } from "../../../shared/domain/version.ts";
+import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
+import type { GatewayPorts } from "../../api/ports.ts";
 import { rotationBasis } from "../../ca/wanted-root.ts";
 import { Control, type LeaderControl } from "../../control/control-server.ts";
 import type { LogLine } from "../../dispatcher/log-broker/log-types.ts";
-import type { ManagerFeature } from "../../feature.ts";
-import { FEATURES } from "../../features.ts";
+import { FEATURES } from "../../process/features.ts";
 import type { LoopbackConsensus } from "../../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../../raft/node/loop-counters.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -18,7 +19,6 @@ import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
 import type { SwarmEvent } from "../../telemetry/swarm-event.ts";
 import { createGateway } from "../gateway-server.ts";
-import type { GatewayPorts } from "../ports.ts";
 
 export const NODE_ID: NodeId = "node0000000000000000000m1" as NodeId;
 export const CLUSTER_ID: ClusterId = "cluster000000000000000001" as ClusterId;

@@ -1,6 +1,6 @@
 /** Starts the raft thread and represents it in the main thread. */
 import type { Worker } from "node:worker_threads";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { StateLockedError } from "../log/keyring.ts";
 import type { ToLoop } from "../loop-protocol.ts";
 import type { ConsensusOptions, RunningConsensus } from "../options.ts";

@@ -1,7 +1,7 @@
 import { MessageChannel, type Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import type { LogIndex } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import type { LogIndex } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import type { StateMachine } from "../consensus.ts";
 import type { FromLoop, ToLoop } from "../loop-protocol.ts";
 import type { ConsensusOptions } from "../options.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { silentLogger } from "../../../shared/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import type { StateMachine } from "../consensus.ts";
 import { pack, type ToLoop } from "../loop-protocol.ts";
 import { HostConsensus, RemovedError } from "./host-consensus.ts";

@@ -1,10 +1,10 @@
 /** The main thread's side of consensus: talks to a RaftLoop and drives the state machine. */
 
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { LogIndex, NodeId, Term } from "../../../shared/ids.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { sourceStack } from "../../../shared/node/source-stack.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { LogIndex, NodeId, Term } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import type { Consensus, RaftMember, RaftStatus, StateMachine } from "../consensus.ts";
 import {
   type FromLoop,

@@ -1,6 +1,6 @@
 import { MessageChannel } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { CallJoin } from "../peers/adapters/join-client.ts";
 import { answerJoin, joinThrough } from "./join-relay-driver.ts";
 

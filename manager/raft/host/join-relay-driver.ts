@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { toWireError, type WireError } from "../loop-protocol.ts";
 import type { CallJoin, JoinCall } from "../peers/adapters/join-client.ts";
 import type { JoinResponse } from "../peers/transport.ts";

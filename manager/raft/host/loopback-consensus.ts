@@ -1,6 +1,6 @@
 /** A cluster of one without disk or network, for plans and tests. */
-import { ClusterError } from "../../../shared/errors.ts";
-import type { LogIndex, NodeId, Term } from "../../../shared/ids.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { LogIndex, NodeId, Term } from "../../../shared/util/ids.ts";
 import type {
   CommittedEntry,
   Consensus,

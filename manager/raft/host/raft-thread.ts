@@ -1,9 +1,9 @@
 /** Runs in the raft thread: connects disk, transport and loop. */
 import { performance } from "node:perf_hooks";
-import type { Clock } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { systemClock, systemRng } from "../../../shared/node/clock.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { STORE_FORMAT } from "../../store/format.ts";
 import { NodeDisk } from "../log/adapters/node-disk.ts";
 import { ANY_FORMAT } from "../log/state-format.ts";

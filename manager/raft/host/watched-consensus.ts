@@ -1,5 +1,5 @@
 /** A manager's leadership, and those who watch it and the status. */
-import type { Term } from "../../../shared/ids.ts";
+import type { Term } from "../../../shared/util/ids.ts";
 import type { Leadership, RaftStatus } from "../consensus.ts";
 
 type Listener<T> = (value: T) => void;

@@ -1,8 +1,8 @@
 /** Entry point of the raft thread. */
 import { parentPort } from "node:worker_threads";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
 import { raiseThreadPriority } from "../../../shared/node/thread-priority.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { StateLockedError } from "../log/keyring.ts";
 import type { ToLoop } from "../loop-protocol.ts";
 import { joinThrough } from "./join-relay-driver.ts";

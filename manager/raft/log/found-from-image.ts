@@ -1,8 +1,8 @@
 /** Writes the raft state of a new cluster from an older cluster's image. */
 import { EMPTY_CONF_STATE } from "raft-ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import { BASE_LEVEL } from "../../../shared/feature-level.ts";
-import type { Rng } from "../../../shared/rng.ts";
+import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import { applyMemberChange, NO_MEMBERS } from "../membership.ts";
 import type { SealingKey } from "../options.ts";
 import type { Disk } from "./disk.ts";

@@ -6,8 +6,8 @@
  * must not lock the state, so the old key opens the ring until then (`earlier`).
  */
 import { randomBytes } from "node:crypto";
-import { ClusterError } from "../../../shared/errors.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { SealingKey } from "../options.ts";
 import { AesGcmCipher, KEY_BYTES } from "./adapters/aes-gcm.ts";
 import type { Cipher, Ciphers } from "./cipher.ts";

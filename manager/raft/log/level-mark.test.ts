@@ -1,7 +1,7 @@
 import { type Entry, MessageType, newMessage } from "raft-ts";
 import { expect, test } from "vitest";
-import { FEATURE_LEVEL } from "../../../shared/feature-level.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import { FEATURE_LEVEL } from "../../../shared/domain/feature-level.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { raisingEntry } from "../../store/entry-level.ts";
 import { STORE_FORMAT } from "../../store/format.ts";
 import { MemoryDisk } from "../testing/memory-disk.ts";

@@ -4,7 +4,7 @@
  * INVARIANT: the mark is durable before an entry or a snapshot of its level is on the disk.
  */
 import { type Entry, EntryType } from "raft-ts";
-import { BASE_LEVEL } from "../../../shared/feature-level.ts";
+import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Disk } from "./disk.ts";
 import { RAFT_DIR } from "./raft-folders.ts";

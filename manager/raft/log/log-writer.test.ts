@@ -1,6 +1,6 @@
 import { LOCAL_APPEND_THREAD, type Message, MessageType, newMessage } from "raft-ts";
 import { expect, it, vi } from "vitest";
-import type { Clock } from "../../../shared/clock.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
 import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";
 import type { Ciphers } from "./cipher.ts";

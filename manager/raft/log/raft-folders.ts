@@ -1,5 +1,5 @@
 /** Where a manager keeps raft's state. */
-import type { Rng } from "../../../shared/rng.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import { join } from "./disk.ts";
 
 export const RAFT_DIR = "raft";

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { seededRng } from "../../../shared/rng.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { NO_MEMBERS } from "../membership.ts";
 import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";

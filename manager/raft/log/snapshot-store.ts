@@ -2,8 +2,8 @@
  * Stores snapshots on disk. Each is synced as it grows, since one large sync would delay the log's
  * for seconds, and is named INDEX-TERM.snap when complete.
  */
-import { ClusterError } from "../../../shared/errors.ts";
-import type { Rng } from "../../../shared/rng.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import { crc32 } from "./adapters/crc32.ts";
 import type { Cipher, Ciphers } from "./cipher.ts";
 import { type Disk, type DiskFile, isMissing, join } from "./disk.ts";

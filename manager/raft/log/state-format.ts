@@ -1,5 +1,5 @@
 /** Tells Raft which data the state machine can read, so that Raft refuses the rest. */
-import { BASE_LEVEL } from "../../../shared/feature-level.ts";
+import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 
 export interface ImageCheck {
   /** The feature level that the image uses; known at its end. */

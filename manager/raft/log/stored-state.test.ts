@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { Logger } from "../../../shared/logger.ts";
-import { silentLogger } from "../../../shared/logger.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { NO_MEMBERS } from "../membership.ts";
 import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";

@@ -2,9 +2,9 @@
  * Loads a manager's raft state, and makes the first records of a new cluster or of a sole survivor.
  */
 import { type Entry, EntryType, isConfChange, MemoryStorage } from "raft-ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import { releasesWith } from "../../../shared/feature-level.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import { releasesWith } from "../../../shared/domain/feature-level.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import {
   applyMemberChange,
   encodeMembership,

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Clock } from "../../../shared/clock.ts";
-import { type Rng, seededRng } from "../../../shared/rng.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { type Rng, seededRng } from "../../../shared/util/rng.ts";
 import { MemoryDisk } from "../testing/memory-disk.ts";
 import { AesGcmCipher } from "./adapters/aes-gcm.ts";
 import type { Ciphers } from "./cipher.ts";

@@ -6,9 +6,10 @@
  *   dropped the pages, and a second sync proves nothing.
  * - If the log is damaged, `open` fails and names the place.
  */
-import type { Clock } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+
 import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Cipher, Ciphers } from "./cipher.ts";
 import { type Disk, type DiskFile, isOutOfSpace, join } from "./disk.ts";
 import { LogReplay, type StoredLog } from "./log-replay.ts";

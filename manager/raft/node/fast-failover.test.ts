@@ -8,7 +8,7 @@ import {
   type Role,
 } from "raft-ts";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Rng } from "../../../shared/rng.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import { VirtualClock } from "../testing/virtual-clock.ts";
 import { FastFailover } from "./fast-failover.ts";
 

@@ -2,7 +2,7 @@
  * Starts an election early when the leader's process has ended, or when an election has no winner.
  * Pre-vote keeps this harmless while the others hear from the leader.
  */
-import type { Timer } from "../../../shared/clock.ts";
+import type { Timer } from "../../../shared/util/clock.ts";
 import type { LoopContext } from "./loop-context.ts";
 
 /** Random delays keep two candidates from colliding again. */

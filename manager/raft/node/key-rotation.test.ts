@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { silentLogger } from "../../../shared/logger.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { KeyRing } from "../log/keyring.ts";
 import { SnapshotStore } from "../log/snapshot-store.ts";
 import { Wal } from "../log/wal.ts";

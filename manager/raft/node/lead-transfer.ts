@@ -1,6 +1,7 @@
 /** Hands leadership to another member. */
-import { ClusterError } from "../../../shared/errors.ts";
+
 import { sleep } from "../../../shared/node/sleep.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { isLeader, type LoopContext } from "./loop-context.ts";
 import type { MembershipDriver } from "./loop-membership.ts";
 

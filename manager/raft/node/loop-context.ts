@@ -1,8 +1,8 @@
 /** What the parts of the raft loop share. */
 import type { RawNode } from "raft-ts";
-import type { Clock } from "../../../shared/clock.ts";
-import type { Logger } from "../../../shared/logger.ts";
-import type { Rng } from "../../../shared/rng.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import type { KeyRing } from "../log/keyring.ts";
 import type { LevelMark } from "../log/level-mark.ts";
 import type { SnapshotStore } from "../log/snapshot-store.ts";

@@ -3,7 +3,7 @@
  * are reachable.
  */
 import { type ConfState, type Entry, isConfChange, type Snapshot } from "raft-ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { decideChange, decodeChange, toConfChange, VOID_CHANGE } from "../log/member-entry.ts";
 import { newRaftId } from "../log/raft-folders.ts";
 import type { WireStatus } from "../loop-protocol.ts";

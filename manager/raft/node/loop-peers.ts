@@ -3,7 +3,7 @@
  * them with this manager's log.
  */
 import { type Message, MessageType } from "raft-ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { peerFault } from "../log/entry-fault.ts";
 import type { TransportEvents } from "../peers/transport.ts";
 import type { FastFailover } from "./fast-failover.ts";

@@ -3,7 +3,7 @@
  * and when the faults end, all managers must agree and accept proposals.
  */
 import { expect, test } from "vitest";
-import { type Rng, seededRng } from "../../../shared/rng.ts";
+import { type Rng, seededRng } from "../../../shared/util/rng.ts";
 import { SimCluster, SimManager } from "../testing/sim-cluster.ts";
 
 /** Seeds 208, 226 and 229 found a bug with restored snapshots. */

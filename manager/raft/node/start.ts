@@ -1,7 +1,8 @@
 /** Starts a loop that founds a cluster, joins one, or restarts. Simulations run it too. */
-import { ClusterError } from "../../../shared/errors.ts";
+
+import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { SKEP_VERSION } from "../../../shared/version.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Disk } from "../log/disk.ts";
 import { KeyRing } from "../log/keyring.ts";
 import { LevelMark } from "../log/level-mark.ts";

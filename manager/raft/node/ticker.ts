@@ -3,7 +3,7 @@
  * at rest sleeps in between. If this thread was blocked, it reads waiting messages first and makes
  * up for no more than that timer's ticks, so that the leader does not seem silent.
  */
-import type { Instant, Timer } from "../../../shared/clock.ts";
+import type { Instant, Timer } from "../../../shared/util/clock.ts";
 import type { LoopContext } from "./loop-context.ts";
 
 export type TickerLoop = Pick<LoopContext, "clock" | "defer" | "signal" | "timing" | "counters">;

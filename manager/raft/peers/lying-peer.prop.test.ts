@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { EntryType, MessageType } from "raft-ts";
 import { expect, test } from "vitest";
 import { skep } from "../../../proto/messages.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { encodeMembership, type MemberList } from "../membership.ts";
 import { SimCluster, type SimManager } from "../testing/sim-cluster.ts";
 import { parseMessage } from "./raft-messages.ts";

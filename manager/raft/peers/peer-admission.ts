@@ -10,7 +10,7 @@
  * If all members that a manager knows were replaced while it was away, it must be removed and join
  * again.
  */
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import {
   findMember,
   isRemoved,

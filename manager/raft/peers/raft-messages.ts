@@ -13,7 +13,7 @@ import {
   type Snapshot,
 } from "raft-ts";
 import type { skep } from "../../../proto/messages.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 
 type WireMessage = skep.v1.RaftMessage.$Properties;
 type WireEntry = skep.v1.RaftEntry.$Properties;

@@ -3,7 +3,7 @@
  * this halves the messages between managers.
  */
 import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, MessageType } from "raft-ts";
-import type { Clock } from "../../../shared/clock.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
 import type { Transport } from "./transport.ts";
 
 /** Without new entries, followers apply the last ones this much later. */

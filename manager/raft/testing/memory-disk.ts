@@ -1,7 +1,7 @@
 /**
  * The Disk port in memory, for simulations: `crash` keeps a random part of the unsynced sectors.
  */
-import type { Rng } from "../../../shared/rng.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import type { Disk, DiskFile } from "../log/disk.ts";
 
 const SECTOR_BYTES = 512;

@@ -1,11 +1,11 @@
 /** Test certificates, and a Raft port that accepts all of them. */
 import type { NodeRole } from "../../../shared/domain/objects.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { ClusterId, NodeId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
 import { TlsListener } from "../../../shared/node/listener/tls-listener.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../../shared/node/pki.ts";
 import { type KeyPair, TlsIdentity } from "../../../shared/node/tls.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { RAFT_ALPN } from "../peers/adapters/peer-dialer.ts";
 import { PeerStream } from "../peers/adapters/peer-stream.ts";
 

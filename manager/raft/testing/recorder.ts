@@ -1,5 +1,5 @@
 /** A state machine that records its input, for tests. */
-import type { LogIndex } from "../../../shared/ids.ts";
+import type { LogIndex } from "../../../shared/util/ids.ts";
 import type { CommittedEntry, StateImage, StateMachine } from "../consensus.ts";
 
 export class Recorder implements StateMachine {

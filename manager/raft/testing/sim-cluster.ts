@@ -2,10 +2,10 @@
  * Simulates managers in one process on virtual time, with real loops, disks that crash, and a
  * network that loses messages.
  */
-import type { Clock } from "../../../shared/clock.ts";
-import type { NodeId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
-import { type Rng, seededRng } from "../../../shared/rng.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { type Rng, seededRng } from "../../../shared/util/rng.ts";
 import { HostConsensus } from "../host/host-consensus.ts";
 import { ANY_FORMAT } from "../log/state-format.ts";
 import type { FromLoop, ToLoop } from "../loop-protocol.ts";

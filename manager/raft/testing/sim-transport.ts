@@ -1,7 +1,7 @@
 /** The Transport port over a simulated network. */
 import type { Message } from "raft-ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { Rng } from "../../../shared/rng.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
 import type { SnapshotReader } from "../log/snapshot-store.ts";
 import type { MemberAddress } from "../membership.ts";
 import { REMOVED_MESSAGE } from "../peers/peer-admission.ts";

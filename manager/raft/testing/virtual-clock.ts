@@ -1,5 +1,5 @@
 /** A clock that only tests advance. Promises settle before it goes on. */
-import { JumpingClock } from "../../plan/jumping-clock.ts";
+import { JumpingClock } from "../../features/plan/jumping-clock.ts";
 
 export class VirtualClock extends JumpingClock {
   async until(holds: () => boolean, forMs: number, what: string): Promise<void> {

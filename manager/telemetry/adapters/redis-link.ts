@@ -4,9 +4,9 @@
  */
 import { once } from "node:events";
 import { Redis } from "ioredis";
-import { type Backoff, backoffMs } from "../../../shared/backoff.ts";
-import { ClusterError, messageOf } from "../../../shared/errors.ts";
-import type { Logger } from "../../../shared/logger.ts";
+import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
 import { decideOutcome, explainRefusal, isReply, type RedisWrite } from "../redis-write.ts";
 import type { TelemetryState } from "../telemetry-store.ts";
 import { WriteBuffer } from "../write-buffer.ts";

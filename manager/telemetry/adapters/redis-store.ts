@@ -5,8 +5,8 @@
  * so two managers that both believe to lead write each event once. Live events come from each
  * manager's own store.
  */
-import type { Instant } from "../../../shared/clock.ts";
-import { ClusterError } from "../../../shared/errors.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import { LiveEvents } from "../live-events.ts";
 import type { RedisWrite } from "../redis-write.ts";
 import type { SwarmEvent } from "../swarm-event.ts";

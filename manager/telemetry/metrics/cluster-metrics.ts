@@ -2,20 +2,21 @@
  * Counts the cluster's objects with each change, so that a scrape never walks a million tasks. No
  * I/O.
  */
-import { wantedReplicas } from "../../../shared/autoscale/range.ts";
-import { cached } from "../../../shared/cached.ts";
-import type { Instant } from "../../../shared/clock.ts";
+
 import { isOwnFailure } from "../../../shared/domain/interrupted.ts";
 import { NODE_STATES, type Service, type Task } from "../../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import { isTerminal, TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
-import type { NodeId, ServiceId } from "../../../shared/ids.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import {
   counter,
   gauge,
   histogram,
   type MetricFamily,
   type Sample,
-} from "../../../shared/metrics.ts";
+} from "../../../shared/util/metrics.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { renderFamilies } from "../../../shared/metrics.ts";
+import { renderFamilies } from "../../../shared/util/metrics.ts";
 import { node, service, task } from "../../../test/lib/objects.ts";
-import { FEATURES } from "../../features.ts";
+import { FEATURES } from "../../process/features.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { MemoryTelemetryStore } from "../memory-store.ts";
 import { ClusterMetrics } from "./cluster-metrics.ts";

@@ -1,6 +1,7 @@
 /** Collects and renders one manager's metrics. */
 
-import type { Instant } from "../../../shared/clock.ts";
+import { ProcessMetrics } from "../../../shared/node/metrics/process-metrics.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import {
   counter,
   gauge,
@@ -8,11 +9,10 @@ import {
   type MetricFamily,
   renderFamilies,
   type Sample,
-} from "../../../shared/metrics.ts";
-import { ProcessMetrics } from "../../../shared/node/metrics/process-metrics.ts";
+} from "../../../shared/util/metrics.ts";
+import type { FeatureMetrics, ManagerFeature } from "../../api/feature.ts";
 import { comparisonFamilies } from "../../consistency/comparison-metrics.ts";
 import type { LastComparison } from "../../consistency/messages.ts";
-import type { FeatureMetrics, ManagerFeature } from "../../feature.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import { BUCKET_BOUNDS, Histogram } from "../../raft/histogram.ts";
 import type { RaftDetails } from "../../raft/options.ts";

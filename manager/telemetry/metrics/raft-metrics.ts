@@ -5,7 +5,7 @@ import {
   gauge,
   histogram,
   type MetricFamily,
-} from "../../../shared/metrics.ts";
+} from "../../../shared/util/metrics.ts";
 import type { RaftStatus } from "../../raft/consensus.ts";
 import { BUCKET_BOUNDS, type HistogramCounts } from "../../raft/histogram.ts";
 import type { RaftDetails } from "../../raft/options.ts";

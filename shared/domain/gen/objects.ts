@@ -671,7 +671,7 @@ export function decodeStackVersion(wire: skep.v1.StackVersion.$Properties): Stac
   return value;
 }
 
-/** Brings volumes to a new home, from their old one or from snapshots. See manager/volume-moves. */
+/** Brings volumes to a new home, from their old one or from snapshots. See manager/features/volume-moves. */
 export interface VolumeMove {
   readonly id: string;
   readonly meta: Meta;
@@ -755,7 +755,7 @@ export function decodeVolumeMove(wire: skep.v1.VolumeMove.$Properties): VolumeMo
   return value;
 }
 
-/** The state of a volume's backups. See manager/volume-backups. */
+/** The state of a volume's backups. See manager/features/volume-backups. */
 export interface VolumeBackup {
   /** the volume's name */
   readonly id: string;
@@ -905,7 +905,7 @@ export function decodeReceiver(wire: skep.v1.Receiver.$Properties): Receiver {
   return value;
 }
 
-/** A copy of a volume besides the one that its tasks use. See manager/volume-copies. */
+/** A copy of a volume besides the one that its tasks use. See manager/features/volume-copies. */
 export interface VolumeCopy {
   readonly id: string;
   readonly meta: Meta;
@@ -987,7 +987,7 @@ export function decodeVolumeCopy(wire: skep.v1.VolumeCopy.$Properties): VolumeCo
   return value;
 }
 
-/** The volume that a removed service had at a path of its image's VOLUME, if that has another name than the usual one. See manager/image-volumes. */
+/** The volume that a removed service had at a path of its image's VOLUME, if that has another name than the usual one. See manager/features/image-volumes. */
 export interface LastingVolume {
   /** the usual name */
   readonly id: string;
@@ -1445,7 +1445,7 @@ export function decodeScale(wire: skep.v1.Scale.$Properties): Scale {
   return value;
 }
 
-/** How far a service has come from a Docker Swarm. manager/migration/README.md has the stages. */
+/** How far a service has come from a Docker Swarm. manager/features/migration/README.md has the stages. */
 export interface Migration {
   readonly swarmId: string;
   /** of the Swarm's spec at the import */
@@ -2107,7 +2107,7 @@ export function decodeBackupLapse(wire: skep.v1.BackupLapse.$Properties): Backup
   return value;
 }
 
-/** The newest snapshot is far smaller than an earlier one. See shared/volumes/size-drop.ts. */
+/** The newest snapshot is far smaller than an earlier one. See shared/features/volume-backups/size-drop.ts. */
 export interface SizeDrop {
   /** the newest one */
   readonly snapshot: string;
@@ -2468,7 +2468,7 @@ export function decodePlugin(wire: skep.v1.Plugin.$Properties): Plugin {
   return value;
 }
 
-/** What a node's engine can give to containers. See shared/devices/node-devices.ts. */
+/** What a node's engine can give to containers. See shared/features/devices/node-devices.ts. */
 export interface NodeDevices {
   /** the devices, links and folders below /dev */
   readonly paths: readonly string[];
@@ -2929,7 +2929,7 @@ export function decodeKeptVolume(wire: skep.v1.KeptVolume.$Properties): KeptVolu
   return value;
 }
 
-/** The names of the secrets that open a volume's repository. See shared/volumes/backup-secrets.ts. */
+/** The names of the secrets that open a volume's repository. See shared/features/volume-backups/backup-secrets.ts. */
 export interface BackupSecrets {
   readonly repository?: string;
   readonly password?: string;

@@ -4,7 +4,7 @@
  */
 import { Duplex } from "node:stream";
 import type { skep } from "../../../proto/messages.ts";
-import { ClusterError } from "../../errors.ts";
+import { ClusterError } from "../../util/errors.ts";
 import { DataChunks, MAX_CHUNK_BYTES } from "./data-chunks.ts";
 import { LinkSpeed } from "./link-speed.ts";
 import type { MessageStream } from "./stream.ts";

@@ -11,11 +11,11 @@ import {
   logsService,
   taskStreamsService,
 } from "../../../proto/gen/services.ts";
-import { type Caller, SERVER_NAMES } from "../../caller.ts";
+import { type Caller, SERVER_NAMES } from "../../domain/caller.ts";
 import type { NodeRole } from "../../domain/objects.ts";
-import { ClusterError } from "../../errors.ts";
-import type { ClusterId, NodeId } from "../../ids.ts";
-import { silentLogger } from "../../logger.ts";
+import { ClusterError } from "../../util/errors.ts";
+import type { ClusterId, NodeId } from "../../util/ids.ts";
+import { silentLogger } from "../../util/logger.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../pki.ts";
 import { anonymousCredentials, type KeyPair, TlsIdentity } from "../tls.ts";
 import { ByteStream } from "./byte-stream.ts";

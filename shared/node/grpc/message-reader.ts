@@ -2,7 +2,7 @@
  * Splits a gRPC request into messages: one byte for compression, four for the length, then the
  * message. Limits apply to announced lengths, so that unfinished messages can't exhaust the memory.
  */
-import { ClusterError } from "../../errors.ts";
+import { ClusterError } from "../../util/errors.ts";
 
 const HEAD_BYTES = 5;
 /** Each piece costs work. Real ones have kilobytes. */

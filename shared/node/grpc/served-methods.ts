@@ -1,8 +1,8 @@
 /** Registers a server's methods and handlers. */
 import type { Method } from "../../../proto/method.ts";
-import type { Caller } from "../../caller.ts";
-import { asClusterError, ClusterError, invariant, messageOf } from "../../errors.ts";
-import type { Logger } from "../../logger.ts";
+import type { Caller } from "../../domain/caller.ts";
+import { asClusterError, ClusterError, invariant, messageOf } from "../../util/errors.ts";
+import type { Logger } from "../../util/logger.ts";
 import type { PeerAddress } from "../listener/peer-address.ts";
 import type { ServerCall } from "./server-call.ts";
 import type { MessageStream } from "./stream.ts";

@@ -1,6 +1,6 @@
 /** One call on the server (gRPC's PROTOCOL-HTTP2.md). */
 import { constants, type ServerHttp2Stream } from "node:http2";
-import { asClusterError, ClusterError } from "../../errors.ts";
+import { asClusterError, ClusterError } from "../../util/errors.ts";
 import { EncodedMessage } from "./encoded-message.ts";
 import type { MessageReader } from "./message-reader.ts";
 import type { SendWindow } from "./send-window.ts";

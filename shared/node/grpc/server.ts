@@ -8,9 +8,9 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from "node:http2";
-import type { Caller } from "../../caller.ts";
-import { ClusterError } from "../../errors.ts";
-import { RepeatedWarning } from "../../repeated-warning.ts";
+import type { Caller } from "../../domain/caller.ts";
+import { ClusterError } from "../../util/errors.ts";
+import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import { formatPeer, originOf } from "../listener/peer-address.ts";
 import { SharedSlots } from "../listener/shared-slots.ts";
 import {

@@ -2,8 +2,8 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http2";
 import type { ServiceError, StatusObject } from "@grpc/grpc-js";
 import { Metadata } from "@grpc/grpc-js";
-import { ClusterError, codeFromGrpcStatus } from "../../errors.ts";
-import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../version.ts";
+import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
+import { ClusterError, codeFromGrpcStatus } from "../../util/errors.ts";
 
 const LEADER_TRAILER = "skep-leader";
 const PROTOCOL_HEADER = "skep-protocol";

@@ -1,6 +1,6 @@
 /** A message stream, the same on both sides of a call. Messages wait until `onMessage` is set. */
 import type { ClientDuplexStream } from "@grpc/grpc-js";
-import { asClusterError, type ClusterError } from "../../errors.ts";
+import { asClusterError, type ClusterError } from "../../util/errors.ts";
 import { EncodedMessage } from "./encoded-message.ts";
 
 /** grpc-js would queue 16 messages of any size. */

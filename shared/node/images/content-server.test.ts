@@ -8,7 +8,7 @@ import { type Duplex, duplexPair } from "node:stream";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
-import type { Digest } from "../../ids.ts";
+import type { Digest } from "../../util/ids.ts";
 import { serveContent } from "./content-server.ts";
 import { ContentStore } from "./content-store.ts";
 

@@ -5,10 +5,10 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { Clock } from "../../clock.ts";
-import { ClusterError, messageOf } from "../../errors.ts";
-import type { Digest } from "../../ids.ts";
-import { MAX_MANIFEST_BYTES, parseDigest, parseManifest } from "../../image-manifest.ts";
+import { MAX_MANIFEST_BYTES, parseDigest, parseManifest } from "../../domain/image-manifest.ts";
+import type { Clock } from "../../util/clock.ts";
+import { ClusterError, messageOf } from "../../util/errors.ts";
+import type { Digest } from "../../util/ids.ts";
 import { systemClock } from "../clock.ts";
 import { LeasedSlots } from "../leased-slots.ts";
 import { Slots } from "../slots.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Digest } from "../../ids.ts";
+import type { Digest } from "../../util/ids.ts";
 import { ContentStore } from "./content-store.ts";
 
 const DIGEST = `sha256:${createHash("sha256").update("layer").digest("hex")}` as Digest;

@@ -18,8 +18,8 @@ import {
 } from "node:fs/promises";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import { ClusterError } from "../../errors.ts";
-import type { Digest } from "../../ids.ts";
+import { ClusterError } from "../../util/errors.ts";
+import type { Digest } from "../../util/ids.ts";
 import { syncDirectory } from "../atomic-file.ts";
 
 export interface Content {

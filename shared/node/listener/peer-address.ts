@@ -1,5 +1,5 @@
 /** Identifies where a connection comes from. */
-import { formatIp, networkOf, parseIp } from "../../ip.ts";
+import { formatIp, networkOf, parseIp } from "../../util/ip.ts";
 
 export interface PeerAddress {
   /** IPv4 in dotted form, also for `::ffff:10.0.0.1`. */

@@ -12,10 +12,10 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from "node:tls";
-import type { Caller } from "../../caller.ts";
-import { ClusterError } from "../../errors.ts";
-import type { Logger } from "../../logger.ts";
-import { RepeatedWarning } from "../../repeated-warning.ts";
+import type { Caller } from "../../domain/caller.ts";
+import { ClusterError } from "../../util/errors.ts";
+import type { Logger } from "../../util/logger.ts";
+import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import { splitPem } from "../split-pem.ts";
 import { callerOfPeer, type TlsKeys } from "../tls-keys.ts";
 import { Arrival } from "./arrival.ts";

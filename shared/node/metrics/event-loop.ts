@@ -4,7 +4,7 @@
  * in each iteration of the loop, so it sees how long each one has worked.
  */
 import { type EventLoopUtilization, performance } from "node:perf_hooks";
-import { gauge, type MetricFamily, type MetricLabels } from "../../metrics.ts";
+import { gauge, type MetricFamily, type MetricLabels } from "../../util/metrics.ts";
 
 /** The quantiles are those of the delays that an event at each multiple of this time would meet. */
 const RESOLUTION_MS = 10;

@@ -1,6 +1,6 @@
 /** Metrics of a Node process. */
 import { collectDefaultMetrics, Registry } from "prom-client";
-import { renderFamilies } from "../../metrics.ts";
+import { renderFamilies } from "../../util/metrics.ts";
 import { EventLoopLag } from "./event-loop.ts";
 
 export type ProcessName = "agent" | "manager";

@@ -6,8 +6,8 @@ import type {
   ServerResponse,
 } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { parseJson, refuse } from "../../document.ts";
-import { ClusterError } from "../../errors.ts";
+import { parseJson, refuse } from "../../util/document.ts";
+import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
 import type { Login } from "./logins.ts";
 import { requireAvailabilityOnly } from "./node-update.ts";

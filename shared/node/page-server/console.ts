@@ -2,8 +2,8 @@
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebSocket } from "ws";
-import { parseJson, refuse } from "../../document.ts";
-import { ClusterError, messageOf } from "../../errors.ts";
+import { parseJson, refuse } from "../../util/document.ts";
+import { ClusterError, messageOf } from "../../util/errors.ts";
 import { send } from "./stream.ts";
 import { describeError, type PageUpstream } from "./upstream.ts";
 

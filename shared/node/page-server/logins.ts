@@ -1,6 +1,7 @@
 /** Who uses the page. */
-import type { Instant } from "../../clock.ts";
+
 import type { UiRole } from "../../domain/objects.ts";
+import type { Instant } from "../../util/clock.ts";
 
 export interface Login {
   /** For the log and for services' histories. */

@@ -1,7 +1,7 @@
 /** The page changes a node's availability. The API's call could also make it a manager. */
 import { isDeepStrictEqual } from "node:util";
-import { parseJson } from "../../document.ts";
-import { ClusterError } from "../../errors.ts";
+import { parseJson } from "../../util/document.ts";
+import { ClusterError } from "../../util/errors.ts";
 import type { PageUpstream } from "./upstream.ts";
 
 const UPDATE = /^\/nodes\/([^/?]+)\/update(?:\?|$)/;

@@ -1,7 +1,7 @@
 /** The logins of `skep ui`: each address that it prints lets one browser in. */
 import { createHash, randomBytes } from "node:crypto";
-import type { Clock } from "../../clock.ts";
-import { ClusterError } from "../../errors.ts";
+import type { Clock } from "../../util/clock.ts";
+import { ClusterError } from "../../util/errors.ts";
 import type { Login, Logins } from "./logins.ts";
 
 const SESSION_MS = 24 * 3_600_000;

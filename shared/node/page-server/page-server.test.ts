@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { connect, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ClusterError } from "../../errors.ts";
+import { ClusterError } from "../../util/errors.ts";
 import { TestPage } from "./testing/page.ts";
 
 let page: TestPage;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { ROUTE_TABLE } from "../../gen/routes.ts";
+import { ROUTE_TABLE } from "../../domain/gen/routes.ts";
 import { requireAllowed } from "./routes.ts";
 
 const PAGE_ROUTES = ROUTE_TABLE.filter(({ page }) => page !== undefined);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { ROUTE_TABLE } from "../../domain/gen/routes.ts";
 import type { UiRole } from "../../domain/objects.ts";
-import { ROUTE_TABLE } from "../../gen/routes.ts";
 import { requireAllowed } from "./routes.ts";
 
 const PAGE_ROUTES = ROUTE_TABLE.filter(({ page }) => page !== undefined);

@@ -1,7 +1,7 @@
 /** Decides which calls of the API the web page may make, and who may make them. */
 import { UI_ROLES, type UiRole } from "../../domain/objects.ts";
-import { ClusterError } from "../../errors.ts";
-import { routeOf } from "../../routes/route-of.ts";
+import { routeOf } from "../../domain/routes/route-of.ts";
+import { ClusterError } from "../../util/errors.ts";
 
 /** A segment has no percent signs, so that every parser reads it alike. No name needs one. */
 const SEGMENT = /^(?!\.{1,2}$)[\w.~-]{1,255}$/;

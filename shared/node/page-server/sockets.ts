@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
-import { ClusterError } from "../../errors.ts";
+import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
 import { openConsole } from "./console.ts";
 import type { Login } from "./logins.ts";

@@ -1,6 +1,6 @@
 /** Sends an answer of the API over a WebSocket, as fast as the page reads it. */
 import type { WebSocket } from "ws";
-import { ClusterError, messageOf } from "../../errors.ts";
+import { ClusterError, messageOf } from "../../util/errors.ts";
 import type { PageUpstream } from "./upstream.ts";
 
 export async function streamTo(

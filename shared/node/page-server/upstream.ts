@@ -1,8 +1,8 @@
 /** Calls the Docker API for the page. */
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Duplex } from "node:stream";
-import { CLIENT_HEADER } from "../../docker-api.ts";
-import { ClusterError, messageOf } from "../../errors.ts";
+import { CLIENT_HEADER } from "../../domain/docker-api.ts";
+import { ClusterError, messageOf } from "../../util/errors.ts";
 import { isRefusal, readRefusal, readText, type SizeLimit } from "../docker-client/answers.ts";
 import type { ApiAddress } from "../docker-client/connections.ts";
 import { type ApiRequest, DockerClient } from "../docker-client/docker-client.ts";

@@ -3,11 +3,11 @@
  * random bits cannot be guessed, and a limit would lock out all users behind one address or proxy.
  */
 import type { Socket } from "node:net";
-import { Allowance } from "../../allowance.ts";
-import type { Clock } from "../../clock.ts";
-import { ClusterError } from "../../errors.ts";
-import type { Logger } from "../../logger.ts";
-import { RepeatedWarning } from "../../repeated-warning.ts";
+import { Allowance } from "../../util/allowance.ts";
+import type { Clock } from "../../util/clock.ts";
+import { ClusterError } from "../../util/errors.ts";
+import type { Logger } from "../../util/logger.ts";
+import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import type { Login, Logins } from "./logins.ts";
 import type { UnknownConnections } from "./unknown-connections.ts";
 import { ApiRefusal } from "./upstream.ts";

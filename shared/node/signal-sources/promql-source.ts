@@ -2,7 +2,7 @@
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import type { PromqlQuestion } from "../../autoscale/signals-topic.ts";
+import type { PromqlQuestion } from "../../features/autoscale/signals-topic.ts";
 import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
 
 export function openPromql(question: PromqlQuestion, endpoint: Endpoint): Source {

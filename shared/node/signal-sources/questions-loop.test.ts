@@ -5,8 +5,8 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
-import type { ServerUrl } from "../../autoscale/server-url.ts";
-import type { Answer } from "../../autoscale/signals-topic.ts";
+import type { ServerUrl } from "../../features/autoscale/server-url.ts";
+import type { Answer } from "../../features/autoscale/signals-topic.ts";
 import { ANSWER_MS, QuestionsLoop } from "./questions-loop.ts";
 
 let server: Server;

@@ -4,10 +4,10 @@ import {
   MAX_PROBLEM_CHARACTERS,
   MAX_VALUE,
   type Question,
-} from "../../autoscale/signals-topic.ts";
-import type { Clock } from "../../clock.ts";
-import { messageOf } from "../../errors.ts";
-import { plainLine } from "../../plain-text.ts";
+} from "../../features/autoscale/signals-topic.ts";
+import type { Clock } from "../../util/clock.ts";
+import { messageOf } from "../../util/errors.ts";
+import { plainLine } from "../../util/plain-text.ts";
 import { sleep } from "../sleep.ts";
 import { bounded } from "../with-timeout.ts";
 import type { Endpoint, Source } from "./source.ts";

@@ -1,7 +1,7 @@
 /** Asks a Redis server for the backlog of a list or a stream. */
 import { isIP } from "node:net";
 import { Redis } from "ioredis";
-import type { RedisQuestion } from "../../autoscale/signals-topic.ts";
+import type { RedisQuestion } from "../../features/autoscale/signals-topic.ts";
 import { untilAborted } from "../until-aborted.ts";
 import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
 

@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
-import { type ScaleWorld, scaling, startWorld } from "../../autoscale/world.ts";
+import { type ScaleWorld, scaling, startWorld } from "../../features/autoscale/world.ts";
 import { readOptions, wholeNumber } from "../../lib/options.ts";
 import { SITE_PORT } from "../../lib/site/app/echo.ts";
 import { SITE_IMAGE } from "../../lib/site/image.ts";

@@ -11,11 +11,10 @@ import { ManagerChannels } from "../../../agent/session/grpc-driver.ts";
 import type { ManagerConnection } from "../../../agent/session/manager-connection.ts";
 import { TaskWorker } from "../../../agent/task/worker-loop.ts";
 import { nodeCaService } from "../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../../shared/caller.ts";
+import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
+import { parseJoinToken } from "../../../shared/domain/join-token.ts";
 import type { NodeDescription } from "../../../shared/domain/objects.ts";
-import { ClusterError } from "../../../shared/errors.ts";
-import type { NodeId, TaskId } from "../../../shared/ids.ts";
-import { parseJoinToken } from "../../../shared/join-token.ts";
+import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { systemClock, systemRng } from "../../../shared/node/clock.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { createLogger } from "../../../shared/node/logger.ts";
@@ -26,7 +25,8 @@ import {
   type SigningRequest,
 } from "../../../shared/node/pki.ts";
 import { anonymousCredentials, type KeyPair, TlsIdentity } from "../../../shared/node/tls.ts";
-import { SKEP_VERSION } from "../../../shared/version.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { observed } from "./observed-session.ts";
 import type { FromFleet, RunningTask, ToFleet } from "./protocol.ts";
 

@@ -6,7 +6,7 @@ import { joinCluster } from "../../../agent/node/join-driver.ts";
 import { Supervisor } from "../../../agent/supervisor/supervisor-loop.ts";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { CONTROL_PORT, RAFT_PORT } from "../../../cli/local/plan.ts";
-import type { FromManager, ManagerStart } from "../../../shared/manager-ipc.ts";
+import type { FromManager, ManagerStart } from "../../../shared/domain/manager-ipc.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { createLogger } from "../../../shared/node/logger.ts";
 import { eventually } from "../../lib/wait.ts";

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { createSecureContext } from "node:tls";
 import { table } from "../../../cli/output.ts";
-import { SERVER_NAMES } from "../../../shared/caller.ts";
+import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
 import { createRoot } from "../../../shared/node/pki.ts";
 import type { KeyPair } from "../../../shared/node/tls.ts";
 import { bundle } from "../../lib/bundle.ts";

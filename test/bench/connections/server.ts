@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
-import { silentLogger } from "../../../shared/logger.ts";
 import { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { type KeyPair, TlsIdentity } from "../../../shared/node/tls.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 
 export interface ServerStart {
   readonly kind: "node:http2" | "skep";

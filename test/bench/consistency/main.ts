@@ -6,8 +6,8 @@
 import { Examination } from "../../../manager/consistency/examination-driver.ts";
 import type { RangeCache } from "../../../manager/consistency/state-hash.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
-import { newId, type TaskId } from "../../../shared/ids.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import { newId, type TaskId } from "../../../shared/util/ids.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { task } from "../../lib/objects.ts";
 import { readOptions, wholeNumber } from "../../lib/options.ts";
 

@@ -6,7 +6,7 @@
  * A kill is SIGKILL, a stop is what `systemctl stop` does. A cut (needs root) removes the leader's
  * network, so no refused connection reveals the loss.
  */
-import { ChaosNetwork } from "../../chaos/network-driver.ts";
+import { ChaosNetwork } from "../../core/chaos/network-driver.ts";
 import { readOptions, wholeNumber } from "../../lib/options.ts";
 import { type BenchCluster, type BenchManager, startCluster, until } from "../raft/cluster.ts";
 import { quantile } from "../raft/quantile.ts";

@@ -1,10 +1,10 @@
 /** Store and scheduler load for a manager's main thread. */
-import { SERVICE_LABELS } from "../../../manager/features.ts";
+import { SERVICE_LABELS } from "../../../manager/process/features.ts";
 import { SchedulerLoop } from "../../../manager/scheduler/scheduler-loop.ts";
 import { RaftStore } from "../../../manager/store/store.ts";
-import type { NodeId, ServiceId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { node, revision, service, task } from "../../lib/objects.ts";
 
 const CHUNK = 2_000;

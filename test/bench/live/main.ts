@@ -8,16 +8,21 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { SERVICE_LABELS } from "../../../manager/features.ts";
-import { LiveFeed } from "../../../manager/live/live-feed-driver.ts";
-import { batchOf, loopForTest, projectState, sendState } from "../../../manager/live/testing.ts";
+import { LiveFeed } from "../../../manager/features/live/live-feed-driver.ts";
+import {
+  batchOf,
+  loopForTest,
+  projectState,
+  sendState,
+} from "../../../manager/features/live/testing.ts";
+import { SERVICE_LABELS } from "../../../manager/process/features.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
-import type { Clock } from "../../../shared/clock.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
-import { newId, type TaskId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { newId, type TaskId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock } from "../../lib/hand-clock.ts";
 import { node, service, task } from "../../lib/objects.ts";
 import { readOptions, wholeNumber } from "../../lib/options.ts";

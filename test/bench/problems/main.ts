@@ -4,9 +4,9 @@
  *     npm run bench:problems [-- --nodes 1000 --tasks 100000 --services 1000]
  */
 
+import { Judge } from "../../../manager/features/problems/judge.ts";
+import { EMPTY_LEDGER } from "../../../manager/features/problems/ledger.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
-import { Judge } from "../../../manager/problems/judge.ts";
-import { EMPTY_LEDGER } from "../../../manager/problems/ledger.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
 import { updateInParts } from "../../../manager/store/update-in-parts.ts";
 import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";

@@ -4,11 +4,11 @@ import { startConsensusThread } from "../../../manager/raft/host/consensus-drive
 import { spawnRaftThread } from "../../../manager/raft/host/thread-driver.ts";
 import type { ConsensusOptions, RunningConsensus } from "../../../manager/raft/options.ts";
 import { serveJoin } from "../../../manager/raft/peers/adapters/join-server.ts";
-import type { NodeId } from "../../../shared/ids.ts";
-import { type Logger, silentLogger } from "../../../shared/logger.ts";
 import { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { raiseThreadPriority } from "../../../shared/node/thread-priority.ts";
 import { TlsIdentity } from "../../../shared/node/tls.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { type Logger, silentLogger } from "../../../shared/util/logger.ts";
 import { StoreWork } from "../heartbeat-gap/store-work.ts";
 import type { FromChild, ManagerConfig, ToChild, Work } from "./protocol.ts";
 

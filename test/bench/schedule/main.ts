@@ -8,12 +8,12 @@
  * `--full-gc` collects all garbage before each round. That also discards V8's compiled code, since
  * the hidden classes that it depends on die with the round before.
  */
-import { SERVICE_LABELS } from "../../../manager/features.ts";
+import { SERVICE_LABELS } from "../../../manager/process/features.ts";
 import { LoopbackConsensus } from "../../../manager/raft/host/loopback-consensus.ts";
 import { SchedulerLoop } from "../../../manager/scheduler/scheduler-loop.ts";
 import { RaftStore } from "../../../manager/store/store.ts";
-import type { Clock } from "../../../shared/clock.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { node, revision, service, task } from "../../lib/objects.ts";
 import { readOptions, refuseRemoved, wholeNumber } from "../../lib/options.ts";
 import { median } from "../raft/quantile.ts";

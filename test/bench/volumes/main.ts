@@ -10,7 +10,7 @@ import { randomFillSync } from "node:crypto";
 import { appendFileSync, mkdirSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { MoveReport } from "../../../shared/volumes/move-report.ts";
+import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
 import { readOptions, wholeNumber, wholeNumbers } from "../../lib/options.ts";

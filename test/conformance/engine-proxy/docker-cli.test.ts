@@ -10,7 +10,7 @@ import {
 } from "../../../agent/engine-proxy/engine-proxy-server.ts";
 import { INACTIVE } from "../../../agent/engine-proxy/testing/fakes.ts";
 import type { NodeLife } from "../../../agent/membership/lifecycle.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { BUSYBOX_IMAGE, buildTestImages, type Engine, startEngine } from "../../lib/engine.ts";
 
 let engine: Engine;

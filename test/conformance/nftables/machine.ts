@@ -17,7 +17,7 @@ import {
 import { type Topology, topologyOf } from "../../../agent/network/kernel/topology.ts";
 import { NetworkModel } from "../../../agent/network/model.ts";
 import type { skep } from "../../../proto/messages.ts";
-import { type Logger, silentLogger } from "../../../shared/logger.ts";
+import { type Logger, silentLogger } from "../../../shared/util/logger.ts";
 import { Station } from "../../lib/hosts/lan.ts";
 import type { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { ip, networkUpdate } from "../../lib/network-values.ts";

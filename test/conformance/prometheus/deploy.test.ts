@@ -4,20 +4,20 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { edgeFamilies, Traffic } from "../../../agent/edge/traffic.ts";
+import { edgeFamilies, Traffic } from "../../../agent/features/sites/traffic.ts";
 import { AgentMetrics } from "../../../agent/stats/agent-metrics.ts";
 import { UsageLoop } from "../../../agent/stats/stats-loop.ts";
-import { type Policy, policyOf } from "../../../manager/autoscale/policy.ts";
+import { type Policy, policyOf } from "../../../manager/features/autoscale/policy.ts";
 import {
   type Reports,
   SCALED_SERVICES,
   ScaledService,
-} from "../../../manager/autoscale/scaled-service.ts";
-import { recordOf, withIssued } from "../../../manager/certificates/records.ts";
-import { FEATURES } from "../../../manager/features.ts";
+} from "../../../manager/features/autoscale/scaled-service.ts";
+import { ATTEMPT_COUNTS, AttemptCounts } from "../../../manager/features/notify/metrics.ts";
+import { emptyOutbox } from "../../../manager/features/notify/outbox.ts";
+import { recordOf, withIssued } from "../../../manager/features/sites/certificates/records.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
-import { ATTEMPT_COUNTS, AttemptCounts } from "../../../manager/notify/metrics.ts";
-import { emptyOutbox } from "../../../manager/notify/outbox.ts";
+import { FEATURES } from "../../../manager/process/features.ts";
 import { Histogram } from "../../../manager/raft/histogram.ts";
 import type { RaftDetails } from "../../../manager/raft/options.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
@@ -25,10 +25,10 @@ import type { WriteTx } from "../../../manager/store/types.ts";
 import { MemoryTelemetryStore } from "../../../manager/telemetry/memory-store.ts";
 import { ManagerMetrics } from "../../../manager/telemetry/metrics/metrics-loop.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
-import { mergeExpositions, renderFamilies } from "../../../shared/metrics.ts";
 import { ProcessMetrics } from "../../../shared/node/metrics/process-metrics.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { mergeExpositions, renderFamilies } from "../../../shared/util/metrics.ts";
 import { HandClock } from "../../lib/hand-clock.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { node, service, task } from "../../lib/objects.ts";

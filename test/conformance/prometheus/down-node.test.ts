@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { storeForTest } from "../../../manager/store/testing.ts";
 import { ClusterMetrics } from "../../../manager/telemetry/metrics/cluster-metrics.ts";
-import { renderFamilies } from "../../../shared/metrics.ts";
+import { renderFamilies } from "../../../shared/util/metrics.ts";
 import { HandClock } from "../../lib/hand-clock.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { node, service, task } from "../../lib/objects.ts";

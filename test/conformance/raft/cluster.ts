@@ -17,7 +17,7 @@ import {
   type Snapshot,
 } from "../../../shared/raft-ts/src/message.ts";
 import { RawNode } from "../../../shared/raft-ts/src/raw-node.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { refusalText } from "./expected-texts.ts";
 import { Output } from "./output.ts";
 

@@ -15,8 +15,8 @@ import {
   TaskRejected,
 } from "../../../agent/runtime/runtime.ts";
 import type { ContainerSpec, TaskSpec } from "../../../shared/domain/spec.ts";
-import { silentLogger } from "../../../shared/logger.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import {
   BUSYBOX_IMAGE,
   buildTestImages,

@@ -2,7 +2,7 @@ import { describe } from "vitest";
 import { FakeRuntime } from "../../../agent/runtime/fake/fake-runtime.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
-import { seededRng } from "../../../shared/rng.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
 import { probeHealth, type RuntimeHarness, runtimeConformance, type Workload } from "./suite.ts";
 
 function profileOf(workload: Workload): string {

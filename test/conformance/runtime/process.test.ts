@@ -13,9 +13,9 @@ import { ownId } from "../../../agent/runtime/process/task-user.ts";
 import type { Observed, RunnableTask, RuntimeEvent } from "../../../agent/runtime/runtime.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec, TaskSpec } from "../../../shared/domain/spec.ts";
-import type { TaskId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { shellSpec } from "./shell.ts";
 import {
   never,

@@ -10,8 +10,8 @@ import {
 } from "../../../agent/runtime/runtime.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { HealthConfig, ServiceSpec } from "../../../shared/domain/spec.ts";
-import { type NodeId, newId, type ServiceId, type TaskId } from "../../../shared/ids.ts";
 import { systemRng } from "../../../shared/node/clock.ts";
+import { type NodeId, newId, type ServiceId, type TaskId } from "../../../shared/util/ids.ts";
 
 /** What a container does. */
 export type Workload =

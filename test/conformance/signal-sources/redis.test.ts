@@ -1,7 +1,7 @@
 /** The backlog that `skep.scale.redis` follows, read from a real Redis. */
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { RedisQuestion } from "../../../shared/autoscale/signals-topic.ts";
+import type { RedisQuestion } from "../../../shared/features/autoscale/signals-topic.ts";
 import { openRedis } from "../../../shared/node/signal-sources/redis-source.ts";
 import { freePort } from "../../lib/free-port.ts";
 import { unavailable } from "../../lib/machine.ts";

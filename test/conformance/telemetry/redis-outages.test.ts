@@ -11,8 +11,8 @@ import {
   type RedisStoreOptions,
   RedisTelemetryStore,
 } from "../../../manager/telemetry/adapters/redis-store.ts";
-import type { NodeId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { freePort } from "../../lib/free-port.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { type RedisServer, startRedis } from "../../lib/redis.ts";

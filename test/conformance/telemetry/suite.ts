@@ -7,7 +7,7 @@ import type {
   TelemetryStore,
   UsageBatch,
 } from "../../../manager/telemetry/telemetry-store.ts";
-import type { NodeId, TaskId } from "../../../shared/ids.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 
 export interface Harness {
   open(retention: Retention, now: () => number): Promise<TelemetryStore>;

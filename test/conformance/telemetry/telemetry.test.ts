@@ -8,7 +8,7 @@ import {
 } from "../../../manager/telemetry/adapters/redis-store.ts";
 import { MemoryTelemetryStore } from "../../../manager/telemetry/memory-store.ts";
 import type { TelemetryStore } from "../../../manager/telemetry/telemetry-store.ts";
-import { type Logger, silentLogger } from "../../../shared/logger.ts";
+import { type Logger, silentLogger } from "../../../shared/util/logger.ts";
 import { freePort } from "../../lib/free-port.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { type RedisServer, startRedis } from "../../lib/redis.ts";

@@ -2,22 +2,22 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
+import { OrderExecutor, type Result } from "../../../agent/features/volume-moves/orders-driver.ts";
+import { MARGIN_MS } from "../../../agent/features/volume-moves/rsync/clock-steps.ts";
+import type { RsyncPorts } from "../../../agent/features/volume-moves/rsync/ports.ts";
+import { Receiver } from "../../../agent/features/volume-moves/rsync/receiver-driver.ts";
+import { Sender } from "../../../agent/features/volume-moves/rsync/sender-driver.ts";
 import { ProcessVolumes } from "../../../agent/runtime/process/volumes-driver.ts";
 import { TaskStreamClient } from "../../../agent/session/task-streams.ts";
-import { OrderExecutor, type Result } from "../../../agent/volumes/orders-driver.ts";
-import { MARGIN_MS } from "../../../agent/volumes/rsync/clock-steps.ts";
-import type { RsyncPorts } from "../../../agent/volumes/rsync/ports.ts";
-import { Receiver } from "../../../agent/volumes/rsync/receiver-driver.ts";
-import { Sender } from "../../../agent/volumes/rsync/sender-driver.ts";
 import { VolumeStore } from "../../../agent/volumes/volume-store-driver.ts";
 import { TaskStreams } from "../../../manager/task-streams/task-streams-server.ts";
-import type { ClusterId, NodeId } from "../../../shared/ids.ts";
-import { silentLogger } from "../../../shared/logger.ts";
+import type { TransferOrder } from "../../../shared/features/volume-moves/transfer-topic.ts";
 import { systemClock, systemRng } from "../../../shared/node/clock.ts";
 import { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../../shared/node/pki.ts";
 import { TlsIdentity } from "../../../shared/node/tls.ts";
-import type { TransferOrder } from "../../../shared/volumes/transfer-topic.ts";
+import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 
 const TRANSFER = { transferId: "move-0", volume: "data" } as const;
 

@@ -1,4 +1,4 @@
-/** A node's backups and restores with real restic, without a cluster. test/volumes has the pauses. */
+/** A node's backups and restores with real restic, without a cluster. test/features/volume-moves has the pauses. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -6,12 +6,12 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { backUp } from "../../../agent/features/volume-backups/back-up-driver.ts";
+import { Restic } from "../../../agent/features/volume-backups/restic-driver.ts";
+import { snapshotFiller } from "../../../agent/features/volume-backups/restore-driver.ts";
 import { ProcessVolumes } from "../../../agent/runtime/process/volumes-driver.ts";
-import { backUp } from "../../../agent/volume-backups/back-up-driver.ts";
-import { Restic } from "../../../agent/volume-backups/restic-driver.ts";
-import { snapshotFiller } from "../../../agent/volume-backups/restore-driver.ts";
+import { parseAccess } from "../../../shared/features/volume-backups/repository.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
-import { parseAccess } from "../../../shared/volumes/repository.ts";
 import { condaProgram, lacksConda } from "../../lib/hosts/conda.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { describeTree, shell } from "./node-pair.ts";

@@ -5,9 +5,9 @@ import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Access } from "../../../agent/features/volume-moves/rsync/sandbox-command.ts";
+import { Sandbox } from "../../../agent/features/volume-moves/rsync/sandbox-driver.ts";
 import { commandLineOf } from "../../../agent/supervisor/leftovers-driver.ts";
-import type { Access } from "../../../agent/volumes/rsync/sandbox-command.ts";
-import { Sandbox } from "../../../agent/volumes/rsync/sandbox-driver.ts";
 import { needing } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
 import { shell } from "./node-pair.ts";
@@ -85,7 +85,7 @@ describe("rsync's sandbox", needing("root"), () => {
   test("ends when skepd is killed", async () => {
     const script = `echo up; while :; do touch ${folder.slice(-6)}; done`;
     const skepd = `
-      const { Sandbox } = await import("./agent/volumes/rsync/sandbox-driver.ts");
+      const { Sandbox } = await import("./agent/features/volume-moves/rsync/sandbox-driver.ts");
       const { VOLUME, SCRIPT } = process.env, { signal } = new AbortController();
       const sandbox = await Sandbox.open(${JSON.stringify(HOST)}, VOLUME, signal);
       sandbox.run(VOLUME, "write", ["sh", "-c", SCRIPT], signal).stdout.pipe(process.stdout);`;

@@ -4,7 +4,7 @@ import { statfsSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { keepsChangeTimes } from "../../../agent/volumes/rsync/changes.ts";
+import { keepsChangeTimes } from "../../../agent/features/volume-moves/rsync/changes.ts";
 import { needing } from "../../lib/later.ts";
 import { describeTree, NodePair, shell } from "./node-pair.ts";
 

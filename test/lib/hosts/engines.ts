@@ -71,7 +71,7 @@ export const TRIXIE: DebianRelease = {
   works: "dockerd --version && nft --version && node --version",
 };
 
-/** The source of the images in test/entrusted and test/compose. */
+/** The source of the images in test/features/volumes/entrusted and test/features/stacks. */
 export const SERVERS: DebianRelease = {
   suite: "bookworm",
   packages: [

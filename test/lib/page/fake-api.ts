@@ -1,7 +1,8 @@
 /** What the views of services and logs ask the Docker API for, from a FakeCluster. */
-import type { Instant } from "../../../shared/clock.ts";
-import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
+
+import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { encodeLine } from "../../../shared/node/docker-frames.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
 export interface Answer {

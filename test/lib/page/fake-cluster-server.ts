@@ -6,7 +6,6 @@ import type { AddressInfo } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type WebSocket, WebSocketServer } from "ws";
-import type { Instant } from "../../../shared/clock.ts";
 import {
   type LiveChanges,
   type LiveLine,
@@ -15,8 +14,9 @@ import {
   TIMELINE_KINDS,
   type Timeline,
   type TimelineEvent,
-} from "../../../shared/live/protocol.ts";
-import type { Problem } from "../../../shared/problems/problem.ts";
+} from "../../../shared/features/live/protocol.ts";
+import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { answerGet, fakeLogs, logLine } from "./fake-api.ts";
 import { FakeCluster, fakeHistory } from "./fake-cluster.ts";
 import { answerSkepGet } from "./fake-service-api.ts";

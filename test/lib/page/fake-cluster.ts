@@ -1,5 +1,5 @@
 /** A cluster in memory that changes by a seed: for the page's tests, benchmark and development. */
-import type { Instant } from "../../../shared/clock.ts";
+
 import type {
   LiveChanges,
   LiveNode,
@@ -9,8 +9,9 @@ import type {
   LiveUpdate,
   TimelineEvent,
   Usage,
-} from "../../../shared/live/protocol.ts";
-import { type Rng, seededRng } from "../../../shared/rng.ts";
+} from "../../../shared/features/live/protocol.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { type Rng, seededRng } from "../../../shared/util/rng.ts";
 
 export interface FakeClusterOptions {
   readonly nodes: number;

@@ -1,6 +1,6 @@
 /** The answer of `GET /skep/v1/http` for a FakeCluster. */
-import type { CertificateStatus } from "../../../shared/http/certificate-report.ts";
-import type { HttpReport, RouteReport } from "../../../shared/http/http-report.ts";
+import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
+import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
 const HOUR_MS = 3_600_000;

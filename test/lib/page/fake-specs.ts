@@ -1,8 +1,8 @@
 /** The specs of a FakeCluster's services and the versions of its stacks, worded by the real code. */
-import { settingsOf } from "../../../manager/settings/settings.ts";
-import { differenceOf, withoutPrivateValues } from "../../../manager/stacks/difference.ts";
+import { settingsOf } from "../../../manager/features/settings/settings.ts";
+import { differenceOf, withoutPrivateValues } from "../../../manager/features/stacks/difference.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
 const HOUR = 3_600_000;

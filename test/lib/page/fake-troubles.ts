@@ -1,7 +1,8 @@
 /** Troubles for a FakeCluster: what each does to the live state, and the problem that tells it. */
-import type { Instant } from "../../../shared/clock.ts";
-import type { LiveChanges, LiveNode } from "../../../shared/live/protocol.ts";
-import type { Problem, Subject } from "../../../shared/problems/problem.ts";
+
+import type { LiveChanges, LiveNode } from "../../../shared/features/live/protocol.ts";
+import type { Problem, Subject } from "../../../shared/features/problems/problem.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
 interface Staged {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Change } from "../../../manager/store/types.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import type { NetworkId } from "../../../shared/ids.ts";
+import type { NetworkId } from "../../../shared/util/ids.ts";
 import { META, task as plainTask } from "../../lib/objects.ts";
 import { AddressChecker } from "./addresses.ts";
 

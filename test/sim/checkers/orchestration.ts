@@ -4,11 +4,11 @@
  */
 
 import type { Change, ReadTx } from "../../../manager/store/types.ts";
-import { wantedReplicas } from "../../../shared/autoscale/range.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { DESIRED_STATES, isTerminal, TASK_STATES } from "../../../shared/domain/task-state.ts";
-import { specRevisionId } from "../../../shared/ids.ts";
+import { specRevisionId } from "../../../shared/util/ids.ts";
 import { Violation } from "./violation.ts";
 
 export function checkChanges(

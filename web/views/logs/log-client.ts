@@ -1,6 +1,6 @@
 /** Reads the logs of a service or task: the last lines, what follows, and older ones on demand. */
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { LogLines, newestOf, wholePage } from "./log-lines.ts";
 import { type LogBatch, LogParser, type ShownLine } from "./log-stream.ts";

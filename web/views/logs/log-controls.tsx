@@ -1,7 +1,7 @@
 /** The controls above a log. The search, the level and the switches are kept in the address. */
 import type { Signal } from "@preact/signals";
 import type { JSX } from "preact";
-import { compareNames } from "../../../shared/compare-names.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
 import { address, go, link, moment, setParams } from "../../address-client.ts";
 import { taskName } from "../../cluster.ts";
 import { PageHeader } from "../../parts/page-header.tsx";

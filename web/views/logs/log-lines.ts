@@ -1,5 +1,5 @@
 /** Holds the loaded log lines in order of time, and tracks which of them pass the filters. */
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import type { ShownLine } from "./log-stream.ts";
 
 export type Filter = (line: ShownLine) => boolean;

@@ -1,6 +1,7 @@
 /** Finds what `/logs/NAME` shows: a stack, a service, one task, or all tasks of a slot. */
-import { compareNames } from "../../../shared/compare-names.ts";
-import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
+
+import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
 import { serviceNamed, services, taskName, tasks } from "../../cluster.ts";
 import { tasksOf } from "../service-tasks.ts";
 

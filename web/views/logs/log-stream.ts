@@ -1,5 +1,5 @@
 /** Parses the logs of a service or task, as Docker's API streams them, from chunks of any size. */
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { type Level, levelOf } from "./level.ts";
 
 export interface ShownLine {

@@ -1,5 +1,5 @@
 /** Formats the time of a log line to the millisecond, in the browser's time zone or in UTC. */
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 
 export interface LogTime {
   /** The month and day, such as "12-24". */

@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { address, query } from "../../address-client.ts";
 import { taskName, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";

@@ -1,6 +1,6 @@
 /** Shows the details of the chosen task or node beside the map. */
 import type { JSX } from "preact";
-import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveNode, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { address, here, link, setParams } from "../../address-client.ts";
 import { nodePath, nodes, services, taskName, tasks } from "../../cluster.ts";
 import { formatMoment, shortDigests } from "../../format.ts";

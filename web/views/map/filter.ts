@@ -1,5 +1,5 @@
 /** Parses and applies the map's filter (`?q=`), a list of words that must all match. */
-import type { LiveNode, LiveService, LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveNode, LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { type Mark, markOf } from "../../task-marks.ts";
 
 /** A task with its name and service, which the filter also matches against. */

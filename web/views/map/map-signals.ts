@@ -1,9 +1,9 @@
 /** The signals that the map derives from the cluster. Each is recomputed as seldom as possible. */
 import { computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import type { Instant } from "../../../shared/clock.ts";
-import { compareNames } from "../../../shared/compare-names.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
-import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveNode, LiveTask } from "../../../shared/features/live/protocol.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
 import { formatDuration } from "../../format.ts";
 import { type NodeProblem, nodeState } from "../../node-state.ts";

@@ -1,8 +1,8 @@
 /** Decides which tasks the map shows, and with which mark. */
 
-import type { Instant } from "../../../shared/clock.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
-import type { LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveTask } from "../../../shared/features/live/protocol.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { MARKS, type Mark, markOf } from "../../task-marks.ts";
 
 /** A failed task that nothing replaces stays on the map this long. */

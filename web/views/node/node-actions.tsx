@@ -1,6 +1,6 @@
 /** The buttons that drain a node and make it active again. Each first says what it will do. */
 import type { JSX } from "preact";
-import type { LiveNode } from "../../../shared/live/protocol.ts";
+import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import { api } from "../../api-client.ts";
 import { nodes, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";

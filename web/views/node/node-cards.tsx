@@ -1,7 +1,11 @@
 /** Shows a node's disks and network. The live state has neither, so the page asks for them. */
 import type { JSX } from "preact";
-import type { LiveNode } from "../../../shared/live/protocol.ts";
-import { type DiskList, type NodeDisk, percentUsed } from "../../../shared/problems/disks-topic.ts";
+import type { LiveNode } from "../../../shared/features/live/protocol.ts";
+import {
+  type DiskList,
+  type NodeDisk,
+  percentUsed,
+} from "../../../shared/features/problems/disks-topic.ts";
 import { moment } from "../../address-client.ts";
 import { formatBytes } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";

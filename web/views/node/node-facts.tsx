@@ -1,6 +1,6 @@
 /** Lists what machine a node is. The node's view and the map's details both show it. */
 import type { JSX } from "preact";
-import type { LiveNode } from "../../../shared/live/protocol.ts";
+import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import { formatBytes, formatCount } from "../../format.ts";
 import { Fact, Facts } from "../../parts/facts.tsx";
 

@@ -1,6 +1,6 @@
 /** Lists the tasks of a node, those in trouble first. */
 import type { JSX } from "preact";
-import type { LiveNode, LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveNode, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { services, taskName } from "../../cluster.ts";
 import { Empty } from "../../parts/empty.tsx";

@@ -1,7 +1,7 @@
 /** Lists a few nodes with their load. For many, it draws a cell each and lists those in trouble. */
 
 import type { JSX } from "preact";
-import { groupBy } from "../../../shared/group-by.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import { link } from "../../address-client.ts";
 import { nodePath, usageOf } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";

@@ -1,14 +1,14 @@
 /** Sums the cluster up for the overview: its stacks with their health, and its totals. */
 
-import { compareNames } from "../../../shared/compare-names.ts";
-import { groupBy } from "../../../shared/group-by.ts";
 import type {
   LiveNode,
   LiveService,
   LiveTask,
   TimelineEvent,
-} from "../../../shared/live/protocol.ts";
-import type { Problem } from "../../../shared/problems/problem.ts";
+} from "../../../shared/features/live/protocol.ts";
+import type { Problem } from "../../../shared/features/problems/problem.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import { type NodeState, nodeState } from "../../node-state.ts";
 import { type ServiceState, serviceState, type Tone } from "../../service-state.ts";
 import { markOf } from "../../task-marks.ts";

@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import type { Schedule, ServiceVersion } from "../../../shared/domain/service-report.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatDuration, formatMoment } from "../../format.ts";
 import { isScheduled } from "../../service-state.ts";
 import { useAnswer } from "../answer-client.ts";

@@ -2,9 +2,9 @@
 import { type Signal, useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import type { Instant } from "../../../shared/clock.ts";
-import type { ActivityChart } from "../../../shared/live/activity.ts";
-import type { LiveService, UsageChart } from "../../../shared/live/protocol.ts";
+import type { ActivityChart } from "../../../shared/features/live/activity.ts";
+import type { LiveService, UsageChart } from "../../../shared/features/live/protocol.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { address, link, moment, setParams } from "../../address-client.ts";
 import { shownAt, usageOf } from "../../cluster.ts";
 import { formatBytes, formatCores, formatMoment, formatWhen } from "../../format.ts";

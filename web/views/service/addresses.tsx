@@ -1,6 +1,6 @@
 /** Links to the sites and the published ports of services. */
 import type { JSX } from "preact";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { nodes } from "../../cluster.ts";
 import { placesOf, SiteLink } from "../sites/site-link.tsx";
 import { portLink } from "./port-link.ts";

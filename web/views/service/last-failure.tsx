@@ -1,7 +1,7 @@
 /** Shows how a service's task failed last, with the end of that task's log. */
 import type { JSX } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
-import type { LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { nodes, now, shownAt, taskName } from "../../cluster.ts";
 import { Card } from "../../parts/card.tsx";

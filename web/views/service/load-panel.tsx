@@ -1,9 +1,9 @@
 /** Shows how a service with `skep.scale` follows its load, as `skep why` does, and charts both. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { ScaleDetails } from "../../../shared/autoscale/scale-report.ts";
-import { LABELS } from "../../../shared/gen/labels.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import type { ScaleDetails } from "../../../shared/features/autoscale/scale-report.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { setParams } from "../../address-client.ts";
 import { Card } from "../../parts/card.tsx";
 import { useAnswer } from "../answer-client.ts";

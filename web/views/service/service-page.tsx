@@ -1,6 +1,6 @@
 /** Shows one service: its state and the reason, its charts, tasks, spec and versions. */
 import type { JSX } from "preact";
-import type { LiveService, LiveUpdate } from "../../../shared/live/protocol.ts";
+import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
 import { link, moment } from "../../address-client.ts";
 import { shownAt, taskName } from "../../cluster.ts";
 import { shortDigests } from "../../format.ts";

@@ -1,6 +1,6 @@
 /** Lists services with their state, their addresses and what they use. */
 import type { JSX } from "preact";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { services, shownAt, tasks, usageOf } from "../../cluster.ts";
 import { formatBytes, formatCores, shortDigests } from "../../format.ts";
 import { Badge } from "../../parts/badge.tsx";

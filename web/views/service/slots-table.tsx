@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
-import type { LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { nodes, shownAt } from "../../cluster.ts";
 import { formatCount, formatDuration } from "../../format.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { UpdateState } from "../../../shared/domain/objects.ts";
-import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { liveService, liveTask } from "../../testing.ts";
 import { failuresOf, isOutdated, lastFailure, slotRows, updatedCount } from "./slots.ts";
 

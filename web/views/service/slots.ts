@@ -1,8 +1,9 @@
 /** Groups a service's tasks by slot, and separates outdated tasks from current ones. */
-import type { Instant } from "../../../shared/clock.ts";
-import { compareNames } from "../../../shared/compare-names.ts";
+
 import { isTerminal } from "../../../shared/domain/task-state.ts";
-import type { LiveService, LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ServiceState } from "../../service-state.ts";
 
 export interface SlotRow {

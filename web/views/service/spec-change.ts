@@ -1,10 +1,10 @@
 /** Changes a service's spec, and explains to the user what a change will do. */
 
+import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { taggedImage } from "../../../shared/domain/image-name.ts";
 import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
 import type { ServiceVersion } from "../../../shared/domain/service-report.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
-import { LABELS } from "../../../shared/gen/labels.ts";
 import { formatCount, formatDuration } from "../../format.ts";
 
 export interface TemplateChange {

@@ -6,7 +6,7 @@ import {
   type Setting,
   type SettingGroup,
 } from "../../../shared/domain/settings-report.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { shortDigests } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";

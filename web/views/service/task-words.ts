@@ -1,6 +1,6 @@
 /** Says in ordinary words what a task does, and why it failed. */
 import type { TaskState } from "../../../shared/domain/task-state.ts";
-import type { LiveTask } from "../../../shared/live/protocol.ts";
+import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { shortDigests } from "../../format.ts";
 import type { Tone } from "../../service-state.ts";
 import { type Mark, markOf } from "../../task-marks.ts";

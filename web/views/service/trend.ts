@@ -1,5 +1,5 @@
 /** Computes the small charts of a service: their paths, and the numbers above them. */
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 
 export interface Series {
   readonly timesMs: readonly Instant[];

@@ -1,6 +1,6 @@
 /** Shows the progress of a service's update, with buttons for the decisions that it allows. */
 import type { JSX } from "preact";
-import type { LiveService, LiveUpdate } from "../../../shared/live/protocol.ts";
+import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
 import { shownAt } from "../../cluster.ts";
 import { formatDuration, shortDigests } from "../../format.ts";
 import { canAct } from "../../live-client.ts";

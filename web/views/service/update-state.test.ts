@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { LiveUpdate } from "../../../shared/live/protocol.ts";
+import type { LiveUpdate } from "../../../shared/features/live/protocol.ts";
 import { decisionsOf, titleOf } from "./update-state.ts";
 
 test.each<[LiveUpdate["state"], LiveUpdate["canary"], string, string]>([

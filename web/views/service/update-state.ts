@@ -1,6 +1,6 @@
 /** Names the state of an update, and lists the decisions that a user can make about it. */
 import type { UpdateState } from "../../../shared/domain/objects.ts";
-import type { LiveUpdate } from "../../../shared/live/protocol.ts";
+import type { LiveUpdate } from "../../../shared/features/live/protocol.ts";
 
 /** Each decision is an action of the API, such as `POST /skep/v1/services/NAME/promote-update`. */
 export const DECISIONS = {

@@ -1,7 +1,7 @@
 /** Shows why tasks wait, node by node, as `skep why` does. */
 import type { JSX } from "preact";
 import type { NodeAnswer, WaitingTasks, WhyReport } from "../../../shared/domain/plan-report.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { formatCount } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";

@@ -1,7 +1,7 @@
 /** Links to the sites that the edges serve. */
 import type { JSX } from "preact";
-import { parseRoutes, placeOf } from "../../../shared/http/route-text.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
+import { parseRoutes, placeOf } from "../../../shared/features/sites/route-text.ts";
 
 /** Returns the hosts and paths in the service's label, except those for gRPC's clients. */
 export function placesOf({ labels }: LiveService): readonly string[] {

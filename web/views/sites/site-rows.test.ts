@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RouteReport } from "../../../shared/http/http-report.ts";
+import type { RouteReport } from "../../../shared/features/sites/http-report.ts";
 import { certificateText, siteRows } from "./site-rows.ts";
 
 const DAY_MS = 86_400_000;

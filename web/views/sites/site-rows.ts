@@ -1,7 +1,8 @@
 /** Decides what the page says about a route and its certificate. */
-import type { Instant } from "../../../shared/clock.ts";
-import type { CertificateStatus } from "../../../shared/http/certificate-report.ts";
-import type { RouteReport } from "../../../shared/http/http-report.ts";
+
+import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
+import type { RouteReport } from "../../../shared/features/sites/http-report.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { formatDuration } from "../../format.ts";
 import type { Tone } from "../../service-state.ts";
 import { byTrouble } from "../trouble-first.ts";

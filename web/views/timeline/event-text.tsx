@@ -1,6 +1,6 @@
 /** Shows what happened in an event, and for a deploy what it changed and who made it. */
 import type { JSX } from "preact";
-import type { TimelineEvent } from "../../../shared/live/protocol.ts";
+import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import { formatAddress } from "../../address.ts";
 import { services } from "../../cluster.ts";
 import { formatDuration, shortDigests } from "../../format.ts";

@@ -1,5 +1,5 @@
 /** The names that the page shows for the kinds of events. */
-import { TIMELINE_KINDS, type TimelineKind } from "../../../shared/live/protocol.ts";
+import { TIMELINE_KINDS, type TimelineKind } from "../../../shared/features/live/protocol.ts";
 import { formatCount } from "../../format.ts";
 
 export const KIND_NAMES: Readonly<Record<TimelineKind, readonly [one: string, many: string]>> = {

@@ -1,8 +1,12 @@
 /** Draws problems as bars and events as dots. Dragging over them shows the cluster as it was. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX, TargetedEvent, TargetedPointerEvent } from "preact";
-import type { Instant } from "../../../shared/clock.ts";
-import { TIMELINE_KINDS, type Timeline, type TimelineKind } from "../../../shared/live/protocol.ts";
+import {
+  TIMELINE_KINDS,
+  type Timeline,
+  type TimelineKind,
+} from "../../../shared/features/live/protocol.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { moment, setParams } from "../../address-client.ts";
 import { now } from "../../cluster.ts";
 import { formatMoment } from "../../format.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Timeline, TimelineEvent } from "../../../shared/live/protocol.ts";
+import type { Timeline, TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import { liveProblem } from "../../testing.ts";
 import {
   bucketOf,

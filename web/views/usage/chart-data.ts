@@ -1,5 +1,5 @@
 /** Converts a usage chart from the API to the data that uPlot draws, and describes it in words. */
-import type { UsageLine } from "../../../shared/live/protocol.ts";
+import type { UsageLine } from "../../../shared/features/live/protocol.ts";
 
 export type Quantity = "cpu" | "memoryBytes";
 

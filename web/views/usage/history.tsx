@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { UsageChart } from "../../../shared/live/protocol.ts";
+import type { UsageChart } from "../../../shared/features/live/protocol.ts";
 import { address, moment, setParams } from "../../address-client.ts";
 import { api } from "../../api-client.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import UPlot from "uplot";
-import type { Instant } from "../../../shared/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { formatTick } from "../../format.ts";
 import { type Chart, chartData, nearestLine, type PointedLine } from "./chart-data.ts";
 

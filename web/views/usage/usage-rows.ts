@@ -1,6 +1,11 @@
 /** Builds the usage table's rows: the used, reserved and limit amounts, in cores and bytes. */
 import { isTerminal } from "../../../shared/domain/task-state.ts";
-import type { LiveNode, LiveService, LiveTask, Usage } from "../../../shared/live/protocol.ts";
+import type {
+  LiveNode,
+  LiveService,
+  LiveTask,
+  Usage,
+} from "../../../shared/features/live/protocol.ts";
 
 const COLUMNS = [
   "name",

@@ -1,7 +1,7 @@
 /** Shows a volume's last known size. An operator can have its home measure it, which reads the disk. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { SizeReport } from "../../../shared/volumes/move-report.ts";
+import type { SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { formatBytes, formatMoment } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { useAnswer } from "../answer-client.ts";

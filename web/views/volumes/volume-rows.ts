@@ -1,8 +1,8 @@
 /** Decides what the page says about a volume and about a move. */
 import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
-import { dropWarning, stopWarning } from "../../../shared/volumes/backup-words.ts";
-import type { MoveReport } from "../../../shared/volumes/move-report.ts";
+import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
+import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Tone } from "../../service-state.ts";
 import { capitalized } from "../service/change-words.ts";
 import { byTrouble } from "../trouble-first.ts";

@@ -1,8 +1,8 @@
 /** Lists volumes with their homes, sizes and last backups, and says how to get a lost one back. */
 import type { JSX } from "preact";
 import type { OldCopyReport, VolumeReport } from "../../../shared/domain/volume-report.ts";
-import type { LiveService } from "../../../shared/live/protocol.ts";
-import type { BackupSummary } from "../../../shared/volumes/backup-report.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
+import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { link } from "../../address-client.ts";
 import { nodes } from "../../cluster.ts";
 import { formatMoment } from "../../format.ts";

@@ -2,10 +2,11 @@
  * Builds the text that nft, ip, bridge and iptables read as root. The compiler refuses plain
  * strings in that text, to prevent injection.
  */
-import type { IpAddress } from "../../../../shared/ip.ts";
-import type { MacAddress } from "../../../../shared/network/mac.ts";
-import type { IpSubnet } from "../../../../shared/network/subnet.ts";
-import type { Protocol, WireguardKey } from "../../../../shared/network/values.ts";
+
+import type { MacAddress } from "../../../../shared/domain/network/mac.ts";
+import type { IpSubnet } from "../../../../shared/domain/network/subnet.ts";
+import type { Protocol, WireguardKey } from "../../../../shared/domain/network/values.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 
 declare const brand: unique symbol;
 export type CommandText = string & { readonly [brand]: "CommandText" };

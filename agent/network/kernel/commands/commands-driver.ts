@@ -1,8 +1,8 @@
 /** Runs the system's network commands in one network namespace. */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { ClusterError } from "../../../../shared/errors.ts";
-import type { WireguardKey } from "../../../../shared/network/values.ts";
+import type { WireguardKey } from "../../../../shared/domain/network/values.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
 import { type CommandOutcome, ENV, Program } from "./program-driver.ts";
 import { type SpareOptions, SpareProgram } from "./spare-program.ts";

@@ -1,8 +1,8 @@
 /** Reads the kernel's devices from `ip -json`. */
 
-import { groupBy } from "../../../../shared/group-by.ts";
-import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
-import { type MacAddress, parseMac } from "../../../../shared/network/mac.ts";
+import { type MacAddress, parseMac } from "../../../../shared/domain/network/mac.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import { type IpAddress, parseIpAddress } from "../../../../shared/util/ip.ts";
 import {
   type OverlayPlan,
   type SeenOverlayEntries,

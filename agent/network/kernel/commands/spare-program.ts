@@ -2,7 +2,7 @@
  * Starts a program before its input is known. Changes of the rules come in series, such as a new
  * task's address and then its health, and the start of nft takes longer than a small change.
  */
-import type { Clock, Timer } from "../../../../shared/clock.ts";
+import type { Clock, Timer } from "../../../../shared/util/clock.ts";
 import type { Program } from "./program-driver.ts";
 
 /** The rest of the change that has just used a program gets the processors first. */

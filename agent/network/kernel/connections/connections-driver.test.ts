@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { silentLogger } from "../../../../shared/logger.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
 import { NetCommands } from "../commands/commands-driver.ts";
 import { HostConnections } from "./connections-driver.ts";
 

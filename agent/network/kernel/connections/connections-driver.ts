@@ -4,7 +4,7 @@
  * replacement of the main table (plan-renewal.ts).
  */
 
-import type { Logger } from "../../../../shared/logger.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import type { CommandText } from "../commands/command-text.ts";
 import type { CommandOutcome, NetCommands } from "../commands/commands-driver.ts";

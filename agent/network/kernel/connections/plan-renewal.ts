@@ -3,7 +3,7 @@
  * has gone. No rule can remove an entry, so the SYN is dropped, and its repetition begins in a
  * second zone. The sets `again_v4` and `again_v6` remember the connections in that zone.
  */
-import { parseIpAddress } from "../../../../shared/ip.ts";
+import { parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import { TABLE } from "../names.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";

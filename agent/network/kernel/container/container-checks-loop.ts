@@ -3,11 +3,12 @@
  * devices and routes. `nft monitor` hears of its own namespace alone, so their tables are polled:
  * with a datagram (probe-driver.ts), and with nft where that gets no answer.
  */
-import type { Clock, Instant } from "../../../../shared/clock.ts";
-import { messageOf } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
+import type { Clock, Instant } from "../../../../shared/util/clock.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import type { DeviceMonitor, JoinedNode } from "../../../membership/lifecycle.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { LOOK_EVERY_MS } from "../pass-driver.ts";

@@ -1,11 +1,12 @@
 /**
  * Programs the network namespaces of this agent's containers: virtual addresses and reply routes.
  */
-import { messageOf } from "../../../../shared/errors.ts";
-import type { TaskId } from "../../../../shared/ids.ts";
-import type { IpAddress } from "../../../../shared/ip.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+
 import { SerialQueue } from "../../../../shared/node/slots.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { TaskId } from "../../../../shared/util/ids.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import type { TaskProcess } from "../../network.ts";
 import { namespaceInode } from "../../network-namespace-driver.ts";
 import { withOwnTask } from "../../own-service.ts";

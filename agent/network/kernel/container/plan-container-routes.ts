@@ -2,8 +2,9 @@
  * Plans the container routes that the engine doesn't add. The default route leads to the ingress
  * network, because a routing rule in its place would give UDP replies a wrong source address.
  */
-import type { IpAddress } from "../../../../shared/ip.ts";
-import type { IpSubnet } from "../../../../shared/network/subnet.ts";
+
+import type { IpSubnet } from "../../../../shared/domain/network/subnet.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { isIpv6 } from "../topology.ts";

@@ -1,10 +1,11 @@
 /**
  * Plans containers' hardware addresses. Other nodes derive them from the IP address
- * (shared/network/mac.ts), but engines from version 28 choose random ones, and 28.0 to 29.2 ignore
+ * (shared/domain/network/mac.ts), but engines from version 28 choose random ones, and 28.0 to 29.2 ignore
  * ours in `POST /networks/X/connect`.
  */
-import { parseIpAddress } from "../../../../shared/ip.ts";
-import type { MacAddress } from "../../../../shared/network/mac.ts";
+
+import type { MacAddress } from "../../../../shared/domain/network/mac.ts";
+import { parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, identifier } from "../commands/command-text.ts";
 import type { LinkView } from "../commands/links.ts";
 import { macOf } from "../overlay/plan-overlay.ts";

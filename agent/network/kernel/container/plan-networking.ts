@@ -1,5 +1,5 @@
 /** Plans the networks, addresses and name server with which the engine creates a container. */
-import type { IpAddress } from "../../../../shared/ip.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { ContainerNetworking } from "../../../runtime/runtime.ts";
 import { ingressIpv6 } from "../mesh/ingress-ipv6.ts";
 import { macOf, type OverlayPlan } from "../overlay/plan-overlay.ts";

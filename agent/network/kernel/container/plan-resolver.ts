@@ -3,7 +3,7 @@
  * forwards neither single labels with `ndots` nor any query from an internal network. The
  * containers' resolv.conf still lists the engine's address.
  */
-import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
+import { type IpAddress, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { baseChain, type NftChain, named } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";

@@ -3,9 +3,9 @@
  * refused at once.
  */
 
-import { groupBy } from "../../../../shared/group-by.ts";
-import type { IpAddress } from "../../../../shared/ip.ts";
-import { STICKY_LABEL } from "../../../../shared/network/labels.ts";
+import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import {
   CHECK_STALE,

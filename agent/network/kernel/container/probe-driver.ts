@@ -4,7 +4,7 @@
  * (plan-virtual.ts). Without the table, the kernel says "port unreachable", or nothing.
  */
 import { createSocket } from "node:dgram";
-import type { IpAddress } from "../../../../shared/ip.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { PROBE_PORT } from "./plan-virtual.ts";
 
 /** The kernel answers at once, unless it has to ask for a hardware address first. */

@@ -1,7 +1,7 @@
 /** Parses the addresses that the managers gave a task. */
 import type { NetworkAttachment } from "../../../../shared/domain/objects.ts";
-import type { NetworkId } from "../../../../shared/ids.ts";
-import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
+import type { NetworkId } from "../../../../shared/util/ids.ts";
+import { type IpAddress, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { TaskRejected } from "../../../runtime/runtime.ts";
 
 export interface TaskAddresses {

@@ -1,5 +1,5 @@
 /** Reads this host's devices and routes, and the addresses that it depends on. */
-import { type IpAddress, isLoopback, parseIpAddress } from "../../../../shared/ip.ts";
+import { type IpAddress, isLoopback, parseIpAddress } from "../../../../shared/util/ip.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import type { LinkView, RouteView } from "../commands/links.ts";
 import { isOverlayDevice } from "../names.ts";

@@ -2,8 +2,8 @@
  * Programs the host's data plane: VXLAN devices, their guard and entries, published ports, and the
  * engine's filters. Only one agent of the network host, the owner, does this.
  */
-import { messageOf } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import type { TunnelSpace } from "../../tunnel/space-driver.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";

@@ -2,7 +2,7 @@
  * Finds networks that would cut this host off: an overlay with the subnet of the machines' own
  * network would capture packets to the host's router, managers and peers.
  */
-import { contains, parseCidr, parseIp } from "../../../../shared/ip.ts";
+import { contains, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import type { Overlay } from "../../segments.ts";
 import type { LinkView, RouteView } from "../commands/links.ts";
 import { isOverlayDevice } from "../names.ts";

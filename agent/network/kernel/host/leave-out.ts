@@ -2,7 +2,13 @@
  * Drops nodes that report an address of an overlay, of this host or of loopback: packets to them
  * would go in circles or to another service.
  */
-import { contains, type IpAddress, isLoopback, parseCidr, parseIp } from "../../../../shared/ip.ts";
+import {
+  contains,
+  type IpAddress,
+  isLoopback,
+  parseCidr,
+  parseIp,
+} from "../../../../shared/util/ip.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import type { Overlay } from "../../segments.ts";
 import type { Peer, Topology, TopologyMember } from "../topology.ts";

@@ -5,10 +5,10 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Clock } from "../../../../shared/clock.ts";
-import { messageOf } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
+import type { Clock } from "../../../../shared/util/clock.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import { type Child, type ChildEvents, Supervisor } from "../../../supervisor/supervisor-loop.ts";
 import { SHARED_FOLDER } from "../../shared-file-driver.ts";
 

@@ -3,8 +3,9 @@
  * Managers assign only IPv4, as Swarm does: API clients such as Prometheus would take a second
  * address for a second target.
  */
-import { formatIp, type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
-import { parseSubnet } from "../../../../shared/network/subnet.ts";
+
+import { parseSubnet } from "../../../../shared/domain/network/subnet.ts";
+import { formatIp, type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
 import type { NetworkSubnet } from "../../model.ts";
 import type { Overlay } from "../../segments.ts";
 import { isIpv6, type Topology } from "../topology.ts";

@@ -1,6 +1,7 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
-import type { Logger } from "../../../../shared/logger.ts";
-import { TAKES_PORTS_LABEL } from "../../../../shared/migration/stage.ts";
+
+import { TAKES_PORTS_LABEL } from "../../../../shared/features/migration/stage.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import {
   isListening,
   type ListeningPorts,

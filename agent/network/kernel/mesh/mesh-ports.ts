@@ -1,8 +1,9 @@
 /** Groups a service's ingress ports, and finds the long ranges among them. */
-import { cached } from "../../../../shared/cached.ts";
+
+import type { BindAddress } from "../../../../shared/domain/network/bind-address.ts";
 import { rangesOf } from "../../../../shared/domain/port-ranges.ts";
-import { groupBy } from "../../../../shared/group-by.ts";
-import type { BindAddress } from "../../../../shared/network/bind-address.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
 

@@ -1,7 +1,8 @@
 /** Plans the rules that keep bound ports from everyone who does not come by their address. */
-import { type IpAddress, isLoopback, parseIpAddress } from "../../../../shared/ip.ts";
-import { type BindAddress, isWildcard } from "../../../../shared/network/bind-address.ts";
-import { ADDRESS_LABEL } from "../../../../shared/network/labels.ts";
+
+import { type BindAddress, isWildcard } from "../../../../shared/domain/network/bind-address.ts";
+import { ADDRESS_LABEL } from "../../../../shared/domain/network/labels.ts";
+import { type IpAddress, isLoopback, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { familyOf, WORDS } from "../nft/families.ts";
 import { baseChain, type NftChain, type NftSet, named, nftSet } from "../nft/nft-table.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { PROTOCOLS, type Protocol } from "../../../../shared/network/values.ts";
+import { PROTOCOLS, type Protocol } from "../../../../shared/domain/network/values.ts";
 import { ip, ips, mac, raw, subnet } from "../../../../test/lib/network-values.ts";
 import { zoneOf } from "../nft/balancer.ts";
 import { diffTable, emptyTable } from "../nft/nft-table.ts";

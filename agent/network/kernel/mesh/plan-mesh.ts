@@ -4,9 +4,10 @@
  * The entry node rewrites only the destination, so that the task sees the client's address. Replies
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
-import { groupBy } from "../../../../shared/group-by.ts";
-import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/ip.ts";
-import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/network/labels.ts";
+
+import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/domain/network/labels.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { renewalSets } from "../connections/plan-renewal.ts";
 import { isSticky } from "../container/plan-virtual.ts";

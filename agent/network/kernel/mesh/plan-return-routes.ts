@@ -6,7 +6,7 @@
  * Routing rules would be slower, send tasks redirects past the entry node, and deliver replies to
  * this host's own address here.
  */
-import { parseIp } from "../../../../shared/ip.ts";
+import { parseIp } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { MARK_RETURN, RETURNS_TABLE } from "../names.ts";
 import { baseChain, emptyTable, type NftTable, named, nftMap, nftSet } from "../nft/nft-table.ts";

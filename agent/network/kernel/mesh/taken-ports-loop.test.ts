@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { silentLogger } from "../../../../shared/logger.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { watchTakenPorts } from "./taken-ports-loop.ts";
 

@@ -2,10 +2,11 @@
  * Opens a published port soon after another program has given it up. Nothing reports that, so the
  * loop polls, but only while a port is taken.
  */
-import type { Clock, Instant } from "../../../../shared/clock.ts";
-import { messageOf } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
+import type { Clock, Instant } from "../../../../shared/util/clock.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import type { HostPlane } from "../host/host-plane-driver.ts";
 import type { ReconcileLoop } from "../reconcile-loop.ts";
 

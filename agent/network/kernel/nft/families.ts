@@ -1,6 +1,6 @@
 /** Lists nftables' keywords for the two address families. */
-import type { BindAddress } from "../../../../shared/network/bind-address.ts";
-import type { IpSubnet } from "../../../../shared/network/subnet.ts";
+import type { BindAddress } from "../../../../shared/domain/network/bind-address.ts";
+import type { IpSubnet } from "../../../../shared/domain/network/subnet.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { isIpv6 } from "../topology.ts";
 

@@ -1,6 +1,7 @@
 /** Adopts, creates, replaces and removes the engine's network for each overlay. */
-import type { Logger } from "../../../../shared/logger.ts";
-import { isOverlayId } from "../../../../shared/network/engine-names.ts";
+
+import { isOverlayId } from "../../../../shared/domain/network/engine-names.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import { EngineClient, EngineError } from "../../../engine/client-driver.ts";
 import { cmd } from "../commands/command-text.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";

@@ -1,6 +1,6 @@
 /** Lets overlays' packets through iptables' filters: see plan-filter.ts. */
-import { ClusterError } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
 import type { CommandText } from "../commands/command-text.ts";
 import type { CommandOutcome, NetCommands } from "../commands/commands-driver.ts";
 import {

@@ -5,9 +5,10 @@
  *
  * Forged source addresses still get through, except into encrypted networks (../../tunnel).
  */
-import { cached } from "../../../../shared/cached.ts";
-import type { IpAddress } from "../../../../shared/ip.ts";
-import type { MacAddress } from "../../../../shared/network/mac.ts";
+
+import type { MacAddress } from "../../../../shared/domain/network/mac.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier, joined } from "../commands/command-text.ts";
 import { GUARD_TABLE } from "../names.ts";
 import { eachFamily, type Family, familyOf, WORDS } from "../nft/families.ts";

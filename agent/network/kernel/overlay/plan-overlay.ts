@@ -3,9 +3,10 @@
  * and an entry for each remote address. Nothing is learned or flooded, so other addresses are
  * unreachable.
  */
-import type { IpAddress } from "../../../../shared/ip.ts";
-import { engineNetworkName } from "../../../../shared/network/engine-names.ts";
-import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../../shared/network/mac.ts";
+
+import { engineNetworkName } from "../../../../shared/domain/network/engine-names.ts";
+import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../../shared/domain/network/mac.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { NetworkSubnet } from "../../model.ts";
 import type { Overlay } from "../../segments.ts";
 import { encryptedMtu } from "../../tunnel/plan-tunnel.ts";

@@ -1,6 +1,7 @@
 /** Parses lines of `ip monitor` and of `nft monitor`. */
-import { type IpAddress, parseIpAddress } from "../../../../shared/ip.ts";
-import { type MacAddress, parseMac } from "../../../../shared/network/mac.ts";
+
+import { type MacAddress, parseMac } from "../../../../shared/domain/network/mac.ts";
+import { type IpAddress, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, identifier } from "../commands/command-text.ts";
 import { isVxlan } from "../names.ts";
 

@@ -5,7 +5,7 @@
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { NodeId } from "../../../../shared/ids.ts";
+import type { NodeId } from "../../../../shared/util/ids.ts";
 import { findCommand } from "../../installed-driver.ts";
 import type { NetCommandsOptions } from "../commands/commands-driver.ts";
 

@@ -2,10 +2,11 @@
  * Watches for foreign changes to our rules and devices, such as `iptables -F` or a restarted
  * engine.
  */
-import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";
-import type { Clock } from "../../../../shared/clock.ts";
+
 import { abortWith } from "../../../../shared/node/abort-with.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
+import { type Backoff, backoffMs } from "../../../../shared/util/backoff.ts";
+import type { Clock } from "../../../../shared/util/clock.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { type BridgePort, type Removed, toldBy, touchedBy } from "./monitor-line.ts";
 

@@ -2,10 +2,10 @@
  * Serves join requests on the control port, whose main thread can check the caller in the store.
  */
 import { raftService } from "../../../../proto/gen/services.ts";
-import { ClusterError } from "../../../../shared/errors.ts";
-import { parseIp } from "../../../../shared/ip.ts";
+import { checkProtocol } from "../../../../shared/domain/version.ts";
 import type { GrpcServer } from "../../../../shared/node/grpc/server.ts";
-import { checkProtocol } from "../../../../shared/version.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
+import { parseIp } from "../../../../shared/util/ip.ts";
 import type { RunningConsensus } from "../../options.ts";
 
 /** @param checkVersion throws for a release that may not manage this cluster */

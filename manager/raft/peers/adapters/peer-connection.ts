@@ -4,8 +4,8 @@
  */
 import type { Message } from "raft-ts";
 import type { skep } from "../../../../proto/messages.ts";
-import { ClusterError, messageOf } from "../../../../shared/errors.ts";
-import { checkProtocol } from "../../../../shared/version.ts";
+import { checkProtocol } from "../../../../shared/domain/version.ts";
+import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { type MemberAddress, parseMember } from "../../membership.ts";
 import { parseMessage } from "../raft-messages.ts";
 import type { TransportCounters, TransportEvents } from "../transport.ts";

@@ -1,8 +1,8 @@
 /** Opens connections to the Raft ports of other managers. */
 import { connect, type TLSSocket } from "node:tls";
-import { SERVER_NAMES } from "../../../../shared/caller.ts";
-import { ClusterError } from "../../../../shared/errors.ts";
+import { SERVER_NAMES } from "../../../../shared/domain/caller.ts";
 import { callerOfPeer, type TlsKeys } from "../../../../shared/node/tls-keys.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
 import { type Frame, PeerStream } from "./peer-stream.ts";
 
 /** The Raft port's ALPN protocol (RFC 7301). */

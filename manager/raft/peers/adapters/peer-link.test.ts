@@ -1,11 +1,11 @@
 import { MessageType, newMessage } from "raft-ts";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Clock } from "../../../../shared/clock.ts";
-import { ClusterError } from "../../../../shared/errors.ts";
-import { silentLogger } from "../../../../shared/logger.ts";
 import { systemClock, systemRng } from "../../../../shared/node/clock.ts";
 import type { TlsListener } from "../../../../shared/node/listener/tls-listener.ts";
 import type { TlsIdentity } from "../../../../shared/node/tls.ts";
+import type { Clock } from "../../../../shared/util/clock.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { openPeerPort, TestAuthority } from "../../testing/peer-port.ts";
 import type { TransportCounters } from "../transport.ts";

@@ -4,12 +4,12 @@
  */
 import type { Message } from "raft-ts";
 import type { skep } from "../../../../proto/messages.ts";
-import { type Backoff, backoffMs } from "../../../../shared/backoff.ts";
-import type { Clock, Timer } from "../../../../shared/clock.ts";
-import { ClusterError } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
 import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
-import type { Rng } from "../../../../shared/rng.ts";
+import { type Backoff, backoffMs } from "../../../../shared/util/backoff.ts";
+import type { Clock, Timer } from "../../../../shared/util/clock.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
+import type { Rng } from "../../../../shared/util/rng.ts";
 import type { SnapshotReader } from "../../log/snapshot-store.ts";
 import type { MemberAddress } from "../../membership.ts";
 import { REMOVED_MESSAGE } from "../peer-admission.ts";

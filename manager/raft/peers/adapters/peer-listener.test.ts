@@ -1,9 +1,9 @@
 import { MessageType, newMessage } from "raft-ts";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { ClusterError } from "../../../../shared/errors.ts";
-import { silentLogger } from "../../../../shared/logger.ts";
+import { PROTOCOL_VERSION } from "../../../../shared/domain/version.ts";
 import type { TlsIdentity } from "../../../../shared/node/tls.ts";
-import { PROTOCOL_VERSION } from "../../../../shared/version.ts";
+import type { ClusterError } from "../../../../shared/util/errors.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
 import { type MemberList, NO_MEMBERS } from "../../membership.ts";
 import { TestAuthority } from "../../testing/peer-port.ts";
 import { PeerAdmission } from "../peer-admission.ts";

@@ -1,12 +1,12 @@
 /** The Raft port: admits members only, and disconnects removed ones. */
 import type { TLSSocket } from "node:tls";
-import type { Caller } from "../../../../shared/caller.ts";
-import { ClusterError, type ErrorCode } from "../../../../shared/errors.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+import type { Caller } from "../../../../shared/domain/caller.ts";
 import { formatPeer, type PeerAddress } from "../../../../shared/node/listener/peer-address.ts";
 import { type TlsConnection, TlsListener } from "../../../../shared/node/listener/tls-listener.ts";
 import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
-import { RepeatedWarning } from "../../../../shared/repeated-warning.ts";
+import { ClusterError, type ErrorCode } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
+import { RepeatedWarning } from "../../../../shared/util/repeated-warning.ts";
 import type { MemberAddress } from "../../membership.ts";
 import type { TransportCounters, TransportEvents } from "../transport.ts";
 import { MAX_HELLO_BYTES, PeerConnection } from "./peer-connection.ts";

@@ -7,7 +7,7 @@
 import type { Socket } from "node:net";
 import { skep } from "../../../../proto/messages.ts";
 import { everyField } from "../../../../proto/wire-fields.ts";
-import { ClusterError, isErrorCode, messageOf } from "../../../../shared/errors.ts";
+import { ClusterError, isErrorCode, messageOf } from "../../../../shared/util/errors.ts";
 
 export type Frame = skep.v1.RaftFrame.$Properties;
 

@@ -1,10 +1,10 @@
 /** The Transport port over TLS: this manager's Raft port, and links to those of others. */
 import type { Message } from "raft-ts";
-import type { Clock } from "../../../../shared/clock.ts";
-import type { Logger } from "../../../../shared/logger.ts";
+import { PROTOCOL_VERSION } from "../../../../shared/domain/version.ts";
 import { TlsKeys } from "../../../../shared/node/tls-keys.ts";
-import type { Rng } from "../../../../shared/rng.ts";
-import { PROTOCOL_VERSION } from "../../../../shared/version.ts";
+import type { Clock } from "../../../../shared/util/clock.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
+import type { Rng } from "../../../../shared/util/rng.ts";
 import type { SnapshotReader } from "../../log/snapshot-store.ts";
 import { type MemberAddress, raftAddress } from "../../membership.ts";
 import type { TlsMaterial } from "../../options.ts";

@@ -11,7 +11,7 @@ import { type AddressInfo, connect } from "node:net";
 import { text as readText } from "node:stream/consumers";
 import { WebSocket } from "ws";
 import type { UiRole } from "../../../domain/objects.ts";
-import { silentLogger } from "../../../logger.ts";
+import { silentLogger } from "../../../util/logger.ts";
 import { systemClock } from "../../clock.ts";
 import type { Login, Logins } from "../logins.ts";
 import { PAGE_LIMITS, servePage } from "../page-server.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
-import { messageOf } from "../../../../shared/errors.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Echo } from "../app/echo.ts";
 import { Connection, connectOptions, type Visit } from "./request.ts";
 

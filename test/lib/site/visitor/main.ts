@@ -1,5 +1,5 @@
 /** The process behind `Visitor` (../visitor.ts). It runs the calls that its parent sends. */
-import { messageOf } from "../../../../shared/errors.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
 import { type Load, startLoads, type Tally } from "./loads.ts";
 import { firstAnswer, request } from "./request.ts";
 import { duplex, grpc } from "./streams.ts";

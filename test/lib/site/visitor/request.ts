@@ -8,7 +8,7 @@ import { isIP, type LookupFunction } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TLSSocket } from "node:tls";
-import { messageOf } from "../../../../shared/errors.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
 
 export interface Visit {
   readonly url: string;

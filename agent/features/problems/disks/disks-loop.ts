@@ -1,0 +1,72 @@
+/** Measures the node's disks every few seconds, and reports changes that a person would notice. */
+import { stat, statfs } from "node:fs/promises";
+import { dirname } from "node:path";
+import {
+  type DiskReport,
+  type DiskUse,
+  percentUsed,
+} from "../../../../shared/features/problems/disks-topic.ts";
+import { sleep } from "../../../../shared/node/sleep.ts";
+import { withTimeout } from "../../../../shared/node/with-timeout.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
+
+const PERIOD_MS = 5_000;
+/** A smaller change is reported only if it changes the percentage. */
+const NOTICEABLE_BYTES = 100 << 20;
+
+export async function reportDisks(
+  { config, runtime, clock, logger, signal }: CapabilityNode,
+  report: (use: DiskUse, disk: DiskReport | undefined) => void,
+): Promise<void> {
+  const told = new Map<DiskUse, DiskReport>();
+  const tell = (use: DiskUse, disk: DiskReport): void => {
+    if (!differs(told.get(use), disk)) return;
+    told.set(use, disk);
+    report(use, disk);
+  };
+  const volumes = runtime.name === "docker" ? runtime.volumes : undefined;
+  let volumesPath: string | undefined;
+  /** Returns the device, or undefined if the engine's folder is out of skepd's reach. */
+  const measureEngine = async (): Promise<number | undefined> => {
+    if (volumes === undefined) return undefined;
+    volumesPath ??= await volumes.basePath(withTimeout(signal, PERIOD_MS));
+    const path = dirname(volumesPath);
+    tell("engine", { ...(await measure(volumes.root + path)), path });
+    return (await stat(volumes.root + path)).dev;
+  };
+  const failed = (error: unknown): undefined => {
+    logger.debug({ error: messageOf(error) }, "cannot measure a disk");
+  };
+  const measureOwn = async (engineDevice: number | undefined): Promise<void> => {
+    const { dev } = await stat(config.dataRoot);
+    if (dev !== engineDevice) tell("skepd", await measure(config.dataRoot));
+    else if (told.delete("skepd")) report("skepd", undefined);
+  };
+  while (!signal.aborted) {
+    await measureOwn(await measureEngine().catch(failed)).catch(failed);
+    await sleep(clock, PERIOD_MS, signal);
+  }
+}
+
+async function measure(path: string): Promise<DiskReport> {
+  const { blocks, bfree, bavail, bsize, files, ffree } = await statfs(path);
+  const bytesOf = (count: number): number =>
+    Math.min(Math.max(0, count * bsize), Number.MAX_SAFE_INTEGER);
+  return {
+    path,
+    usedBytes: bytesOf(blocks - bfree),
+    freeBytes: bytesOf(bavail),
+    // Some file systems have no fixed number of inodes.
+    inodesUsed: files > ffree ? Math.floor((100 * (files - ffree)) / files) : 0,
+  };
+}
+
+function differs(before: DiskReport | undefined, after: DiskReport): boolean {
+  return (
+    before === undefined ||
+    before.inodesUsed !== after.inodesUsed ||
+    percentUsed(before) !== percentUsed(after) ||
+    Math.abs(before.freeBytes - after.freeBytes) >= NOTICEABLE_BYTES
+  );
+}

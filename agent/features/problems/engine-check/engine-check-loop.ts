@@ -1,0 +1,21 @@
+/** Pings the engine every few seconds. */
+import { sleep } from "../../../../shared/node/sleep.ts";
+import { withTimeout } from "../../../../shared/node/with-timeout.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
+
+const PERIOD_MS = 5_000;
+
+/** The runtime's watcher logs why the engine is away, so the errors are not logged here. */
+export async function checkEngine(
+  { runtime, clock, signal }: CapabilityNode,
+  tell: (isUp: boolean) => void,
+): Promise<void> {
+  while (!signal.aborted) {
+    const isUp = await runtime.ping?.(withTimeout(signal, PERIOD_MS)).then(
+      () => true,
+      () => false,
+    );
+    if (!signal.aborted) tell(isUp !== false);
+    await sleep(clock, PERIOD_MS, signal);
+  }
+}

@@ -1,0 +1,43 @@
+/** Copies the access log from HAProxy's memory to skepd's log. HAProxy never waits for the copy. */
+import { connect, type Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import { readAccessLine } from "./access-log.ts";
+
+/** A flood of requests must leave skepd time for its tasks. */
+const MOST_LINES_A_TICK = 2_000;
+
+export class AccessLog {
+  readonly #socket: Socket;
+  readonly #logger: Logger;
+  #lines = 0;
+
+  constructor(path: string, serviceOf: (backend: string) => string | undefined, logger: Logger) {
+    this.#logger = logger;
+    this.#socket = connect(path);
+    this.#socket.write("show events access -w -n\n");
+    createInterface({ input: this.#socket })
+      .on("error", (error) => logger.debug({ err: messageOf(error) }, "the access log has ended"))
+      .on("line", (line) => {
+        if (++this.#lines > MOST_LINES_A_TICK) return;
+        const entry = readAccessLine(line, serviceOf);
+        if (entry !== undefined) logger.info(entry, "request");
+      });
+  }
+
+  get isOpen(): boolean {
+    return !this.#socket.destroyed;
+  }
+
+  /** The owner calls this once a second. */
+  tick(): void {
+    const skipped = this.#lines - MOST_LINES_A_TICK;
+    this.#lines = 0;
+    if (skipped > 0) this.#logger.warn({ skipped }, "the access log has left out requests");
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+}

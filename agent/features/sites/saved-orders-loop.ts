@@ -1,0 +1,127 @@
+/**
+ * Keeps the orders on disk for root alone, so that an edge serves after a reboot without managers.
+ * The keys have a file of their own, which exists only on an edge of a cluster without autolock.
+ */
+import { mkdir, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { Rows } from "../../../shared/domain/topic.ts";
+import { SETTINGS_KEY } from "../../../shared/features/sites/sites-topic.ts";
+import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { Reconciler } from "../../../shared/node/reconciler.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { anything, conform, map } from "../../../shared/util/document.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import type { Orders } from "./orders.ts";
+
+const SITES_FILE = "sites.json";
+const KEYS_FILE = "keys.json";
+const RETRY_MS = 5_000;
+/** A write takes all sites, so the next one waits a millisecond for each, and this long at most. */
+const MOST_PAUSE_MS = 1_000;
+
+export interface SavedOrdersOptions {
+  readonly folder: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+export function removeSavedOrders(folder: string): Promise<void> {
+  return rm(folder, { recursive: true, force: true });
+}
+
+export class SavedOrders {
+  readonly #options: SavedOrdersOptions;
+  readonly #passes: Reconciler;
+  #orders: Orders = { sites: undefined, certificates: undefined };
+  readonly #written = new Map<string, Rows<object>>();
+  #writing: Promise<void> = Promise.resolve();
+  #failure = "";
+
+  constructor(options: SavedOrdersOptions) {
+    this.#options = options;
+    const onFailure = (error: unknown): void => {
+      const failure = `cannot update ${options.folder}: ${messageOf(error)}`;
+      if (failure !== this.#failure) options.logger.error({}, failure);
+      this.#failure = failure;
+    };
+    const pass = async (): Promise<null> => {
+      this.#writing = this.#write(this.#orders);
+      await this.#writing;
+      this.#failure = "";
+      const pauseMs = Math.min(this.#orders.sites?.size ?? 0, MOST_PAUSE_MS);
+      await sleep(options.clock, pauseMs, options.signal);
+      return null;
+    };
+    this.#passes = new Reconciler({ ...options, pass, onFailure, retryMs: RETRY_MS });
+  }
+
+  /** Empty unless the last write has failed. */
+  get failure(): string {
+    return this.#failure;
+  }
+
+  /** The rows are unchecked. A damaged file counts as none, since the leader sends all again. */
+  async load(): Promise<Record<keyof Orders, Rows<unknown> | undefined>> {
+    return { sites: await this.#read(SITES_FILE), certificates: await this.#read(KEYS_FILE) };
+  }
+
+  save(orders: Orders): void {
+    this.#orders = orders;
+    this.#passes.wake();
+  }
+
+  /** Writes the last orders. Call this when the signal has aborted. */
+  async close(): Promise<void> {
+    // The pass has reported its own failure.
+    await this.#writing.catch(() => {});
+    await this.#write(this.#orders);
+  }
+
+  async #read(name: string): Promise<Rows<unknown> | undefined> {
+    const file = join(this.#options.folder, name);
+    try {
+      const text = await readFileIfAny(file);
+      if (text === undefined) return undefined;
+      return new Map(Object.entries(conform(JSON.parse(text), map(anything), "")));
+    } catch (error) {
+      // The parser's message may quote a key.
+      const err = error instanceof SyntaxError ? "expected JSON" : messageOf(error);
+      this.#options.logger.warn(
+        { file, err },
+        "cannot read the edge's file, so it waits for the managers",
+      );
+      return undefined;
+    }
+  }
+
+  async #write({ sites, certificates }: Orders): Promise<void> {
+    const { folder } = this.#options;
+    if (sites === undefined) return;
+    if (sites.size === 0) {
+      this.#written.clear();
+      return removeSavedOrders(folder);
+    }
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    const settings = sites.get(SETTINGS_KEY);
+    const mayKeepKeys = settings?.kind === "settings" && !settings.autolock;
+    // A crash during a write leaves a temporary file, which may have keys too.
+    const kept = mayKeepKeys ? [SITES_FILE, KEYS_FILE] : [SITES_FILE];
+    for (const name of await readdir(folder)) {
+      if (kept.includes(name)) continue;
+      await rm(join(folder, name), { recursive: true, force: true });
+      this.#written.delete(name);
+    }
+    await this.#writeRows(SITES_FILE, sites);
+    if (mayKeepKeys && certificates !== undefined) await this.#writeRows(KEYS_FILE, certificates);
+  }
+
+  async #writeRows(name: string, rows: Rows<object>): Promise<void> {
+    if (this.#written.get(name) === rows) return;
+    const text = JSON.stringify(Object.fromEntries(rows));
+    await writeFileAtomic(join(this.#options.folder, name), text, 0o600);
+    this.#written.set(name, rows);
+  }
+}

@@ -1,0 +1,166 @@
+/** Derives from the orders what every HAProxy of this edge should have, except for the tasks. */
+import { createHash } from "node:crypto";
+import type { Rows } from "../../../shared/domain/topic.ts";
+import type {
+  CertificateOrder,
+  SiteCertificate,
+} from "../../../shared/features/sites/certificates-topic.ts";
+import type { HostName } from "../../../shared/features/sites/host-name.ts";
+import {
+  ROOT_PATH,
+  type RoutePath,
+  type TaskProtocol,
+} from "../../../shared/features/sites/route.ts";
+import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import type { Branded, ServiceId } from "../../../shared/util/ids.ts";
+import type { Orders } from "./orders.ts";
+
+/** One port of one service's tasks, as `SERVICE_ID:PORT:PROTOCOL`. It gets a backend of HAProxy. */
+export type PoolKey = Branded<string, "PoolKey">;
+
+export interface Pool {
+  readonly key: PoolKey;
+  readonly serviceId: ServiceId;
+  readonly port: number;
+  readonly protocol: TaskProtocol;
+}
+
+export function poolOf(key: PoolKey): Pool {
+  const [serviceId = "", port, protocol] = key.split(":");
+  return {
+    key,
+    serviceId: serviceId as ServiceId,
+    port: Number(port),
+    protocol: protocol === "h2c" ? "h2c" : "http",
+  };
+}
+
+/** The backend that answers with redirects. */
+export const REDIRECT = "redirect";
+
+/** An entry of HAProxy's list of certificates. Its content never changes under its name. */
+export interface CertificateFile {
+  /** `ROW-HOSTS-DIGEST.pem`, where the first two parts are hashes. */
+  readonly name: string;
+  /** The key of the order. */
+  readonly row: string;
+  readonly hosts: readonly string[];
+  readonly pem: string;
+}
+
+export interface WantedTls {
+  readonly files: readonly CertificateFile[];
+  readonly thumbprint: string | undefined;
+}
+
+export interface Wanted {
+  readonly sites: ReadonlyMap<ServiceId, SiteOrder>;
+  /** The sites whose number of tasks follows their load. */
+  readonly scaled: readonly ServiceId[];
+  readonly pools: ReadonlySet<PoolKey>;
+  /** The keys have the form `host/path/`. The last slash keeps `/api` from matching `/apis`. */
+  readonly routes: ReadonlyMap<string, PoolKey | typeof REDIRECT>;
+  readonly redirects: ReadonlyMap<HostName, HostName>;
+  readonly hosts: ReadonlySet<HostName>;
+  readonly accessLog: boolean;
+  /** Undefined while the certificates are unknown. */
+  readonly tls: WantedTls | undefined;
+}
+
+export function wantedOf(orders: Orders): Wanted {
+  const sites = new Map<ServiceId, SiteOrder>();
+  const scaled: ServiceId[] = [];
+  const pools = new Set<PoolKey>();
+  const routes = new Map<string, PoolKey | typeof REDIRECT>();
+  const redirects = new Map<HostName, HostName>();
+  const hosts = new Set<HostName>();
+  let accessLog = false;
+  for (const order of orders.sites?.values() ?? []) {
+    if (order.kind === "settings") {
+      accessLog = order.accessLog;
+      continue;
+    }
+    sites.set(order.id, order);
+    if (order.scales) scaled.push(order.id);
+    for (const { host, prefix, key } of cached(routesByOrder, order, () => keyedRoutesOf(order))) {
+      pools.add(key);
+      routes.set(prefix, key);
+      hosts.add(host);
+    }
+    for (const { host, to } of order.redirects) {
+      routes.set(prefixOf(host, ROOT_PATH), REDIRECT);
+      redirects.set(host, to);
+      hosts.add(host);
+    }
+  }
+  const { certificates: rows } = orders;
+  const tls = rows && cached(tlsByRows, rows, () => tlsOf(rows));
+  return { sites, scaled, pools, routes, redirects, hosts, accessLog, tls };
+}
+
+interface KeyedRoute {
+  readonly host: HostName;
+  readonly prefix: string;
+  readonly key: PoolKey;
+}
+
+/** Every change of one site leads to a pass over all of them, which then makes no new strings. */
+const routesByOrder: WeakMap<SiteOrder, readonly KeyedRoute[]> = new WeakMap();
+
+function keyedRoutesOf({ id, routes }: SiteOrder): readonly KeyedRoute[] {
+  return routes.map(({ host, path, port, protocol }) => ({
+    host,
+    prefix: prefixOf(host, path),
+    key: `${id}:${port}:${protocol}` as PoolKey,
+  }));
+}
+
+function prefixOf(host: HostName, path: RoutePath): string {
+  return path === ROOT_PATH ? `${host}/` : `${host}${path}/`;
+}
+
+const filesByOrder: WeakMap<SiteCertificate, readonly CertificateFile[]> = new WeakMap();
+/** A change of the sites alone keeps this object, so no pass compares the certificates again. */
+const tlsByRows: WeakMap<Rows<CertificateOrder>, WantedTls> = new WeakMap();
+
+function tlsOf(certificates: Rows<CertificateOrder>): WantedTls {
+  const files: CertificateFile[] = [];
+  let thumbprint: string | undefined;
+  for (const [row, order] of certificates) {
+    if (order.kind === "challenge") thumbprint = order.thumbprint;
+    else files.push(...cached(filesByOrder, order, () => filesOf(row, order)));
+  }
+  return { files, thumbprint };
+}
+
+/** An entry's hosts must fit one command, and a wildcard certificate may serve thousands. */
+const MAX_HOSTS_BYTES = 8_000;
+
+function filesOf(row: string, order: SiteCertificate): readonly CertificateFile[] {
+  const parts: string[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const host of order.hosts) {
+    if (bytes > MAX_HOSTS_BYTES) {
+      parts.push([]);
+      bytes = 0;
+    }
+    parts.at(-1)?.push(host);
+    bytes += host.length + 1;
+  }
+  const pem = order.chainPem + order.keyPem;
+  return parts.map((hosts) => {
+    const name = `${shortHash(row)}-${shortHash(hosts.join(" "))}-${order.digest}.pem`;
+    return { name, row, hosts, pem };
+  });
+}
+
+export function shortHash(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+/** Returns undefined for the edge's own certificate, which belongs to no order. */
+export function readFileName(name: string): { rowHash: string; digest: string } | undefined {
+  const [, rowHash, digest = ""] = /^(\w{16})-\w{16}-(\w{64})\.pem$/.exec(name) ?? [];
+  return rowHash === undefined ? undefined : { rowHash, digest };
+}

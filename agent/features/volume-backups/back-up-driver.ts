@@ -1,0 +1,132 @@
+/** Carries out one order for a backup: the command, the passes, the pause and the pruning. */
+import type { SizeDrop } from "../../../shared/domain/objects.ts";
+import type {
+  BackupOrder,
+  BackupReport,
+  BackupStep,
+  Snapshot,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { CapabilityNode } from "../../capability/capability.ts";
+import { flush } from "../../volumes/folder-driver.ts";
+import { markChangedFiles } from "./changed-files-driver.ts";
+import { imageVolumeWarnings } from "./image-volumes-driver.ts";
+import type { Pauser } from "./pause-driver.ts";
+import { type BackupHost, type Misses, VolumeBackup } from "./volume-backup-driver.ts";
+
+export interface BackupJob {
+  readonly host: BackupHost & Pick<CapabilityNode, "runtime" | "worker">;
+  readonly pauser: Pick<Pauser, "pause">;
+  readonly order: BackupOrder;
+  readonly onProgress: (report: BackupReport) => void;
+}
+
+const COMMAND_LIMIT_MS = 6 * 3_600_000;
+/** After a longer pass, so much may have changed that another pass shortens the pause. */
+const LONG_PASS_MS = 30_000;
+const MAX_EARLY_PASSES = 3;
+const NO_PIPEFAIL =
+  "a part of the pipeline in skep.backup.command may have failed unnoticed, because the task has " +
+  "neither bash nor an sh with pipefail. Write the dump to a file first, as in `pg_dump -f FILE && gzip -f FILE`";
+
+/** Everything that can fail for a lasting reason is checked before a task notices the backup. */
+export async function backUp(job: BackupJob, signal: AbortSignal): Promise<BackupReport> {
+  const { host, order, onProgress } = job;
+  onProgress({ state: "opening" });
+  const backups: VolumeBackup[] = [];
+  for (const volume of order.volumes) backups.push(await VolumeBackup.open(host, volume, signal));
+  const commandMs = host.clock.now();
+  const warnings = await runCommand(job, signal);
+  if (order.command) for (const backup of backups) await backup.findDumps(commandMs, signal);
+  if (order.taskId) warnings.push(...(await imageVolumeWarnings(host, order.taskId, signal)));
+  let pausedMs = 0;
+  if (order.pauseMs > 0) pausedMs = await copyWithPause(job, backups, signal);
+  else await copy(job, backups, "copying", "vanished", signal);
+  onProgress({ state: "pruning" });
+  const snapshots: Snapshot[] = [];
+  const drops: SizeDrop[] = [];
+  for (const backup of backups) {
+    const { snapshot, drop } = await backup.finish(signal);
+    snapshots.push(snapshot);
+    if (drop !== undefined) drops.push(drop);
+    warnings.push(...backup.warnings);
+  }
+  try {
+    for (const backup of backups) await backup.prune(order.keep, signal);
+  } catch (error) {
+    warnings.push(`old snapshots were not removed: ${messageOf(error)}`);
+  }
+  const warning = warnings.length > 0 && { message: warnings.join("; ") };
+  return { state: "done", snapshots, drops, pausedMs, ...warning };
+}
+
+/** Resolves with warnings. */
+async function runCommand(
+  { host, order, onProgress }: BackupJob,
+  signal: AbortSignal,
+): Promise<string[]> {
+  if (order.command === undefined) return [];
+  onProgress({ state: "command" });
+  const { worker, runtime, clock } = host;
+  const { argv, probe, serviceId, slot } = order.command;
+  const id = worker.running().find((one) => {
+    const task = worker.described(one)?.task;
+    return task?.serviceId === serviceId && task.slot === slot;
+  });
+  const exec = (Cmd: readonly string[]) =>
+    bounded(clock, COMMAND_LIMIT_MS, signal, async (limit) =>
+      id === undefined ? undefined : runtime.exec?.(id, { Cmd }, limit),
+    );
+  const isChecked = probe === undefined || (await exec(probe))?.exitCode === 0;
+  const outcome = await exec(argv);
+  signal.throwIfAborted();
+  if (outcome?.exitCode === 0) return isChecked ? [] : [NO_PIPEFAIL];
+  const how = outcome
+    ? `exited with ${outcome.exitCode}: ${outcome.output.trim().slice(-400) || "no output"}`
+    : "can't run, because the task does not";
+  throw new ClusterError("FAILED_PRECONDITION", `the command of skep.backup.command ${how}`);
+}
+
+async function copyWithPause(
+  job: BackupJob,
+  backups: readonly VolumeBackup[],
+  signal: AbortSignal,
+): Promise<number> {
+  const { host, order, pauser } = job;
+  const flushes: number[] = [];
+  do {
+    flushes.push(host.clock.now());
+    for (const { path } of backups) await flush(path, signal);
+    await copy(job, backups, "copying", "any", signal);
+  } while (
+    flushes.length < MAX_EARLY_PASSES &&
+    host.clock.now() - (flushes.at(-1) ?? 0) > LONG_PASS_MS
+  );
+  const work = async (paused: AbortSignal): Promise<void> => {
+    job.onProgress({ state: "paused" });
+    for (const { path } of backups) await markChangedFiles(path, flushes[0] ?? 0, paused);
+    await copy(job, backups, "paused", "none", paused);
+  };
+  const volumes = order.volumes.map(({ name }) => name);
+  return pauser.pause({ volumes, limitMs: order.pauseMs, work }, signal);
+}
+
+async function copy(
+  { onProgress }: BackupJob,
+  backups: readonly VolumeBackup[],
+  state: BackupStep,
+  misses: Misses,
+  signal: AbortSignal,
+): Promise<void> {
+  onProgress({ state });
+  let [doneBytes, totalBytes] = [0, 0];
+  for (const backup of backups) {
+    const before = totalBytes;
+    const onBytes = (done: number, total: number): void => {
+      [doneBytes, totalBytes] = [before + done, before + total];
+      onProgress({ state, doneBytes, totalBytes });
+    };
+    await backup.pass(misses, onBytes, signal);
+  }
+}

@@ -1,0 +1,61 @@
+/** Carries out the orders for backups and for lists of snapshots, a few at a time. */
+
+import {
+  BACKUPS,
+  type BackupOrder,
+  type BackupReport,
+  type ListOrder,
+  MAX_LISTED_DROPS,
+  MAX_SNAPSHOTS,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { openDrops } from "../../../shared/features/volume-backups/size-drop.ts";
+import { Slots } from "../../../shared/node/slots.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { CapabilityNode } from "../../capability/capability.ts";
+import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
+import { backUp } from "./back-up-driver.ts";
+import type { Pauser } from "./pause-driver.ts";
+import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";
+
+/** Each restic takes all cores and much memory, and all schedules tend to name the same hour. */
+const ORDERS_AT_ONCE = 2;
+const MAX_MESSAGE_LENGTH = 2_000;
+
+/** Returns a function that resolves when all tasks run again and all programs have ended. */
+export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promise<void> {
+  const slots = { "back-up": new Slots(ORDERS_AT_ONCE), list: new Slots(ORDERS_AT_ONCE) };
+  const work: Work<BackupOrder | ListOrder, BackupReport> = async (order, signal, onProgress) => {
+    onProgress({ state: "queued" });
+    try {
+      return await slots[order.action].run(signal, () =>
+        order.action === "list"
+          ? list(host, order, signal)
+          : backUp({ host, pauser, order, onProgress }, signal),
+      );
+    } catch (error) {
+      return { state: "failed", message: messageOf(error).slice(0, MAX_MESSAGE_LENGTH) };
+    }
+  };
+  return carryOutOrders(host.session.topics, BACKUPS, work, host.signal);
+}
+
+async function list(
+  host: ResticHost,
+  { access, prefix = "", acceptedSnapshot }: ListOrder,
+  signal: AbortSignal,
+): Promise<BackupReport> {
+  try {
+    const { finished } = await (await Restic.open(host, access)).list(signal);
+    const matching = finished.filter(({ id }) => id.startsWith(prefix));
+    const snapshots = matching
+      .slice(-MAX_SNAPSHOTS)
+      .map(({ id, takenMs, bytes, series }) => ({ id, takenMs, bytes, series }));
+    const drops = openDrops(finished, acceptedSnapshot).slice(-MAX_LISTED_DROPS);
+    const older = matching.length - snapshots.length;
+    const message = `${older} older snapshots are not listed; \`restic snapshots\` lists all`;
+    return { state: "done", snapshots, drops, ...(older > 0 && { message }) };
+  } catch (error) {
+    if (!(error instanceof ResticError) || error.trouble !== "no repository") throw error;
+    return { state: "done", message: error.message };
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Finds changed files, and makes restic read again each one that may have changed since a flush.
+ *
+ * restic skips a file whose times are those in the parent snapshot. A write through `mmap` changes
+ * these times only if its page was clean, so a file can change after the first pass has read it,
+ * and keep its times. But after a flush all pages are clean, so its time is later than the flush.
+ */
+import { execFile, spawn } from "node:child_process";
+import { constants, open } from "node:fs/promises";
+import { promisify } from "node:util";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+
+/** File systems round their times down, some to a whole second. */
+const COARSE_TIME_MS = 1_100;
+const FILES_AT_ONCE = 16;
+const DUMP_DEPTH = 3;
+
+function changedSince(sinceMs: Instant): readonly string[] {
+  return ["-xdev", "-type", "f", "-newerct", `@${((sinceMs - COARSE_TIME_MS) / 1000).toFixed(3)}`];
+}
+
+/** Returns the paths, below the folder, of the files near its top that have changed since then. */
+export async function changedNearTop(
+  folder: string,
+  sinceMs: Instant,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const tests = ["-maxdepth", `${DUMP_DEPTH}`, ...changedSince(sinceMs)];
+  return (await findWhileWritten([folder, ...tests, "-printf", "%P\\0"], signal)).split("\0");
+}
+
+/** Returns the output of `find`, which exits with 1 if a file vanishes meanwhile. */
+export async function findWhileWritten(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<string> {
+  try {
+    return (await promisify(execFile)("find", args, { signal, maxBuffer: Infinity })).stdout;
+  } catch (error) {
+    const { code, stdout } = error as { readonly code?: unknown; readonly stdout: string };
+    if (code !== 1) throw error;
+    return stdout;
+  }
+}
+
+/** Call this while no task writes the folder. It changes nothing but the files' `ctime`. */
+export async function markChangedFiles(
+  folder: string,
+  flushedMs: Instant,
+  signal: AbortSignal,
+): Promise<void> {
+  const find = spawn("find", [folder, ...changedSince(flushedMs), "-print0"], {
+    signal,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  let complaint = "";
+  find.stderr.once("data", (part) => {
+    complaint = String(part);
+  });
+  find.once("error", (error) => {
+    complaint = error.message;
+  });
+  const exit = new Promise((resolve) => find.once("close", resolve));
+  let rest = "";
+  // A file's name is any bytes, which Latin-1 keeps.
+  for await (const part of find.stdout.setEncoding("latin1")) {
+    const paths = `${rest}${part}`.split("\0");
+    rest = paths.pop() ?? "";
+    while (paths.length > 0 && !signal.aborted) {
+      await Promise.all(paths.splice(0, FILES_AT_ONCE).map(mark));
+    }
+  }
+  const code = await exit;
+  signal.throwIfAborted();
+  if (code !== 0) throw new ClusterError("UNKNOWN", `cannot find the changed files: ${complaint}`);
+}
+
+async function mark(path: string): Promise<void> {
+  const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  const file = await open(Buffer.from(path, "latin1"), flags);
+  try {
+    // The next write then changes the times again, so that the next backup sees it.
+    await file.datasync();
+    await file.chmod((await file.stat()).mode);
+  } finally {
+    await file.close();
+  }
+}

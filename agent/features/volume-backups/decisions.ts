@@ -1,0 +1,56 @@
+/** Decides whether a backup may use a repository, and whether it may remove old snapshots. */
+import { titleOf } from "../../../shared/domain/folders.ts";
+import type { SizeDrop } from "../../../shared/domain/objects.ts";
+import type { VolumeToBackUp } from "../../../shared/features/volume-backups/backups-topic.ts";
+import {
+  type MeasuredSnapshot,
+  openDrop,
+} from "../../../shared/features/volume-backups/size-drop.ts";
+
+/**
+ * Says why the backup must fail. A new repository in the place of a lost one would most often be
+ * on the disk that the backups should outlive.
+ *
+ * @param history oldest first; undefined if there is no repository
+ */
+export function repositoryFault(
+  { name, heldSeries }: Pick<VolumeToBackUp, "name" | "heldSeries">,
+  history: readonly MeasuredSnapshot[] | undefined,
+): string | undefined {
+  if (heldSeries === undefined || history?.some(({ series }) => series === heldSeries)) {
+    return undefined;
+  }
+  const fault = history === undefined ? "is gone" : "has none of them any more";
+  return (
+    `the repository that held the backups of ${titleOf(name)} ${fault}. ` +
+    "If it is a folder, check that its disk is mounted on this node. " +
+    `If the backups are lost for good, begin again with \`skep volume backup --new-repository ${name}\``
+  );
+}
+
+export interface Verdict {
+  readonly drop: SizeDrop | undefined;
+  /** False if the rule of `skep.backup.keep` must remove nothing. */
+  readonly appliesRule: boolean;
+  readonly warning: string | undefined;
+}
+
+/** @param history the snapshots before the new one, oldest first */
+export function judgeSnapshot(
+  { name, acceptedSnapshot }: Pick<VolumeToBackUp, "name" | "acceptedSnapshot">,
+  history: readonly MeasuredSnapshot[],
+  made: MeasuredSnapshot,
+): Verdict {
+  const drop = openDrop([...history, made], made.series, acceptedSnapshot);
+  if (drop !== undefined) return { drop, appliesRule: false, warning: undefined };
+  // The rule goes by the snapshots' times, so it could remove the new one.
+  if (history.some(({ series, takenMs }) => series === made.series && takenMs > made.takenMs)) {
+    const warning = `old snapshots were not removed, because ${titleOf(name)} has one from the future. Check the nodes' clocks`;
+    return { drop, appliesRule: false, warning };
+  }
+  const hasNeverHadFiles = made.files === 0 && history.every(({ bytes }) => bytes === 0);
+  const warning = hasNeverHadFiles
+    ? `${titleOf(name)} is empty. Check that the service writes its data there`
+    : undefined;
+  return { drop, appliesRule: true, warning };
+}

@@ -1,0 +1,193 @@
+/**
+ * Pauses the tasks that may write some volumes, one pause at a time.
+ *
+ * INVARIANT: no task stays paused. The guard (../../runtime/pause/main.ts) resumes the tasks when skepd
+ * dies or the time is up, skepd does when the guard dies, and the next skepd does when both have.
+ */
+
+import { spawn } from "node:child_process";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { overlap, parseFolderName } from "../../../shared/domain/folders.ts";
+import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { abortWith, duringAll } from "../../../shared/node/abort-with.ts";
+import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { packageFile } from "../../../shared/node/package-file.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import { Slots } from "../../../shared/node/slots.ts";
+import { untilAborted } from "../../../shared/node/until-aborted.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { CapabilityNode } from "../../capability/capability.ts";
+import { thaw } from "../../runtime/pause/freeze-driver.ts";
+import { GUARD_EXIT } from "../../runtime/pause/guard-exit.ts";
+import type { PausableTask, PauseTarget } from "../../runtime/pause/pauses.ts";
+
+export type PauseHost = Pick<
+  CapabilityNode,
+  "runtime" | "worker" | "clock" | "logger" | "signal"
+> & {
+  readonly config: Pick<CapabilityNode["config"], "dataRoot">;
+};
+
+export interface PauseRequest {
+  readonly volumes: readonly string[];
+  readonly limitMs: number;
+  /** Its signal aborts when the pause must end. The tasks resume without waiting for the work. */
+  readonly work: (signal: AbortSignal) => Promise<void>;
+}
+
+const GUARD = "dist/agent/runtime/pause/main.js";
+const THAW_RETRY_MS = 1_000;
+
+export class Pauser {
+  readonly #host: PauseHost;
+  /** Lists the paused tasks for the next skepd. */
+  readonly #file: string;
+  readonly #turn = new Slots(1);
+  readonly #starting = new Map<TaskId, Promise<unknown>>();
+  #present: { readonly volumes: readonly string[]; readonly ended: Promise<void> } | undefined;
+
+  constructor(host: PauseHost) {
+    this.#host = host;
+    this.#file = join(host.config.dataRoot, "paused-tasks.json");
+  }
+
+  /** Resumes what an earlier skepd and its guard have left paused. */
+  recover(): Promise<void> {
+    return this.#turn.run(this.#host.signal, async () => {
+      const text = await readFileIfAny(this.#file);
+      if (text !== undefined) await this.#thaw(JSON.parse(text));
+    });
+  }
+
+  /** Delays the start of a task that would write a volume during its pause. */
+  async start<T>(id: TaskId, start: () => Promise<T>): Promise<T> {
+    while (this.#present && this.#writes(id, this.#present.volumes)) await this.#present.ended;
+    const started = start();
+    this.#starting.set(id, started);
+    return started.finally(() => this.#starting.delete(id));
+  }
+
+  /**
+   * Resolves with the length of the pause. Rejects unless the tasks were paused during all of the
+   * work.
+   */
+  pause(request: PauseRequest, signal: AbortSignal): Promise<number> {
+    return this.#turn.run(signal, async () => {
+      const { volumes } = request;
+      let end = (): void => {};
+      const ended = new Promise<void>((resolve) => {
+        end = resolve;
+      });
+      this.#present = { volumes, ended };
+      const early = new AbortController();
+      const held: PausableTask[] = [];
+      try {
+        const starts = [...this.#starting].filter(([id]) => this.#writes(id, volumes));
+        await untilAborted(Promise.allSettled(starts.map(([, started]) => started)), signal);
+        for (const [id] of [...this.#host.worker.statuses()]) {
+          if (!this.#writes(id, volumes)) continue;
+          const resume = (): Promise<void> => {
+            early.abort(failure(`task ${id.slice(0, 12)} had to stop during the pause`));
+            return ended;
+          };
+          const task = await this.#host.runtime.beforePause?.(id, resume, signal);
+          if (task !== undefined) held.push(task);
+        }
+        if (held.length > 0) {
+          const targets = held.map(({ target }) => target);
+          const guard = (both: AbortSignal): Promise<number> => this.#guard(targets, request, both);
+          return await duringAll([signal, early.signal], guard);
+        }
+        await request.work(signal);
+        return 0;
+      } finally {
+        for (const task of held) task.release();
+        this.#present = undefined;
+        end();
+      }
+    });
+  }
+
+  async #guard(
+    targets: readonly PauseTarget[],
+    { limitMs, work }: PauseRequest,
+    signal: AbortSignal,
+  ): Promise<number> {
+    const { clock } = this.#host;
+    const json = JSON.stringify(targets);
+    await writeFileAtomic(this.#file, json, 0o600);
+    // In a session of its own, the guard gets no signal that is meant for skepd's group.
+    const guard = spawn(process.execPath, [packageFile(GUARD), String(limitMs), json], {
+      detached: true,
+    });
+    let complaint = "";
+    guard.stderr.on("data", (part) => {
+      complaint += part;
+    });
+    guard.once("error", (error) => {
+      complaint = error.message;
+    });
+    // The exit code tells of a guard that has ended before its input.
+    guard.stdin.on("error", () => {});
+    const exit = new Promise<number | null>((resolve) => guard.once("close", resolve));
+    const errorOf = (code: number | null): ClusterError =>
+      code === GUARD_EXIT.timeUp
+        ? failure(
+            `the last pass took longer than the ${limitMs / 1000} s that the tasks may be paused. Raise the label skep.backup.pause`,
+          )
+        : failure(`the pause failed: ${complaint.trim() || "its guard was ended"}`);
+    const broken = new AbortController();
+    void exit.then((code) => broken.abort(errorOf(code)));
+    abortWith(broken, [signal]);
+    const during = broken.signal;
+    let beganMs = clock.now();
+    let code: number | null;
+    try {
+      await untilAborted(new Promise((resolve) => guard.stdout.once("data", resolve)), during);
+      beganMs = clock.now();
+      await untilAborted(work(during), during);
+    } finally {
+      guard.stdin.end();
+      code = await exit;
+      await this.#thaw(code === GUARD_EXIT.asked || code === GUARD_EXIT.timeUp ? [] : targets);
+    }
+    if (code !== GUARD_EXIT.asked) throw errorOf(code);
+    return Math.max(1, clock.now() - beganMs);
+  }
+
+  /** Tries until it succeeds or the node stops, because nobody else would resume the tasks. */
+  async #thaw(targets: readonly PauseTarget[]): Promise<void> {
+    const { clock, logger, signal } = this.#host;
+    for (let tries = 0; ; tries++) {
+      try {
+        await Promise.all(targets.map(thaw));
+        break;
+      } catch (error) {
+        if (tries === 0) logger.warn({ error: messageOf(error) }, "cannot resume a task yet");
+        await sleep(clock, THAW_RETRY_MS, signal);
+        signal.throwIfAborted();
+      }
+    }
+    await rm(this.#file, { force: true });
+  }
+
+  #writes(id: TaskId, volumes: readonly string[]): boolean {
+    const described = this.#host.worker.described(id);
+    if (described === undefined) return false;
+    const { task, spec } = described;
+    return localVolumesOf(spec, task.serviceId, task.slot).some(
+      ({ name, writes }) => writes && volumes.some((volume) => sharesFiles(name, volume)),
+    );
+  }
+}
+
+function sharesFiles(a: string, b: string): boolean {
+  const [one, other] = [parseFolderName(a), parseFolderName(b)];
+  return one && other ? overlap(one.path, other.path) : a === b;
+}
+
+function failure(message: string): ClusterError {
+  return new ClusterError("ABORTED", message);
+}

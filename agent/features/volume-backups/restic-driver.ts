@@ -1,0 +1,196 @@
+/**
+ * Runs restic on one repository.
+ *
+ * INVARIANT: secrets reach restic only in its environment and in unnamed files, and no error that
+ * leaves this file quotes one.
+ */
+import { execFile, spawn } from "node:child_process";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { promisify } from "node:util";
+import {
+  type RepositoryAccess,
+  withoutSecrets,
+} from "../../../shared/features/volume-backups/repository.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
+import { atNormalPriority } from "../../../shared/node/thread-priority.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { killGroup } from "../../runtime/process/task-folder-driver.ts";
+import {
+  complaintIn,
+  explain,
+  explainKill,
+  isRetry,
+  type Listing,
+  parseListing,
+  parseVersion,
+  type Trouble,
+  troubleIn,
+} from "./restic-output.ts";
+import { SecretFiles } from "./secret-files-driver.ts";
+
+export interface ResticHost {
+  readonly config: { readonly dataRoot: string };
+  readonly clock: Clock;
+}
+
+export interface ResticCall {
+  readonly cwd?: string;
+  /** restic is ended after this time without a sign of progress. */
+  readonly patienceMs: number;
+  /** Gets each line of standard output, and returns true for a sign of progress. */
+  readonly onLine?: (line: string) => boolean;
+  /** True if the exit is no failure, although its code is not 0. */
+  readonly accepts?: (code: number, complaints: readonly string[]) => boolean;
+  /** restic would try an unreachable storage for a quarter of an hour. */
+  readonly maxRetries?: number;
+}
+
+export class ResticError extends ClusterError {
+  readonly trouble: Trouble;
+
+  constructor(message: string, trouble: Trouble = "other") {
+    super("FAILED_PRECONDITION", message);
+    this.trouble = trouble;
+  }
+}
+
+const OLDEST_VERSION = 14;
+/** restic needs a moment to remove its lock. */
+const KILL_AFTER_MS = 5_000;
+const MAX_COMPLAINTS = 1_000;
+export const FEW_RETRIES = 3;
+export const SHORT_CALL: ResticCall = { patienceMs: 120_000, maxRetries: FEW_RETRIES };
+
+export class Restic {
+  /** As `parseVersion` returns it. */
+  readonly version: number;
+  readonly #host: ResticHost;
+  readonly #access: RepositoryAccess;
+
+  private constructor(host: ResticHost, access: RepositoryAccess, version: number) {
+    this.#host = host;
+    this.#access = access;
+    this.version = version;
+  }
+
+  /** Throws if the node lacks a program that the repository needs. */
+  static async open(host: ResticHost, access: RepositoryAccess): Promise<Restic> {
+    const version = parseVersion(await outputOf("restic", ["version"], "restic"));
+    if (version < OLDEST_VERSION) {
+      throw new ResticError(`its restic is older than 0.${OLDEST_VERSION}. Install a newer one`);
+    }
+    if (access.ssh !== undefined) await outputOf("ssh", ["-V"], "openssh-client");
+    const root = access.location.startsWith("/") ? hostRoot() : "";
+    return new Restic(host, { ...access, location: root + access.location }, version);
+  }
+
+  async list(signal: AbortSignal): Promise<Listing> {
+    const lines = await this.#linesOf(["snapshots", "--json"], signal);
+    return parseListing(lines.findLast((line) => line.startsWith("[")) ?? "null");
+  }
+
+  /**
+   * Removes the locks of processes that have died. restic knows that only of this machine's, and
+   * takes the others for live until they are 30 minutes old.
+   */
+  async unlock(deadHosts: readonly string[], signal: AbortSignal): Promise<void> {
+    const ids = deadHosts.length === 0 ? [] : await this.#linesOf(["list", "locks"], signal);
+    let areDead = ids.length > 0;
+    for (const id of ids) {
+      const lock = await this.#linesOf(["cat", "lock", id], signal);
+      areDead &&= deadHosts.includes(JSON.parse(lock.join("\n")).hostname);
+    }
+    await this.run(areDead ? ["unlock", "--remove-all"] : ["unlock"], SHORT_CALL, signal);
+  }
+
+  /** Takes no lock, so that it works with read-only keys and beside a backup. */
+  async #linesOf(args: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+    const lines: string[] = [];
+    const onLine = (line: string): boolean => lines.push(line) > 0;
+    await this.run([...args, "--quiet", "--no-lock"], { ...SHORT_CALL, onLine }, signal);
+    return lines;
+  }
+
+  /** Settles only after restic has ended. */
+  async run(args: readonly string[], call: ResticCall, signal: AbortSignal): Promise<void> {
+    const files = new SecretFiles();
+    try {
+      const { flags, env } = await files.offer(this.#access);
+      const cache = ["--cache-dir", join(this.#host.config.dataRoot, "restic-cache")];
+      signal.throwIfAborted();
+      await this.#spawn([...cache, ...flags, ...args], env, call, signal);
+    } finally {
+      await files.close();
+    }
+  }
+
+  async #spawn(
+    args: readonly string[],
+    env: Readonly<Record<string, string>>,
+    { cwd = "/", patienceMs, onLine, accepts, maxRetries = Infinity }: ResticCall,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { clock } = this.#host;
+    // The kernel ends restic when skepd dies.
+    const child = atNormalPriority(() =>
+      spawn("setpriv", ["--pdeathsig", "KILL", "restic", ...args], {
+        cwd,
+        detached: true,
+        env: { ...env, PATH: process.env["PATH"], PWD: cwd, RESTIC_PROGRESS_FPS: "2" },
+        stdio: ["ignore", "pipe", "pipe"],
+      }),
+    );
+    const complaints: string[] = [];
+    let isEnding = false;
+    let timer = clock.after(patienceMs, giveUp);
+    function end(): void {
+      if (isEnding) return;
+      isEnding = true;
+      child.kill("SIGINT");
+      timer.cancel();
+      timer = clock.after(KILL_AFTER_MS, () => killGroup(child.pid));
+    }
+    function giveUp(): void {
+      complaints.push(`it made no progress for ${patienceMs / 60_000} minutes`);
+      end();
+    }
+    createInterface(child.stdout).on("line", (line) => {
+      if (onLine?.(line) === false || isEnding) return;
+      timer.cancel();
+      timer = clock.after(patienceMs, giveUp);
+    });
+    createInterface(child.stderr).on("line", (line) => {
+      if (isEnding || line.trim() === "") return;
+      if (complaints.push(complaintIn(line)) > MAX_COMPLAINTS) complaints.shift();
+      if (complaints.filter(isRetry).length >= maxRetries) end();
+    });
+    child.once("error", (error) => complaints.push(error.message));
+    // An ssh that outlives restic would keep the pipes open.
+    child.once("exit", () => killGroup(child.pid));
+    signal.addEventListener("abort", end, { once: true });
+    const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
+    signal.removeEventListener("abort", end);
+    timer.cancel();
+    signal.throwIfAborted();
+    if (!isEnding && (code === 0 || (code !== null && accepts?.(code, complaints)))) return;
+    if (!isEnding && child.signalCode !== null)
+      throw new ResticError(explainKill(child.signalCode));
+    if (complaints.length === 0) complaints.push(`it exited with code ${code}, and gave no reason`);
+    const hidden = complaints.map((text) => withoutSecrets(text, this.#access));
+    const trouble = troubleIn(complaints);
+    throw new ResticError(explain(trouble === "other" ? hidden : complaints), trouble);
+  }
+}
+
+async function outputOf(program: string, args: readonly string[], from: string): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, args, { timeout: SHORT_CALL.patienceMs })).stdout;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+    throw new ResticError(
+      `${program} is not installed. Install it, as with \`apt install ${from}\``,
+    );
+  }
+}

@@ -1,0 +1,189 @@
+/** Reads what restic 0.14 to 0.19 prints, and names the tags that Skep gives its snapshots. */
+import { isSeries, isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import type { ListedFile } from "../../../shared/features/volume-backups/dumps.ts";
+import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
+
+/** A snapshot has this tag until Skep knows that it is whole. No restore uses such a snapshot. */
+export const UNFINISHED_TAG = "skep-unfinished";
+const SERIES_TAG = "skep-series=";
+/** restic before 0.17 does not store a snapshot's size. */
+const BYTES_TAG = "skep-bytes=";
+const FILES_TAG = "skep-files=";
+const DUMP_TAG = /^skep-dump=(\d{1,15}):(.+)$/;
+const SOUND_TAG = "skep-sound";
+
+export function seriesTag(series: string): string {
+  return `${SERIES_TAG}${series}`;
+}
+
+export function finishedTags(snapshot: Omit<MeasuredSnapshot, "id" | "takenMs">): string {
+  const { series, bytes, files, dumps = {}, isSound } = snapshot;
+  return [
+    seriesTag(series),
+    `${BYTES_TAG}${bytes}`,
+    ...(files === undefined ? [] : [`${FILES_TAG}${files}`]),
+    // A dump's path has neither a comma nor white space.
+    ...Object.entries(dumps).map(([dump, size]) => `skep-dump=${size}:${dump}`),
+    ...(isSound ? [SOUND_TAG] : []),
+  ].join(",");
+}
+
+export interface Listing {
+  /** Oldest first. `original` is the id that the snapshot had before it got its tags. */
+  readonly finished: readonly (MeasuredSnapshot & { readonly original: string })[];
+  readonly unfinished: readonly string[];
+}
+
+interface ResticSnapshot {
+  readonly id: string;
+  readonly time: string;
+  readonly original?: string;
+  readonly tags?: readonly string[] | null;
+}
+
+/** Leaves out the snapshots that others have made in the repository. */
+export function parseListing(json: string): Listing {
+  const all: readonly ResticSnapshot[] = JSON.parse(json) ?? [];
+  const finished = all.flatMap(({ id, time, original = id, tags }) => {
+    const value = (prefix: string): string | undefined =>
+      tags?.find((tag) => tag.startsWith(prefix))?.slice(prefix.length);
+    const [series = "", bytes] = [value(SERIES_TAG), Number(value(BYTES_TAG))];
+    const takenMs = Date.parse(time);
+    const isValid = isSnapshotId(id) && isSeries(series) && Number.isSafeInteger(bytes);
+    if (!(isValid && bytes >= 0 && takenMs >= 0)) return [];
+    return [{ id, takenMs, bytes, series, original, ...measuresIn(tags ?? [], value(FILES_TAG)) }];
+  });
+  return {
+    finished: finished.sort((a, b) => a.takenMs - b.takenMs),
+    unfinished: all.filter(({ tags }) => tags?.includes(UNFINISHED_TAG)).map(({ id }) => id),
+  };
+}
+
+function measuresIn(
+  tags: readonly string[],
+  files: string | undefined,
+): Pick<MeasuredSnapshot, "files" | "dumps" | "isSound"> {
+  const dumps = tags.flatMap((tag) => {
+    const [, size, dump] = DUMP_TAG.exec(tag) ?? [];
+    return dump === undefined ? [] : [[dump, Number(size)]];
+  });
+  return {
+    ...(files !== undefined && { files: Number(files) }),
+    dumps: Object.fromEntries(dumps),
+    isSound: tags.includes(SOUND_TAG),
+  };
+}
+
+/** Reads a line of `ls --json`. A snapshot has the volume's folder at its top. */
+export function parseListedFile(line: string): ListedFile | undefined {
+  if (!line.startsWith("{")) return undefined;
+  const { type, path = "", size = 0, mtime } = JSON.parse(line);
+  if (type !== "file") return undefined;
+  return { path: path.replace(/^\/[^/]*\//, ""), bytes: size, changedMs: Date.parse(mtime) };
+}
+
+/** A line of `--json`. */
+export interface ResticMessage {
+  readonly message_type?: string;
+  readonly message?: string;
+  readonly item?: string;
+  readonly error?: { readonly message?: string; readonly Err?: unknown };
+  readonly snapshot_id?: string;
+  readonly bytes_done?: number;
+  readonly files_done?: number;
+  readonly bytes_restored?: number;
+  readonly total_bytes?: number;
+  readonly total_bytes_processed?: number;
+  readonly total_files_processed?: number;
+}
+
+/** Returns undefined for a line of plain text. */
+export function parseMessage(line: string): ResticMessage | undefined {
+  // Old versions clear the terminal's line before a status.
+  const start = line.indexOf('{"message_type"');
+  if (start < 0) return undefined;
+  try {
+    return JSON.parse(line.slice(start));
+  } catch {
+    return undefined;
+  }
+}
+
+const ENOENT = 2;
+
+/** Returns the text of a line of standard error. */
+export function complaintIn(line: string): string {
+  const message = parseMessage(line);
+  if (message === undefined) return line.trim();
+  const { error, item } = message;
+  // Old versions print an error's number instead of its text.
+  const ofNumber = error?.Err === ENOENT ? "no such file or directory" : "it can't be read";
+  return message.message ?? error?.message ?? `${item}: ${ofNumber}`;
+}
+
+export function isVanishedFile(complaint: string): boolean {
+  return complaint.includes("no such file or directory");
+}
+
+/** The last line of a backup that lacks some files. It says nothing that the others don't. */
+export function isIncompleteNote(complaint: string): boolean {
+  return complaint.includes("at least one source file could not be read");
+}
+
+export function isRetry(complaint: string): boolean {
+  return complaint.includes("returned error, retrying");
+}
+
+export type Trouble = "no repository" | "wrong password" | "locked" | "other";
+
+/** Goes by the texts, because restic before 0.17 exits with 1 for all of these. */
+export function troubleIn(complaints: readonly string[]): Trouble {
+  const text = complaints.join("\n");
+  if (text.includes("wrong password or no key found")) return "wrong password";
+  if (text.includes("repository is already locked")) return "locked";
+  const isMissing =
+    /repository does not exist|unable to open config file.*(no such file|(file|key|bucket|blob|container|object|>) does( not|n't) exist|not ?found|\b404\b)/i;
+  // Azure's client prints the server's answer on later lines.
+  const isMissingOnAzure = /unable to open config file.*^RESPONSE 404\b/ms;
+  return isMissing.test(text) || isMissingOnAzure.test(text) ? "no repository" : "other";
+}
+
+const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
+  "no repository": "the volume has no repository there",
+  "wrong password":
+    "wrong password: the secret of skep.backup.password does not open the repository",
+  locked:
+    "another restic has locked the repository. The lock of one that has died expires after 30 minutes",
+};
+
+/** restic prints Go's stack after an error that it did not expect: a function, and then its file. */
+const STACK_FRAME = /^\S+\n\s*\S+\.(go|s):\d+$/gm;
+
+/** The result may still hold secrets. */
+export function explain(complaints: readonly string[]): string {
+  const trouble = troubleIn(complaints);
+  if (trouble !== "other") return ADVICE[trouble];
+  const texts = complaints
+    .join("\n")
+    .replace(STACK_FRAME, "")
+    .split("\n")
+    .filter((text) => text !== "" && !isIncompleteNote(text))
+    .map((text) => text.replace(/^Fatal: /, "").replace(/, retrying after [^:]+/, ""));
+  const lines = [...new Set(texts)].slice(-3).join("\n");
+  return `restic: ${lines.replace(/\s*Is there a repository at.*/s, "").replaceAll("\n", "; ")}`;
+}
+
+/** Words a signal that Skep did not send. */
+export function explainKill(signal: string): string {
+  const cause =
+    signal === "SIGKILL"
+      ? "The kernel does that when memory runs out: look for restic in `journalctl -k` on the node, and free some memory there"
+      : "Look in the node's journal for what sent it";
+  return `restic was killed with ${signal}. ${cause}, then try again`;
+}
+
+/** Returns a number that grows with the version, such as 14 for 0.14.0. */
+export function parseVersion(text: string): number {
+  const [, major = 0, minor = 0] = /^restic (\d+)\.(\d+)/.exec(text) ?? [];
+  return Number(major) * 1000 + Number(minor);
+}

@@ -1,0 +1,232 @@
+/** The steps of one volume's backup in its repository. */
+import { realpath } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
+import type { SizeDrop } from "../../../shared/domain/objects.ts";
+import { isSameVolume, MISSING } from "../../../shared/domain/volume-identity.ts";
+import type {
+  KeepRule,
+  Snapshot,
+  VolumeToBackUp,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import {
+  DumpSizes,
+  listedFor,
+  withWrittenDumps,
+} from "../../../shared/features/volume-backups/dumps.ts";
+import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
+import { followLinks, hostRoot } from "../../../shared/node/host-root.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { Runtime } from "../../runtime/runtime.ts";
+import { folderIdOf } from "../../volumes/folder-driver.ts";
+import { refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
+import { changedNearTop } from "./changed-files-driver.ts";
+import { judgeSnapshot, repositoryFault, type Verdict } from "./decisions.ts";
+import { FEW_RETRIES, Restic, ResticError, type ResticHost, SHORT_CALL } from "./restic-driver.ts";
+import {
+  finishedTags,
+  isIncompleteNote,
+  isVanishedFile,
+  parseListedFile,
+  parseMessage,
+  type ResticMessage,
+  seriesTag,
+  UNFINISHED_TAG,
+} from "./restic-output.ts";
+
+export interface BackupHost extends ResticHost {
+  readonly runtime: Pick<Runtime, "volumes" | "folderIdentity">;
+}
+
+/** Which files a pass may miss: any, those that vanish while it runs, or none. */
+export type Misses = "any" | "vanished" | "none";
+export type OnBytes = (doneBytes: number, totalBytes: number) => void;
+
+const INCOMPLETE_EXIT = 3;
+const STALLED_MS = 15 * 60_000;
+/** restic's `prune` is silent while it downloads. */
+const PRUNE_PATIENCE_MS = 60 * 60_000;
+
+export class VolumeBackup {
+  /** The volume's folder, as skepd reaches it. */
+  readonly path: string;
+  readonly warnings: string[] = [];
+  readonly #host: BackupHost;
+  readonly #volume: VolumeToBackUp;
+  readonly #restic: Restic;
+  #folderId: string | undefined;
+  /** restic reads only the files that differ from this snapshot. */
+  #parent: string | undefined;
+  #lastPass: ResticMessage = {};
+  #history: readonly MeasuredSnapshot[] = [];
+  #unfinished: readonly string[] = [];
+  /** The files that changed while the command ran. */
+  #written: readonly string[] = [];
+  #appliesRule = false;
+
+  private constructor(host: BackupHost, volume: VolumeToBackUp, restic: Restic, path: string) {
+    this.#host = host;
+    this.#volume = volume;
+    this.#restic = restic;
+    this.path = path;
+  }
+
+  /** Checks the volume, the tools and the password. Makes the repository for a first backup. */
+  static async open(
+    host: BackupHost,
+    volume: VolumeToBackUp,
+    signal: AbortSignal,
+  ): Promise<VolumeBackup> {
+    const path = await findFolder(host, volume, signal);
+    const { location } = volume.access;
+    if (location.startsWith("/") && isAtOrIn(hostRoot() + location, path)) {
+      throw refusal(`the repository lies inside ${titleOf(volume.name)}. Choose another place`);
+    }
+    const backup = new VolumeBackup(host, volume, await Restic.open(host, volume.access), path);
+    backup.#folderId = await folderIdOf(path);
+    await backup.#openRepository(signal);
+    if (volume.hasBackup && backup.#parent === undefined) {
+      backup.warnings.push(
+        `the repository has no earlier backup of ${titleOf(volume.name)}, although there was one. If it is a folder, check that its disk is mounted`,
+      );
+    }
+    return backup;
+  }
+
+  async #openRepository(signal: AbortSignal): Promise<void> {
+    const restic = this.#restic;
+    let history: readonly MeasuredSnapshot[] | undefined;
+    try {
+      history = (await restic.list(signal)).finished;
+    } catch (error) {
+      if (!(error instanceof ResticError) || error.trouble !== "no repository") throw error;
+    }
+    const fault = repositoryFault(this.#volume, history);
+    if (fault !== undefined) throw refusal(fault);
+    if (history === undefined) return restic.run(["init"], SHORT_CALL, signal);
+    this.#history = history;
+    this.#parent = history.findLast(({ series }) => series === this.#volume.series)?.id;
+    await restic.unlock(this.#volume.deadHosts, signal);
+  }
+
+  /** Call this right after the command, which began at that time. */
+  async findDumps(sinceMs: Instant, signal: AbortSignal): Promise<void> {
+    this.#written = await changedNearTop(this.path, sinceMs, signal);
+  }
+
+  /** Makes an unfinished snapshot. */
+  async pass(misses: Misses, onBytes: OnBytes, signal: AbortSignal): Promise<void> {
+    let position = "";
+    this.#lastPass = {};
+    const onLine = (line: string): boolean => {
+      const message = parseMessage(line);
+      if (message?.message_type === "summary") this.#lastPass = message;
+      if (message?.message_type !== "status") return false;
+      const { bytes_done = 0, files_done = 0, total_bytes = 0 } = message;
+      onBytes(bytes_done, total_bytes);
+      const before = position;
+      position = `${bytes_done} ${files_done} ${total_bytes}`;
+      return position !== before;
+    };
+    const isExcused = (text: string): boolean =>
+      misses === "any" ||
+      (misses === "vanished" && (isVanishedFile(text) || isIncompleteNote(text)));
+    const accepts = (code: number, complaints: readonly string[]): boolean =>
+      code === INCOMPLETE_EXIT && complaints.every(isExcused);
+    // Without a parent, restic would choose one by the path, which may belong to other data.
+    const parent = this.#parent === undefined ? ["--force"] : ["--parent", this.#parent];
+    const flags = ["--json", "--one-file-system", "--tag", UNFINISHED_TAG, ...parent];
+    // The snapshot holds the folder itself, so that it has the folder's owner and mode too.
+    const args = ["backup", ...flags, "--", basename(this.path)];
+    const call = { cwd: dirname(this.path), patienceMs: STALLED_MS, onLine, accepts };
+    await this.#restic.run(args, call, signal);
+    this.#parent = this.#lastPass.snapshot_id;
+  }
+
+  /** Makes the last pass's snapshot one that a restore may use. */
+  async finish(signal: AbortSignal): Promise<{ snapshot: Snapshot; drop: SizeDrop | undefined }> {
+    const { snapshot_id: made, total_bytes_processed: bytes = 0 } = this.#lastPass;
+    const { total_files_processed: files = 0 } = this.#lastPass;
+    if (made === undefined) throw new ResticError("restic named no snapshot");
+    const { name, series } = this.#volume;
+    const path = await findFolder(this.#host, this.#volume, signal);
+    if (path !== this.path || (await folderIdOf(path)) !== this.#folderId) {
+      throw refusal(`${titleOf(name)} was replaced during its backup`);
+    }
+    const sizes = { series, bytes, files, dumps: await this.#measureDumps(made, signal) };
+    // The tags give the snapshot another id, and only the list has its time.
+    const judge = (id: string, takenMs: number): Verdict =>
+      judgeSnapshot(this.#volume, this.#history, { id, takenMs, ...sizes });
+    const isSound = judge(made, Infinity).drop === undefined;
+    // restic writes a copy with the tags, and then removes the snapshot. A storage that refuses
+    // the removal makes old versions fail, so the list decides.
+    const args = ["tag", "--no-lock", "--set", finishedTags({ ...sizes, isSound }), made];
+    let failure: unknown = new ResticError("restic did not tag the new snapshot");
+    await this.#restic.run(args, SHORT_CALL, signal).catch((error: unknown) => {
+      failure = error;
+    });
+    const { finished, unfinished } = await this.#restic.list(signal);
+    this.#unfinished = unfinished;
+    const found = finished.find(({ original }) => original.startsWith(made));
+    if (found === undefined) throw failure;
+    const { drop, appliesRule, warning } = judge(found.id, found.takenMs);
+    this.#appliesRule = appliesRule;
+    if (warning !== undefined) this.warnings.push(warning);
+    return { snapshot: { id: found.id, takenMs: found.takenMs, bytes, series }, drop };
+  }
+
+  /** Reads the snapshot and not the volume, where the task may have replaced a folder with a link. */
+  async #measureDumps(snapshot: string, signal: AbortSignal): Promise<Record<string, number>> {
+    const dumps = withWrittenDumps(this.#volume.dumps ?? [], this.#written);
+    if (dumps.length === 0) return {};
+    const sizes = new DumpSizes(dumps);
+    const onLine = (line: string): boolean => {
+      const file = parseListedFile(line);
+      if (file !== undefined) sizes.add(file);
+      return true;
+    };
+    const paths = dumps.map((dump) => join("/", basename(this.path), listedFor(dump)));
+    const args = ["ls", "--json", "--no-lock", "--recursive", snapshot, ...paths];
+    await this.#restic.run(args, { ...SHORT_CALL, onLine }, signal);
+    return sizes.sizes();
+  }
+
+  /** Removes the series' snapshots that the rule does not keep, and all unfinished ones. */
+  async prune(keep: KeepRule, signal: AbortSignal): Promise<void> {
+    const rule = Object.entries(keep).flatMap(([unit, count]) => [`--keep-${unit}`, `${count}`]);
+    const byRule = ["--group-by", "", "--tag", seriesTag(this.#volume.series), ...rule];
+    const choices = [this.#appliesRule ? byRule : [], this.#unfinished].filter(
+      ({ length }) => length > 0,
+    );
+    for (const choice of choices) {
+      const isLast = choice === choices.at(-1);
+      const prune = isLast ? ["--prune", "--cleanup-cache"] : [];
+      const call = { patienceMs: PRUNE_PATIENCE_MS, maxRetries: isLast ? Infinity : FEW_RETRIES };
+      await this.#restic.run(["forget", ...prune, ...choice], call, signal);
+    }
+  }
+}
+
+/** Throws unless the node has the volume that had the data. */
+async function findFolder(
+  { runtime, config }: BackupHost,
+  { name, identity }: VolumeToBackUp,
+  signal: AbortSignal,
+): Promise<string> {
+  const { volumes, folderIdentity } = runtime;
+  if (volumes === undefined) throw refusal("its engine keeps the volumes on another machine");
+  const { root } = volumes;
+  let path = parseFolderName(name)?.path;
+  if (path === undefined) {
+    path = (await new VolumeStore(volumes, config.dataRoot).open(name, identity, signal)).path;
+  } else {
+    const found = (await folderIdentity?.(path, signal)) ?? MISSING;
+    if (!isSameVolume(identity, found)) {
+      const fault = found === MISSING ? "is gone" : "is not the one that had the data";
+      throw refusal(`${titleOf(name)} ${fault}`);
+    }
+    path = root + (await followLinks(root, path));
+  }
+  // restic would store a link instead of the folder that it leads to.
+  return root === "" ? realpath(path) : path;
+}

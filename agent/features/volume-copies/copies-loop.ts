@@ -1,0 +1,167 @@
+/** Tells the leader which copies of volumes this node holds, and carries out its orders on them. */
+
+import type { Rows } from "../../../shared/domain/topic.ts";
+import { isMarked } from "../../../shared/domain/volume-identity.ts";
+import {
+  COPIES,
+  type CopyAnswer,
+  type CopyOrder,
+  type CopyReportRow,
+  type FoundCopy,
+  HOLDING,
+  MAX_COPIES_PER_HOLDING,
+  MAX_HOLDINGS,
+} from "../../../shared/features/volume-copies/copies-topic.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { NodeTopic, NodeTopics } from "../../session/node-topic.ts";
+import type { UnknownTaskList } from "../../task/unknown-tasks.ts";
+import { NO_ACCESS, refusal, type VolumeStore } from "../../volumes/volume-store-driver.ts";
+import type { NodeCopies } from "./copies-driver.ts";
+
+export interface CopiesPorts {
+  readonly topics: NodeTopics;
+  /** Undefined if skepd can't reach its engine's volumes. */
+  readonly disk: { readonly store: VolumeStore; readonly copies: NodeCopies } | undefined;
+  readonly unknownTasks: UnknownTaskList;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+type Result = Omit<CopyAnswer, "kind" | "id">;
+
+/** The leader asks for a fresh list whenever a decision depends on it. */
+const RELIST_MS = 60_000;
+const MAX_ERROR_LENGTH = 600;
+const ANONYMOUS = /^[0-9a-f]{64}$/;
+
+export class CopiesLoop {
+  readonly #ports: CopiesPorts;
+  readonly #topic: NodeTopic<CopyReportRow>;
+  readonly #stop = new AbortController();
+  readonly #jobs = new Map<string, { readonly id: string; readonly end: AbortController }>();
+  readonly #running = new Set<Promise<void>>();
+  #orders: Rows<CopyOrder> = new Map();
+  #held: readonly string[] = [];
+  #timer: Timer | undefined;
+  /** Each of these two kinds of work waits for its predecessor. */
+  #listing: Promise<unknown> = Promise.resolve();
+  #measuring: Promise<unknown> = Promise.resolve();
+
+  constructor(ports: CopiesPorts) {
+    this.#ports = ports;
+    this.#topic = ports.topics.follow(COPIES, (orders) => this.#apply(orders));
+    ports.unknownTasks.onChange(() => this.listSoon());
+    this.listSoon();
+  }
+
+  listSoon(delayMs = 0): void {
+    const { clock, logger } = this.#ports;
+    const { signal } = this.#stop;
+    this.#timer?.cancel();
+    if (signal.aborted) return;
+    this.#timer = clock.after(delayMs, () => {
+      this.listSoon(RELIST_MS);
+      // The node reports a silent engine elsewhere, and the leader hears of it when it asks.
+      this.#list(signal).catch((error: unknown) =>
+        logger.debug({ err: messageOf(error) }, "cannot list volumes"),
+      );
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    this.#timer?.cancel();
+    for (const { end } of this.#jobs.values()) end.abort();
+    await Promise.all(this.#running);
+  }
+
+  #apply(orders: Rows<CopyOrder>): void {
+    if (this.#stop.signal.aborted) return;
+    this.#orders = orders;
+    for (const [key, { id, end }] of this.#jobs) {
+      if (orders.get(key)?.id === id) continue;
+      end.abort();
+      this.#jobs.delete(key);
+      this.#topic.report(key, undefined);
+    }
+    for (const [key, order] of orders) {
+      if (this.#jobs.has(key)) continue;
+      const end = new AbortController();
+      this.#jobs.set(key, { id: order.id, end });
+      const job = this.#answer(key, order, end.signal).finally(() => this.#running.delete(job));
+      this.#running.add(job);
+    }
+  }
+
+  async #answer(key: string, order: CopyOrder, signal: AbortSignal): Promise<void> {
+    const result = await this.#carryOut(order, signal).catch((error: unknown) => ({
+      error: plainLine(messageOf(error), MAX_ERROR_LENGTH),
+    }));
+    if (!signal.aborted) this.#topic.report(key, { kind: "answer", id: order.id, ...result });
+  }
+
+  async #carryOut(order: CopyOrder, signal: AbortSignal): Promise<Result> {
+    if (order.action === "release") return this.#release();
+    if (order.action === "list") return this.#list(signal);
+    const { disk, logger } = this.#ports;
+    if (disk === undefined) throw refusal(NO_ACCESS);
+    const { store, copies } = disk;
+    if (order.action === "confirm") return copies.measure(order, 1, signal);
+    if (order.action === "measure") {
+      const run = (): Promise<Result> => copies.measure(order, Infinity, signal);
+      const mine = this.#measuring.then(run, run);
+      this.#measuring = mine;
+      return mine;
+    }
+    await store.exclusively<unknown>(order.volume, () =>
+      order.action === "delete"
+        ? copies.delete(order, signal, this.#stop.signal)
+        : store.setAside(order, order.identity, signal),
+    );
+    logger.info({ volume: order.volume, copy: order.name }, `${order.action} of a copy is done`);
+    return this.#list(signal);
+  }
+
+  #release(): Result {
+    const releases = [...this.#orders.values()].flatMap((order) =>
+      order.action === "release" ? [[order.volume, order.isForced] as const] : [],
+    );
+    this.#ports.unknownTasks.release(new Map(releases));
+    return {};
+  }
+
+  #list(signal: AbortSignal): Promise<Result> {
+    const run = async (): Promise<Result> => {
+      this.#report((await this.#ports.disk?.copies.list(signal)) ?? new Map());
+      return {};
+    };
+    const mine = this.#listing.then(run, run);
+    this.#listing = mine;
+    return mine;
+  }
+
+  #report(found: ReadonlyMap<string, readonly FoundCopy[]>): void {
+    const unknown = this.#ports.unknownTasks.volumes();
+    const isOurs = (name: string): boolean =>
+      unknown.has(name) ||
+      (found.get(name) ?? []).some(({ role, identity }) => role !== "other" || isMarked(identity));
+    const rank = (name: string): number => (isOurs(name) ? 0 : ANONYMOUS.test(name) ? 2 : 1);
+    const names = [...new Set([...unknown, ...found.keys()])]
+      .sort((a, b) => rank(a) - rank(b))
+      .slice(0, MAX_HOLDINGS);
+    const kept = new Set(names);
+    for (const name of this.#held)
+      if (!kept.has(name)) this.#topic.report(HOLDING + name, undefined);
+    for (const name of names) {
+      const copies = (found.get(name) ?? [])
+        .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+        .slice(0, MAX_COPIES_PER_HOLDING);
+      const hasUnknownTask = unknown.has(name);
+      this.#topic.report(HOLDING + name, { kind: "holding", copies, hasUnknownTask });
+    }
+    this.#held = names;
+  }
+}

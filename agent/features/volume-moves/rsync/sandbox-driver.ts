@@ -1,0 +1,142 @@
+/** Runs programs in a sandbox (sandbox-command.ts), and checks that this machine can. */
+import { execFile, spawn } from "node:child_process";
+import type { Duplex, Readable, Writable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { promisify } from "node:util";
+import { atNormalPriority } from "../../../../shared/node/thread-priority.ts";
+import { childrenOf, sendSignal } from "../../../runtime/process/task-folder-driver.ts";
+import { refusal } from "../../../volumes/volume-store-driver.ts";
+import { OLDEST_RSYNC, type Outcome, parseVersion } from "./rsync-command.ts";
+import {
+  type Access,
+  listFilesCommand,
+  parseFiles,
+  type SandboxHost,
+  sandboxCommand,
+} from "./sandbox-command.ts";
+
+export interface Confined {
+  readonly stdin: Writable;
+  readonly stdout: Readable;
+  /** The program's descriptor 3. */
+  readonly socket: Duplex;
+  /** Resolves when every process of the sandbox has ended and `stdout` is read. Never rejects. */
+  readonly ended: Promise<Outcome>;
+  kill(): void;
+}
+
+const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const MAX_ERROR_LINES = 20;
+const MAX_LINE_LENGTH = 10_000;
+
+/** The programs' messages are parsed, and names are bytes in any encoding. */
+function environment(): NodeJS.ProcessEnv {
+  return { PATH: [process.env["PATH"], SYSTEM_PATH].filter(Boolean).join(":"), LC_ALL: "C" };
+}
+
+export class Sandbox {
+  readonly host: SandboxHost;
+  readonly rsyncVersion: number;
+  readonly #files: readonly string[];
+
+  private constructor(host: SandboxHost, files: readonly string[], rsyncVersion: number) {
+    this.host = host;
+    this.rsyncVersion = rsyncVersion;
+    this.#files = files;
+  }
+
+  /**
+   * Finds the programs and tries a sandbox, or throws what this machine lacks.
+   *
+   * @param hostPath any folder of the host, which the trial does not read
+   */
+  static async open(host: SandboxHost, hostPath: string, signal: AbortSignal): Promise<Sandbox> {
+    const [program = "", ...args] = listFilesCommand(host);
+    const { stdout } = await promisify(execFile)(program, args, { env: environment(), signal });
+    const { files, missing } = parseFiles(stdout);
+    const where = host.isInContainer ? " on the host, outside skepd's container" : "";
+    if (missing.length > 0) {
+      const names = missing.join(", ");
+      throw refusal(`a move needs ${names}, which this node lacks. Install ${names}${where}`);
+    }
+    const trial = new Sandbox(host, files, 0).run(hostPath, "read", ["rsync", "--version"], signal);
+    const [version, { code, errors }] = await Promise.all([text(trial.stdout), trial.ended]);
+    signal.throwIfAborted();
+    if (code !== 0) {
+      const needs = host.isRoot ? "namespaces and mounts" : "root, or user namespaces";
+      throw refusal(`skepd can't confine rsync, for which it needs ${needs}: ${errors.join("; ")}`);
+    }
+    if (parseVersion(version) < OLDEST_RSYNC) {
+      const [found] = version.split("\n");
+      throw refusal(`a move needs rsync 3.2 or later${where}, and found "${found}"`);
+    }
+    return new Sandbox(host, files, parseVersion(version));
+  }
+
+  /** @param isHarmless picks the lines of the error output that the outcome only counts */
+  run(
+    hostPath: string,
+    access: Access,
+    command: readonly string[],
+    signal: AbortSignal,
+    isHarmless: (line: string) => boolean = () => false,
+  ): Confined {
+    const plan = { ...this.host, files: this.#files, hostPath, access };
+    const [program = "", ...args] = sandboxCommand(plan, command);
+    const child = atNormalPriority(() =>
+      spawn(program, args, {
+        env: environment(),
+        cwd: "/",
+        // A signal to its own process group would otherwise reach skepd.
+        detached: true,
+        stdio: ["pipe", "pipe", "pipe", "pipe"],
+      }),
+    );
+    const socket = child.stdio[3] as Duplex;
+    // A program that ends early breaks its pipes. Its outcome says why.
+    for (const pipe of [child.stdin, socket]) pipe.on("error", () => {});
+    const kill = (): void => {
+      if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
+      // `unshare` ends after the namespace's first process, and that one after all others.
+      const [first] = childrenOf(child.pid);
+      sendSignal(first ?? child.pid, "SIGKILL");
+      child.stdout.destroy();
+    };
+    const errors = new ErrorLines(isHarmless);
+    child.stderr.setEncoding("utf8").on("data", (part: string) => errors.add(part));
+    child.on("error", ({ message }) => errors.add(`${message}\n`));
+    // The child's "close" waits for each pipe.
+    child.once("exit", () => socket.destroy());
+    const ended = new Promise<Outcome>((resolve) =>
+      child.once("close", (code) => {
+        signal.removeEventListener("abort", kill);
+        errors.add("\n");
+        resolve({ code: code ?? -1, errors: errors.lines, harmless: errors.harmless });
+      }),
+    );
+    if (signal.aborted) kill();
+    signal.addEventListener("abort", kill, { once: true });
+    return { stdin: child.stdin, stdout: child.stdout, socket, ended, kill };
+  }
+}
+
+/** Keeps the first lines, however many the other node makes rsync print. */
+class ErrorLines {
+  readonly lines: string[] = [];
+  harmless = 0;
+  readonly #isHarmless: (line: string) => boolean;
+  #rest = "";
+
+  constructor(isHarmless: (line: string) => boolean) {
+    this.#isHarmless = isHarmless;
+  }
+
+  add(part: string): void {
+    const lines = (this.#rest + part).split("\n");
+    this.#rest = (lines.pop() ?? "").slice(0, MAX_LINE_LENGTH);
+    for (const line of lines.filter(Boolean)) {
+      if (this.#isHarmless(line)) this.harmless++;
+      else if (this.lines.length < MAX_ERROR_LINES) this.lines.push(line);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+/** `skep scale` shows and overrides the count of services with the label `skep.scale`. */
+
+import type { Command } from "commander";
+import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { act, type WaitOptions, withWait } from "../../commands/service.ts";
+import { type CliContext, withOutput } from "../../context.ts";
+import { type OutputOptions, type OutputRow, renderRows } from "../../output.ts";
+import { parseCount } from "../../units.ts";
+
+const COLUMNS = {
+  Name: "NAME",
+  Replicas: "REPLICAS",
+  Range: "RANGE",
+  State: "STATE",
+  Load: "LOAD",
+};
+
+export function registerScale(program: Command, context: CliContext): void {
+  const scale = program.command("scale").description("Manage services that follow their load");
+  withOutput(scale.command("ls").alias("list").description("List them, with their load")).action(
+    async (options: OutputOptions) => {
+      const reports = await context.api().call<ScaleReport[]>("/skep/v1/scale");
+      const sorted = reports.toSorted((a, b) => compareNames(a.Name, b.Name));
+      context.write(renderRows(sorted.map(scaleRow), COLUMNS, sorted, options));
+    },
+  );
+  withWait(scale.command("pin").description("Set the count, whatever the load, until `unpin`"))
+    .argument("<service>")
+    .argument("[replicas]", "The default is the present count")
+    .action((name: string, replicas: string | undefined, options: WaitOptions) => {
+      const body = replicas === undefined ? {} : { Replicas: parseCount(replicas, "replicas") };
+      return act(context, name, "pin", options, body);
+    });
+  withWait(scale.command("unpin").description("Let the count follow the load again"))
+    .argument("<service...>")
+    .action(async (names: string[], options: WaitOptions) => {
+      for (const name of names) await act(context, name, "unpin", options);
+    });
+}
+
+function scaleRow({
+  ID,
+  Name,
+  Running,
+  Replicas,
+  Min,
+  Max,
+  State,
+  Signals,
+}: ScaleReport): OutputRow {
+  const Load = Signals.map((signal) => `${signal.Name}: ${signal.Text}`).join("; ");
+  return { ID, Name, Replicas: `${Running}/${Replicas}`, Range: `${Min}..${Max}`, State, Load };
+}

@@ -1,0 +1,90 @@
+/** Puts together what `skep migrate check` says. `--json` prints the report as it is. */
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import type { ConnectedNode } from "../nodes-driver.ts";
+import type { Choice } from "../swarm/choice.ts";
+import { groupsOf } from "../swarm/groups.ts";
+import { obstaclesOf, type Remark } from "../swarm/obstacles.ts";
+import type { HiddenRead } from "../swarm/raft/raft-driver.ts";
+import { hostnameOf, type SwarmService, type SwarmSnapshot, stackOf } from "../swarm/snapshot.ts";
+import { readingWarnings, secretDataOf, unreadSecret } from "../swarm/unread.ts";
+import { cautionsOf } from "./cautions.ts";
+import { addressOf, type SideBySide, sideBySide } from "./side-by-side.ts";
+
+export interface CheckFacts {
+  readonly swarm: SwarmSnapshot;
+  readonly hidden: HiddenRead;
+  /** Empty while no cluster of Skep answers. */
+  readonly skepNodes: readonly ConnectedNode[];
+  readonly hostSubnets: readonly string[];
+}
+
+interface NodeRow {
+  readonly hostname: string;
+  readonly address: string;
+  readonly role: string;
+  readonly availability: string;
+  readonly state: string;
+  readonly engine: string;
+  readonly inSkep: boolean;
+}
+
+export interface ServiceRow extends Pick<Choice, "way" | "reasons" | "gap"> {
+  readonly name: string;
+}
+
+export interface GroupRow {
+  readonly name: string;
+  readonly networks: readonly string[];
+  /** False while one of its services has an obstacle, or a secret that could not be read. */
+  readonly canMove: boolean;
+  readonly services: readonly ServiceRow[];
+}
+
+export interface CheckReport {
+  readonly nodes: readonly NodeRow[];
+  readonly stacks: readonly { readonly name: string; readonly services: readonly string[] }[];
+  readonly secrets: { readonly total: number; readonly readable: number };
+  readonly registryLogins: number;
+  readonly groups: readonly GroupRow[];
+  readonly obstacles: readonly Remark[];
+  readonly cautions: readonly Remark[];
+  readonly sideBySide: SideBySide;
+}
+
+export function reportOf({ swarm, hidden, skepNodes, hostSubnets }: CheckFacts): CheckReport {
+  const unread = swarm.secrets.filter((secret) => secretDataOf(hidden, secret) === undefined);
+  const obstacles = [...obstaclesOf(swarm), ...unread.map(unreadSecret)];
+  const stays = ({ Spec }: SwarmService): boolean =>
+    obstacles.some(({ kind, name }) => kind === "service" && name === Spec.Name) ||
+    (Spec.TaskTemplate?.ContainerSpec?.Secrets ?? []).some(({ SecretID }) =>
+      unread.some(({ ID }) => ID === SecretID),
+    );
+  const stacks = [...groupBy(swarm.services, (service) => stackOf(service) ?? "")];
+  return {
+    nodes: swarm.nodes.map((node) => ({
+      hostname: hostnameOf(node),
+      address: addressOf(node),
+      role: node.Spec.Role ?? "",
+      availability: node.Spec.Availability ?? "",
+      state: node.Status.State,
+      engine: node.Description?.Engine?.EngineVersion ?? "",
+      inSkep: skepNodes.some(({ swarmId }) => swarmId === node.ID),
+    })),
+    stacks: stacks
+      .filter(([name]) => name !== "")
+      .map(([name, services]) => ({ name, services: services.map(({ Spec }) => Spec.Name) })),
+    secrets: { total: swarm.secrets.length, readable: swarm.secrets.length - unread.length },
+    registryLogins: [...hidden.logins.values()].filter((login) => login !== "").length,
+    groups: groupsOf(swarm).map(({ name, networks, members }) => ({
+      name,
+      networks: networks.map(({ Name }) => Name),
+      canMove: !members.some(({ service }) => stays(service)),
+      services: members.map(({ service, way, reasons, gap }) => {
+        return { name: service.Spec.Name, way, reasons, gap };
+      }),
+    })),
+    obstacles,
+    cautions: [...readingWarnings(swarm, hidden), ...cautionsOf(swarm)],
+    sideBySide: sideBySide(swarm, hostSubnets),
+  };
+}

@@ -1,0 +1,51 @@
+/** `skep migrate import` */
+import type { Command } from "commander";
+import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
+import { plainLine } from "../../../../shared/util/plain-text.ts";
+import { type CliContext, gather } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { parsePairs } from "../../../units.ts";
+import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
+import { locked } from "../nodes-driver.ts";
+import { remarkLine } from "../swarm/obstacles.ts";
+import { runImport } from "./import-driver.ts";
+
+export function registerImport(migrate: Command, context: CliContext): void {
+  withEngine(migrate.command("import"))
+    .description(
+      "Copy the Swarm's services, networks, secrets and configs; nothing starts or stops",
+    )
+    .option("--subnet <network=cidr>", "A network's subnet in Skep; can be repeated", gather)
+    .action(async (options: EngineOption & { readonly subnet?: readonly string[] }) => {
+      const subnets = new Map(Object.entries(parsePairs(options.subnet ?? [], "--subnet")));
+      const skep = context.api();
+      if ((await skep.find(MIGRATING_PATH)) === undefined) {
+        const message = `${skep.target.name} is no skepd of 0.3.0 or later. Name skepd with -H`;
+        throw new CliError(EXIT.failed, message);
+      }
+      const { changes, left, warnings } = await locked(skep, (lost) =>
+        runImport({
+          skep,
+          engine: engineFrom(options),
+          subnets,
+          signal: AbortSignal.any([context.signal, lost]),
+          onChange: ({ kind, name, text }) =>
+            context.write(`${plainLine(`${kind} ${name}: ${text}`)}\n`),
+        }),
+      );
+      for (const one of warnings) context.note(`warning: ${plainLine(remarkLine(one))}\n`);
+      if (left.length > 0) {
+        const lines = [
+          "these were not imported:",
+          ...left.map((one) => `  ${plainLine(remarkLine(one))}`),
+          "Their groups can't move yet. Mend what is named, and run `skep migrate import` again.",
+        ];
+        throw new CliError(EXIT.failed, lines.join("\n"));
+      }
+      context.write(
+        changes === 0
+          ? "Nothing has changed: Skep has everything of the Swarm.\n"
+          : "Skep has everything of the Swarm. No service starts before `skep migrate move`.\n",
+      );
+    });
+}

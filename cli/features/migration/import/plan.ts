@@ -1,0 +1,85 @@
+/** What an import knows, and what it decides. */
+import type { SecretSpec } from "../../../../shared/domain/spec.ts";
+import type { MigratingService } from "../../../../shared/features/migration/api.ts";
+import type { CallOptions } from "../../../api-client.ts";
+import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
+import type { Remark } from "../swarm/obstacles.ts";
+import type { HiddenRead } from "../swarm/raft/raft-driver.ts";
+import type { SwarmNetwork, SwarmSnapshot } from "../swarm/snapshot.ts";
+
+export interface SkepNode extends ApiNode {
+  /** The id of the node's engine in the Swarm. */
+  readonly swarmId: string | undefined;
+  readonly hasTasks: boolean;
+}
+
+export interface SkepFile {
+  readonly ID: string;
+  readonly Version: { readonly Index: number };
+  readonly Spec: SecretSpec;
+}
+
+export interface SkepState {
+  readonly nodes: readonly SkepNode[];
+  readonly networks: readonly SwarmNetwork[];
+  readonly secrets: readonly SkepFile[];
+  readonly configs: readonly SkepFile[];
+  /** All services, also the migrating ones. */
+  readonly services: readonly ApiService[];
+  readonly migrating: readonly MigratingService[];
+}
+
+export interface Sides {
+  readonly swarm: SwarmSnapshot;
+  readonly hidden: HiddenRead;
+  readonly skep: SkepState;
+  /** The subnets of `--subnet`, by the network's name. */
+  readonly subnets: ReadonlyMap<string, string>;
+}
+
+/** One request to skepd. */
+export interface Step extends Remark {
+  readonly path: string;
+  /** The body may hold a secret, so nothing may print it. */
+  readonly request: CallOptions;
+  /** Set if the step may change nothing. The version of the object at this path then tells. */
+  readonly witness?: string;
+}
+
+export interface Plan {
+  readonly steps: readonly Step[];
+  /** These objects are not imported. */
+  readonly left: readonly Remark[];
+  readonly warnings: readonly Remark[];
+}
+
+export function joined(parts: readonly Partial<Plan>[]): Plan {
+  return {
+    steps: parts.flatMap(({ steps = [] }) => steps),
+    left: parts.flatMap(({ left = [] }) => left),
+    warnings: parts.flatMap(({ warnings = [] }) => warnings),
+  };
+}
+
+/** True if the service has no task in Skep and no move has begun, so that an import may change it. */
+export function isUntouched({ Migration }: MigratingService): boolean {
+  return Migration.stage === "held" && Migration.heading === undefined;
+}
+
+export function removal({ ID, Name }: MigratingService, why: string): Step {
+  const request = { method: "DELETE" } as const;
+  return { kind: "service", name: Name, text: `removed: ${why}`, path: `/services/${ID}`, request };
+}
+
+/**
+ * Returns the steps that remove an outdated object's users, which the import then creates again.
+ * Returns undefined if one of them may run.
+ */
+export function freeing(
+  skep: SkepState,
+  users: readonly ApiService[],
+): readonly Step[] | undefined {
+  const held = skep.migrating.filter((one) => users.some(({ ID }) => ID === one.ID));
+  if (held.length < users.length || !held.every(isUntouched)) return undefined;
+  return held.map((one) => removal(one, "it uses an object that is replaced"));
+}

@@ -1,0 +1,124 @@
+/** What the two clusters and the engines say about one group. Each step is decided on this alone. */
+import type { Migration } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import type { ApiTask } from "../../../commands/api-types.ts";
+import type { Way } from "../swarm/choice.ts";
+import { isLive, type SwarmNode } from "../swarm/snapshot.ts";
+
+export type ClusterName = "swarm" | "skep";
+
+export const TITLES: Readonly<Record<ClusterName, string>> = { swarm: "the Swarm", skep: "Skep" };
+
+/** A service in one of the two clusters. */
+export interface Side {
+  readonly id: string;
+  readonly version: number;
+  readonly spec: ServiceSpec;
+  readonly tasks: readonly ApiTask[];
+  /** Failures before this time belong to an earlier start. */
+  readonly updatedAt?: string | undefined;
+}
+
+export interface Member {
+  readonly name: string;
+  /** How the service would move now. Once it is on its way, `migration.way` counts. */
+  readonly choice: Way;
+  readonly swarm: Side & {
+    readonly isUpdating: boolean;
+    /** The published ports, with those that the Swarm chose. */
+    readonly chosenPorts?: readonly number[];
+  };
+  readonly skep: Side;
+  readonly migration: Migration;
+}
+
+/** As an engine lists it. */
+export interface Container {
+  readonly Id: string;
+  readonly ImageID: string;
+  readonly State: string;
+  readonly Labels: Readonly<Record<string, string>>;
+  readonly Mounts: readonly {
+    readonly Type: string;
+    readonly Name?: string;
+    readonly Destination: string;
+  }[];
+}
+
+/** As an engine lists it. */
+export interface EngineVolume {
+  readonly Name: string;
+  readonly Driver?: string;
+  readonly Options?: object | null;
+  readonly Labels?: Readonly<Record<string, string>> | null;
+  readonly CreatedAt?: string;
+}
+
+export interface NodeFacts {
+  /** The node's id in Skep. */
+  readonly id: string;
+  readonly swarmId: string | undefined;
+  readonly hostname: string;
+  /** With a trouble, the two lists are empty. */
+  readonly trouble?: string;
+  readonly containers: readonly Container[];
+  /** The ids of Skep's services whose published ports this node leads to Skep. */
+  readonly takenOver: readonly string[];
+  /** This and `images` are read only before a group begins its way. */
+  readonly engineVolumes?: readonly EngineVolume[];
+  /** By name or id. Two images with the same layers and settings have the same text. */
+  readonly images?: Readonly<Record<string, string>>;
+}
+
+export interface Facts {
+  readonly members: readonly Member[];
+  readonly nodes: readonly NodeFacts[];
+  readonly swarmNodes: readonly SwarmNode[];
+  /** What `skep volume ls` lists. This and `networks` are read only before a group begins its way. */
+  readonly volumes?: readonly VolumeReport[];
+  /** The names of both clusters' networks, by id. */
+  readonly networks?: Readonly<Record<string, string>>;
+}
+
+export interface PlacedContainer extends Container {
+  readonly node: NodeFacts;
+}
+
+export const SERVICE_ID_LABEL = "com.docker.swarm.service.id";
+
+/** @param id the node's id in either cluster */
+export function nodeOf({ nodes }: Facts, id: string | undefined): NodeFacts | undefined {
+  return nodes.find((node) => id !== undefined && (node.id === id || node.swarmId === id));
+}
+
+export function containersWith(facts: Facts, label: string, value: string): PlacedContainer[] {
+  return facts.nodes.flatMap((node) =>
+    node.containers
+      .filter(({ Labels }) => Labels[label] === value)
+      .map((one) => ({ ...one, node })),
+  );
+}
+
+/** In every other state, such as paused or restarting, a container may still write. */
+export function mayWrite({ State }: Container): boolean {
+  return !["created", "exited", "dead", "removing"].includes(State);
+}
+
+/** The tasks that run, or that their cluster is about to start. */
+export function wantedTasks({ tasks }: Side): readonly ApiTask[] {
+  return tasks.filter((task) => isLive(task) && ["ready", "running"].includes(task.DesiredState));
+}
+
+/** True if the service's command is meant to end. */
+export function mayComplete({ TaskTemplate }: ServiceSpec): boolean {
+  return (TaskTemplate?.RestartPolicy?.Condition ?? "any") !== "any";
+}
+
+export function wayOf({ migration, choice }: Member): Way {
+  return migration.way ?? choice;
+}
+
+export function namesOf(members: readonly Pick<Member, "name">[]): string {
+  return members.map(({ name }) => name).join(", ");
+}

@@ -1,0 +1,154 @@
+/** Reads the homes of a group's volumes and folders, and holds them against the nodes' volumes. */
+import {
+  folderName,
+  parseFolderName,
+  shownName,
+  titleOf,
+} from "../../../../shared/domain/folders.ts";
+import { isLocalDriver, localVolumesOf } from "../../../../shared/domain/local-volumes.ts";
+import { isPerNode } from "../../../../shared/domain/service-mode.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import {
+  CREATOR_LABEL,
+  createdIdentity,
+  faultOf,
+  faultText,
+  MISSING,
+  markedIdentity,
+  UNMARKED,
+} from "../../../../shared/domain/volume-identity.ts";
+import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import type { SeenHome } from "../../../../shared/features/migration/api.ts";
+import type { ApiTask } from "../../../commands/api-types.ts";
+import { type EngineVolume, type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
+import { foldersOf } from "./places.ts";
+import { firstOf } from "./steps.ts";
+import { replicasOf, settled } from "./swarm-spec.ts";
+
+/** A local volume, or a folder that the service may write. */
+export interface Store {
+  /** The name of its home. */
+  readonly name: string;
+  readonly isFolder: boolean;
+  /** False if several replicas mount the name, so that each node has a volume of its own. */
+  readonly isSingle: boolean;
+}
+
+/** The states of `skep volume ls` in which a volume has no data at a home. */
+const HOMELESS: readonly string[] = ["no home yet", "new", "not local"];
+/** Only Skep's tasks keep off a node that is drained or paused in Skep. */
+const SOUND: readonly string[] = ["ready", "node drained", "node paused"];
+
+export function storesOf(member: Member, spec: ServiceSpec, slot: number): readonly Store[] {
+  if (isPerNode(spec)) return [];
+  const isAlone = (spec.Mode?.ReplicatedJob?.MaxConcurrent ?? replicasOf(spec)) <= 1;
+  const volumes = localVolumesOf(spec, member.skep.id, slot)
+    .filter(({ folder }) => folder === undefined)
+    .map(({ name, perSlot }) => ({ name, isFolder: false, isSingle: isAlone || perSlot }));
+  const folders = foldersOf(spec)
+    .map((path) => folderName({ service: member.name, path, writes: true }))
+    .map((name) => ({ name, isFolder: true, isSingle: isAlone }));
+  return [...volumes, ...folders];
+}
+
+/** Lists the slots from 1 on. */
+export function slotsUpTo(length: number): readonly number[] {
+  return Array.from({ length }, (_, index) => index + 1);
+}
+
+function reportOf({ volumes = [] }: Facts, name: string): VolumeReport | undefined {
+  return volumes.find(({ Name, Homes = [Name] }) => Homes.includes(name));
+}
+
+/** Undefined unless a task has used the volume at its home. */
+export function homeOf(facts: Facts, name: string): VolumeReport | undefined {
+  const report = reportOf(facts, name);
+  return report?.NodeID && !HOMELESS.includes(report.State) ? report : undefined;
+}
+
+function volumeOn({ engineVolumes }: NodeFacts, name: string): EngineVolume | undefined {
+  return engineVolumes?.find(
+    ({ Name, Driver, Options }) => Name === name && isLocalDriver(Driver, Options ?? undefined),
+  );
+}
+
+/** The nodes whose engines have a local volume of this name. */
+export function holdersOf({ nodes }: Facts, name: string): readonly NodeFacts[] {
+  return nodes.filter((node) => volumeOn(node, name) !== undefined);
+}
+
+export function hostnamesOf(nodes: readonly NodeFacts[]): string {
+  return nodes.map(({ hostname }) => hostname).join(" and ");
+}
+
+/** Returns the node of the slot's newest task that had a container. */
+export function lastNodeOf(
+  facts: Facts,
+  tasks: readonly ApiTask[],
+  slot: number,
+): NodeFacts | undefined {
+  const [last] = tasks
+    .filter(({ Slot, Status }) => Slot === slot && Status.ContainerStatus?.ContainerID)
+    .sort((a, b) => Date.parse(b.Status.Timestamp ?? "") - Date.parse(a.Status.Timestamp ?? ""));
+  return nodeOf(facts, last?.NodeID);
+}
+
+/** Says why the home does not have the data. Its state shows only what Skep's last task found. */
+export function faultOfHome(facts: Facts, name: string): string | undefined {
+  const home = homeOf(facts, name);
+  if (home === undefined) return undefined;
+  const { State, Node, NodeID, Identity: identity = "", Copies } = home;
+  const node = nodeOf(facts, NodeID);
+  const advice = Copies && "`skep volume ls` lists its other copies.";
+  if (!SOUND.includes(State)) {
+    if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
+    const forget = `To go on without its data: \`skep volume forget ${shownName(name)}\``;
+    const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
+    return [fact, advice, forget].filter(Boolean).join(" ");
+  }
+  if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
+  const volume = volumeOn(node, name);
+  const check = { name, mustExist: true, identity, oneWriter: false };
+  const fault = faultOf(check, volume === undefined ? MISSING : identityOf(volume));
+  return fault && faultText(name, fault, Node, advice);
+}
+
+function identityOf({ Labels, CreatedAt = "" }: EngineVolume): string {
+  const creator = Labels?.[CREATOR_LABEL];
+  if (creator !== undefined) return markedIdentity(creator);
+  const createdMs = Date.parse(CreatedAt);
+  return Number.isFinite(createdMs) ? createdIdentity(createdMs) : UNMARKED;
+}
+
+/** All that either spec mounts, in any slot that the member has or had. */
+function namesOf(member: Member): readonly string[] {
+  const { swarm, skep, migration } = member;
+  const names = [settled(swarm.spec), skep.spec].flatMap((spec) =>
+    slotsUpTo(Math.max(1, replicasOf(spec), migration.places.length)).flatMap((slot) =>
+      storesOf(member, spec, slot).map(({ name }) => name),
+    ),
+  );
+  return [...new Set(names)];
+}
+
+/** Names a volume whose home is about to change, or that a restored cluster is in doubt about. */
+export function unsettledVolume(facts: Facts, member: Member): string | undefined {
+  return firstOf(namesOf(member), (name) => {
+    const report = reportOf(facts, name);
+    if (report?.State === "disputed") {
+      const forget = `\`skep volume forget ${name}\``;
+      return member.migration.stage === "held"
+        ? `the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: ${forget}`
+        : report.Advice;
+    }
+    if (report?.Move === undefined || report.Move.Error !== undefined) return undefined;
+    const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
+    return `volume ${name} is ${report.State}: ${remedy}`;
+  });
+}
+
+/** The managers refuse to begin if one of these homes has changed since this look. */
+export function seenHomes(facts: Facts, member: Member): readonly SeenHome[] {
+  if (facts.volumes === undefined || member.migration.heading !== undefined) return [];
+  return namesOf(member).map((Name) => ({ Name, NodeID: reportOf(facts, Name)?.NodeID ?? "" }));
+}

@@ -1,0 +1,157 @@
+/** Decides the next step of a group's way back to the Swarm, from any point of its move. */
+import type { Migration } from "../../../../shared/domain/objects.ts";
+import type { Way } from "../swarm/choice.ts";
+import { hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
+import { lossesOfBack } from "./differences.ts";
+import { type Facts, type Member, namesOf, wayOf } from "./facts.ts";
+import { seenHomes, unsettledVolume } from "./homes.ts";
+import { keepVolumes, releaseVolumes } from "./places.ts";
+import { isIdle, isJob, otherSpecInSwarm, troubleOfNodes } from "./refusals.ts";
+import {
+  atRest,
+  failing,
+  firstOf,
+  type Step,
+  staged,
+  toStage,
+  updated,
+  type Waited,
+  writing,
+} from "./steps.ts";
+import {
+  growBySlot,
+  isGrowing,
+  isSpread,
+  pauseAllBut,
+  startedSpec,
+  strayOf,
+} from "./swarm-slots.ts";
+import { isNoted, isStopped, settled, stopped } from "./swarm-spec.ts";
+import {
+  awaitCalm,
+  awaitEnd,
+  awaitHealth,
+  awaitPorts,
+  busyOf,
+  hasMeshPorts,
+  inWaves,
+  silentNodeOf,
+  WARM_UP_MS,
+  WATCH_MS,
+  withWay,
+} from "./waits.ts";
+
+export function nextToSwarm(facts: Facts, waited: Waited, isForced = false): Step {
+  const { members } = facts;
+  if (members.every(isInSwarm)) return { kind: "done" };
+  const inStage = (some: readonly Member[], stage: Migration["stage"]): readonly Member[] =>
+    some.filter(({ migration }) => migration.stage === stage);
+  const overlapping = withWay(members, "overlap");
+  const serving = inStage(overlapping, "serving");
+  // The others have never stopped in the Swarm, or have recovered.
+  const returning = busyOf(facts).filter(({ swarm }) => isNoted(swarm.spec));
+  const warming = serving.filter((member) => returning.includes(member));
+  // A node that does not answer holds up only the services that have data there.
+  const free = members.filter((member) => silentNodeOf(facts, member) === undefined);
+  const step =
+    begin(facts, isForced) ??
+    staged(inStage(members, "prepared"), toStage("held")) ??
+    keepVolumes(facts, "skep") ??
+    firstOf(members, (member) => stopStray(facts, member)) ??
+    inWaves({ ...facts, members: free }, "swarm", waited, (wave) => start(facts, wave)) ??
+    pauseAllBut(facts, undefined) ??
+    stop(facts, withWay(members, "restart")) ??
+    awaitHealth(facts, returning, "swarm", waited) ??
+    awaitCalm(warming, "swarm", waited, { forMs: WARM_UP_MS, what: "the tasks' warm-up" }) ??
+    staged(serving, toStage("standby"), `the Swarm takes over ${namesOf(serving)}`) ??
+    awaitPorts(facts, members, "swarm") ??
+    awaitCalm(returning, "swarm", waited, { forMs: WATCH_MS, what: "late failures" }) ??
+    stop(facts, overlapping.filter(hasMeshPorts)) ??
+    stop(facts, members) ??
+    writing(returning.map((member) => updated(member, settled(member.swarm.spec)))) ??
+    releaseVolumes(facts) ??
+    staged(members, atRest);
+  return step ?? { kind: "done" };
+}
+
+function isInSwarm({ migration }: Pick<Member, "migration">): boolean {
+  return migration.stage === "held" && migration.heading === undefined;
+}
+
+/** Says why the way back would be refused now. Nothing has been written then. */
+export function refusalOfBack(facts: Facts, isForced: boolean): string | undefined {
+  const moved = facts.members.filter(
+    (member) => member.migration.heading === undefined && !isInSwarm(member),
+  );
+  // A node that does not answer keeps no group from turning round.
+  const trouble = troubleOfNodes(facts);
+  const restarting = facts.members.filter(
+    (member) => member.migration.stage === "serving" && wayBack(facts, member) === "restart",
+  );
+  const obstacle =
+    (moved.length === 0 ? undefined : trouble) ??
+    firstOf(moved, (member) => unsettledVolume(facts, member)) ??
+    firstOf(trouble ? [] : restarting, (member) => wayBackOf(facts, member).obstacle);
+  if (obstacle !== undefined || isForced) return obstacle;
+  const losses = [
+    ...facts.members.flatMap((member) => otherSpecInSwarm(facts, member) ?? []),
+    ...restarting.flatMap((member) => otherDataOf(facts, member) ?? []),
+  ];
+  return losses.length === 0 ? undefined : `${losses.join("; ")}. To go back anyway, add --force`;
+}
+
+function begin(facts: Facts, isForced: boolean): Step | undefined {
+  if (facts.members.every(({ migration }) => migration.heading === "swarm")) return undefined;
+  const homes = (member: Member) => ({ Seen: seenHomes(facts, member) });
+  return (
+    failing(refusalOfBack(facts, isForced)) ??
+    staged(facts.members, (member) => planBack(facts, member), undefined, homes)
+  );
+}
+
+/** While a member is on its way, its tasks keep to its places, and its volumes don't move. */
+export function planBack(facts: Facts, member: Member): Migration {
+  const { migration, swarm } = member;
+  const next = { ...migration, heading: "swarm" } as const;
+  if (migration.heading !== undefined || isInSwarm(member)) return next;
+  const way = wayBack(facts, member);
+  if (way === "idle" || (way === "overlap" && !swarm.spec.Mode?.Global)) return next;
+  return { ...next, way, places: wayBackOf(facts, member).places };
+}
+
+/** A new spec may have brought data, and the Swarm may have got tasks for an idle service. */
+function wayBack(facts: Facts, member: Member): Way {
+  if (member.migration.heading !== undefined) return wayOf(member);
+  if (wayOf(member) === "idle") return isJob(member) || isIdle(member) ? "idle" : "restart";
+  return lossesOfBack(facts, member).length > 0 || hasData(facts, member)
+    ? "restart"
+    : wayOf(member);
+}
+
+function start(facts: Facts, wave: readonly Member[]): Step | undefined {
+  const restarting = withWay(wave, "restart");
+  const starting = wave.filter((member) => isStopped(member.swarm.spec) && !isSpread(member));
+  const writes = starting.map((member) => updated(member, startedSpec(facts, member)));
+  const unstarted = restarting.filter(({ swarm }) => isStopped(swarm.spec));
+  return (
+    stop(facts, restarting) ??
+    awaitEnd(facts, unstarted, ["swarm"]) ??
+    firstOf(wave.filter(isGrowing), (member) => growBySlot(facts, member)) ??
+    (writes.length > 0 ? pauseAllBut(facts, undefined) : undefined) ??
+    writing(writes, `starting ${namesOf(starting)} in the Swarm`)
+  );
+}
+
+function stop(facts: Facts, members: readonly Member[]): Step | undefined {
+  const running = members.filter(({ migration }) => migration.stage !== "held");
+  const busy = running.filter((member) => wayOf(member) !== "idle");
+  const text = busy.length === 0 ? undefined : `stopping ${namesOf(busy)} in Skep`;
+  return staged(running, toStage("held"), text) ?? awaitEnd(facts, members, ["skep"]);
+}
+
+/** The service then starts again at its places. */
+function stopStray(facts: Facts, member: Member): Step | undefined {
+  const stray = strayOf(facts, member);
+  if (stray === undefined || isStopped(member.swarm.spec)) return undefined;
+  return writing([updated(member, stopped(member.swarm.spec))], `${stray}: stopping it`);
+}

@@ -1,0 +1,90 @@
+/** `skep plan`, `skep diff` and `skep why`. */
+import type { Command } from "commander";
+import type { PlanReport, WhyReport } from "../../../shared/domain/plan-report.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { planOfCommand } from "../plan/plan-driver.ts";
+import { withSizes } from "../plan/sizes-driver.ts";
+import { diffText, isService, planText, whyText } from "../plan/words.ts";
+import { withProjectOptions } from "../stacks/command.ts";
+import { type DiffOptions, diffOf } from "../stacks/compose/diff-driver.ts";
+
+interface PlanOptions {
+  readonly json?: boolean;
+  readonly exitCode?: boolean;
+}
+
+export function registerPlan(program: Command, context: CliContext): void {
+  withExitCode(program.command("plan"))
+    .description("Show what a command would change, and where tasks would run; change nothing")
+    .argument("<command...>", "like: docker stack deploy -c shop.yml shop")
+    .passThroughOptions()
+    .action(async (command: readonly string[], options: PlanOptions) => {
+      refuseBareCommand(program, command);
+      const report = await withSizes(context, await planOfCommand(context, command));
+      context.write(options.json === true ? json(report) : planText(report));
+      const waits = report.Objects.filter(isService).filter(({ Waiting }) => Waiting.length > 0);
+      if (waits.length > 0) {
+        const names = waits.map(({ Name }) => Name).join(", ");
+        throw new CliError(EXIT.failed, `not all tasks would run: ${names}`);
+      }
+      tellChange(report, options);
+    });
+  withExitCode(withProjectOptions(program.command("diff")))
+    .description("Show the fields in which a Compose file differs from what runs")
+    .argument("[stack]", "Default: the project's name, as for docker compose")
+    .action(async (stack: string | undefined, options: DiffOptions & PlanOptions) => {
+      const report = await diffOf(context, stack, options);
+      context.write(options.json === true ? json(fieldsOf(report.Objects)) : diffText(report));
+      tellChange(report, options);
+    });
+  program
+    .command("why")
+    .description("Say what a service waits for, or why a task is on its node")
+    .argument("<service|task>", "a service, SERVICE.SLOT, or a task's id")
+    .option("--json", "Print one JSON object")
+    .action(async (name: string, options: { readonly json?: boolean }) => {
+      const path = `/skep/v1/why/${encodeURIComponent(name)}`;
+      const why = await context.api().call<WhyReport>(path, { signal: context.signal });
+      context.write(options.json === true ? json(why) : whyText(why, context.now()));
+    });
+}
+
+/** `skep plan service rm web` would run the machine's own program `service`, outside any plan. */
+function refuseBareCommand(program: Command, command: readonly string[]): void {
+  const [first, second] = command;
+  const group = program.commands.find((one) => one.name() === first);
+  if (!group?.commands.some((one) => one.name() === second)) return;
+  const whole = `skep plan skep ${first} ${second} …`;
+  throw new CliError(EXIT.failed, `a plan takes a whole command, with its program: ${whole}`);
+}
+
+function withExitCode(command: Command): Command {
+  return (
+    command
+      .option("--json", "Print one JSON object")
+      .option("--exit-code", "Exit with 2 if something would change")
+      // Otherwise a mistyped option would look like a change.
+      .exitOverride((error) => {
+        throw error.exitCode === 0 ? error : new CliError(EXIT.failed, "");
+      })
+  );
+}
+
+function tellChange({ Objects }: PlanReport, { exitCode }: PlanOptions): void {
+  if (exitCode === true && Objects.length > 0) throw new CliError(EXIT.wouldChange, "");
+}
+
+function fieldsOf(objects: PlanReport["Objects"]): readonly object[] {
+  return objects.map(({ Kind, ID, Name, Action, Changes }) => ({
+    Kind,
+    ID,
+    Name,
+    Action,
+    Changes,
+  }));
+}
+
+function json(value: unknown): string {
+  return `${JSON.stringify(value, null, 2)}\n`;
+}

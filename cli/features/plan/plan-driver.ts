@@ -1,0 +1,76 @@
+/** Opens a plan on the manager, lets a client change it, and returns the report. */
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { buffer } from "node:stream/consumers";
+import type { PlanReport } from "../../../shared/domain/plan-report.ts";
+import type { CliContext } from "../../context.ts";
+import { reasonOf } from "../../errors/system-errors.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { environmentFor, refuseOwnServer } from "./client-command.ts";
+import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
+
+/** Docker's hint that tasks start in the background. */
+const DETACH_NOTICE = /--detach=false/;
+
+export async function planOf(
+  context: CliContext,
+  change: (socket: PlanSocket) => Promise<unknown>,
+): Promise<PlanReport> {
+  const api = context.api();
+  const { signal } = context;
+  const { ID } = await api.call<{ readonly ID: string }>("/skep/v1/plans", {
+    method: "POST",
+    signal,
+  });
+  try {
+    const socket = await openPlanSocket(api, ID);
+    await change(socket).finally(() => socket.close());
+    return await api.call<PlanReport>(`/skep/v1/plans/${ID}`, { signal });
+  } finally {
+    // The manager closes it after some minutes, too.
+    await api.call(`/skep/v1/plans/${ID}`, { method: "DELETE" }).catch(() => {});
+  }
+}
+
+export function planOfCommand(
+  context: CliContext,
+  command: readonly string[],
+): Promise<PlanReport> {
+  refuseOwnServer(command);
+  return planOf(context, (socket) => runClient(context, command, socket));
+}
+
+async function runClient(
+  context: CliContext,
+  command: readonly string[],
+  socket: PlanSocket,
+): Promise<void> {
+  const [program = "", ...args] = command;
+  const client = spawn(program, args, {
+    env: environmentFor(process.env, socket.path),
+    stdio: ["inherit", "pipe", "pipe"],
+  });
+  const stop = (): void => {
+    context.finishFirst();
+    client.kill();
+  };
+  context.signal.addEventListener("abort", stop, { once: true });
+  const output = buffer(client.stdout);
+  const errors = createInterface({ input: client.stderr });
+  errors.on("line", (line) => {
+    if (!DETACH_NOTICE.test(line)) context.note(`${line}\n`);
+  });
+  const code = await new Promise<number | null>((resolve, reject) => {
+    client.on("error", (error) => {
+      const next = "A plan takes a whole command, like `skep plan docker service scale web=5`.";
+      reject(new CliError(EXIT.failed, `cannot run ${program}: ${reasonOf(error)}. ${next}`));
+    });
+    client.on("close", resolve);
+  });
+  if (context.signal.aborted) throw new CliError(EXIT.interrupted, "interrupted");
+  if (code === 0 && socket.refused.length === 0) return;
+  context.note(String(await output));
+  const why =
+    socket.refused.length > 0 ? "made a request that a plan does not support" : `failed (${code})`;
+  throw new CliError(EXIT.failed, `${command.join(" ")}: ${why}; nothing was changed`);
+}

@@ -1,0 +1,38 @@
+/** Adds to a plan how many bytes its moves would copy. Only the volumes' real homes know that. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { PlannedMove, PlanReport } from "../../../shared/domain/plan-report.ts";
+import type { SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
+import { type CliContext, warn } from "../../context.ts";
+import { isService } from "./words.ts";
+
+const POLL_MS = 250;
+/** A home needs longer only for millions of files. The plan then says that the size is unknown. */
+const PATIENCE_MS = 30_000;
+
+export async function withSizes(context: CliContext, report: PlanReport): Promise<PlanReport> {
+  const moves = report.Objects.filter(isService).flatMap(({ Moves = [] }) => Moves);
+  const names = [...new Set(moves.map(({ Volume }) => Volume))];
+  const sizes = new Map(
+    await Promise.all(names.map(async (name) => [name, await sizeOf(context, name)] as const)),
+  );
+  const sized = (move: PlannedMove): PlannedMove => {
+    const Bytes = sizes.get(move.Volume);
+    return Bytes === undefined ? move : { ...move, Bytes };
+  };
+  const Objects = report.Objects.map((object) =>
+    isService(object) && object.Moves ? { ...object, Moves: object.Moves.map(sized) } : object,
+  );
+  return { ...report, Objects };
+}
+
+async function sizeOf(context: CliContext, name: string): Promise<number | undefined> {
+  const { signal } = context;
+  const path = `/skep/v1/volumes/${encodeURIComponent(name)}/size`;
+  for (const until = context.now() + PATIENCE_MS; context.now() < until; ) {
+    const size = await context.api().call<SizeReport>(path, { signal });
+    if (size.Error !== undefined) warn(context, `volume ${name}: ${size.Error}`);
+    if (size.Error !== undefined || size.Bytes !== undefined) return size.Bytes;
+    await sleep(POLL_MS, undefined, { signal });
+  }
+  return undefined;
+}

@@ -1,0 +1,283 @@
+/** Plans and explanations for people. */
+
+import type {
+  FieldChange,
+  NodeAnswer,
+  PlannedObject,
+  PlannedService,
+  PlannedTask,
+  PlanReport,
+  WaitingTasks,
+  WhyReport,
+} from "../../../shared/domain/plan-report.ts";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
+import { capital, escapedTexts, table } from "../../output.ts";
+import { formatAgo } from "../../units.ts";
+import { backupWarnings, lastBackupText } from "./backup-words.ts";
+
+const MARKS = { create: "+", update: "~", remove: "-", none: " " } as const;
+const MAX_NAMES = 8;
+const MAX_NODES = 20;
+const NANOSECONDS = /(?:Delay|Monitor|Window|Health\w*\.\w*(?:Interval|Timeout)|Period|Expiry)$/;
+const SHORTER: readonly (readonly [RegExp, string])[] = [
+  [/^TaskTemplate\.ContainerSpec\.(?!Labels)/, ""],
+  [/^TaskTemplate\./, ""],
+  [/^Mode\.Replicated\./, ""],
+];
+
+/** A copy of the image's name. */
+const STACK_IMAGE = "Labels.com.docker.stack.image";
+
+export function isService(object: PlannedObject | PlannedService): object is PlannedService {
+  return object.Kind === "service";
+}
+
+export function planText(given: PlanReport): string {
+  const report = escapedTexts(given);
+  if (report.Objects.length === 0) return "Nothing would change.\n";
+  const objects = report.Objects.map((object) =>
+    isService(object) ? serviceText(object) : objectText(object),
+  );
+  const late = "The plan stopped simulating the updates early, because they take too long.\n";
+  return `${objects.join("")}${report.Finished ? "" : late}\n${summary(report)}\n`;
+}
+
+/** Only the fields. */
+export function diffText({ Objects }: PlanReport): string {
+  return escapedTexts(Objects).map(objectText).join("");
+}
+
+function objectText({ Kind, Name, Action, Changes }: PlannedObject): string {
+  const heading = `${MARKS[Action]} ${Kind} ${Name}\n`;
+  return Action === "update" ? heading + fieldsText(Changes) : heading;
+}
+
+function fieldsText(all: readonly FieldChange[]): string {
+  const isCopy = ({ Field }: FieldChange): boolean => Field === STACK_IMAGE && all.length > 1;
+  const changes = all.filter((change) => !isCopy(change));
+  const names = changes.map(({ Field }) =>
+    SHORTER.reduce((name, [pattern, short]) => name.replace(pattern, short), Field),
+  );
+  const width = Math.max(...names.map((name) => name.length));
+  return changes
+    .map(({ Field, From, To }, at) => {
+      const values =
+        From === undefined && To === undefined
+          ? "is new"
+          : `${valueText(Field, From)} → ${valueText(Field, To)}`;
+      return `    ${(names[at] ?? "").padEnd(width)}  ${values}\n`;
+    })
+    .join("");
+}
+
+function valueText(field: string, value: FieldChange["From"]): string {
+  if (value === undefined) return "(none)";
+  if (typeof value !== "number") return String(value);
+  if (field.endsWith("MemoryBytes")) return formatBytes(value);
+  if (field.endsWith("NanoCPUs")) return `${value / 1e9} CPUs`;
+  return NANOSECONDS.test(field) ? durationText(value / 1e6) : String(value);
+}
+
+function durationText(ms: number): string {
+  if (ms < 1000) return `${ms}ms`;
+  const [hours, minutes] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60];
+  const seconds = (ms / 1000) % 60;
+  const part = (value: number, unit: string): string => (value > 0 ? `${value}${unit}` : "");
+  return part(hours, "h") + part(minutes, "m") + part(seconds, "s");
+}
+
+function serviceText(service: PlannedService): string {
+  const { Action, Changes, Tasks, Started, Replaced, Stopped, Left, Waiting } = service;
+  const image = Changes.find(({ Field }) => Field === "TaskTemplate.ContainerSpec.Image")?.To;
+  const text = [
+    objectText(service),
+    ...(Action === "create" && image !== undefined ? [`    Image  ${image}\n`] : []),
+  ];
+  const rules = Action === "update" ? rulesText(service) : "";
+  if (service.Scale) text.push(plannedScaleText(service.Scale));
+  if (service.After) text.push(`    The update waits for ${service.After.join(", ")}\n`);
+  if (Replaced > 0) text.push(`    ${tasks(Replaced, "is", "are")} replaced${rules}\n`);
+  if (Started > 0) text.push(`    ${tasks(Started, "starts", "start")}\n`);
+  if (Stopped > 0) text.push(`    ${tasks(Stopped, "stops", "stop")}\n`);
+  text.push(placesText(Tasks));
+  for (const { Volume, From, To, Bytes } of service.Moves ?? []) {
+    const size = Bytes === undefined ? "size unknown" : formatBytes(Bytes);
+    text.push(`    Volume ${Volume} moves from ${From} to ${To} (${size})\n`);
+  }
+  for (const waiting of Waiting) text.push(waitingText("would not run", waiting));
+  for (const warning of service.Warnings ?? []) text.push(`  ! ${warning}\n`);
+  const old = `${tasks(Left, "keeps", "keep")} the old spec`;
+  if (Left > 0) text.push(`    The update stops there: ${old}\n`);
+  return text.join("");
+}
+
+function plannedScaleText({
+  Min,
+  Max,
+  Replicas,
+  Pinned,
+}: NonNullable<PlannedService["Scale"]>): string {
+  const rule = Pinned ? "is pinned there" : `follows the load within ${Min}..${Max}`;
+  return `    The count is ${Replicas}, and ${rule}\n`;
+}
+
+function tasks(count: number, one: string, several: string): string {
+  return `${count} ${count === 1 ? `task ${one}` : `tasks ${several}`}`;
+}
+
+function rulesText({ UpdateRules: rules }: PlannedService): string {
+  const { Parallelism, DelayMs, Order } = rules;
+  const pace = Parallelism === 0 ? "all at once" : `${Parallelism} at a time`;
+  const delay = DelayMs > 0 ? `, ${durationText(DelayMs)} apart` : "";
+  return `, ${pace}${delay}, ${Order}; on failure: ${rules.FailureAction}`;
+}
+
+/** Where the new tasks are, by node. */
+function placesText(planned: readonly PlannedTask[]): string {
+  const byNode = new Map<string, string[]>();
+  for (const { Name, From, To } of planned) {
+    if (To === undefined) continue;
+    const names = byNode.get(To) ?? [];
+    byNode.set(To, names);
+    names.push(From === undefined || From === To ? Name : `${Name} (from ${From})`);
+  }
+  const width = Math.max(...[...byNode.keys()].map((node) => node.length));
+  const lines = [...byNode]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([node, names]) => `      ${node.padEnd(width)}  ${someOf(names, names.length)}\n`);
+  return someLines(lines);
+}
+
+function someLines(lines: readonly string[], what = "nodes"): string {
+  const more = lines.length - MAX_NODES;
+  const shown = lines.slice(0, MAX_NODES).join("");
+  return more > 0 ? `${shown}      and ${more} more ${what} (--json names all)\n` : shown;
+}
+
+function someOf(names: readonly string[], count: number): string {
+  const more = count - MAX_NAMES;
+  const shown = names.slice(0, MAX_NAMES).join(", ");
+  return more > 0 ? `${shown} and ${more} more` : shown;
+}
+
+function waitingText(what: string, { Tasks, Count, Reason, Nodes = [] }: WaitingTasks): string {
+  const refused = Nodes.filter(({ Refusal }) => Refusal !== undefined);
+  const width = Math.max(...refused.map(({ Node }) => Node.length));
+  const nodes = refused.map(
+    ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${Refusal}\n`,
+  );
+  return `  ! ${someOf(Tasks, Count)} ${what}: ${Reason}\n${someLines(nodes)}`;
+}
+
+function summary({ Objects }: PlanReport): string {
+  const count = (action: PlannedObject["Action"]): number =>
+    Objects.filter(({ Action }) => Action === action).length;
+  const services = Objects.filter(isService);
+  const sum = (of: (service: PlannedService) => number): number =>
+    services.reduce((total, service) => total + of(service), 0);
+  const waiting = sum(({ Waiting }) => Waiting.reduce((total, { Count }) => total + Count, 0));
+  const parts: readonly (readonly [number, string])[] = [
+    [count("create"), "to create"],
+    [count("update"), "to change"],
+    [count("remove"), "to remove"],
+  ];
+  const tasks: readonly (readonly [number, string])[] = [
+    [sum(({ Started }) => Started), "to start"],
+    [sum(({ Replaced }) => Replaced), "to replace"],
+    [sum(({ Stopped }) => Stopped), "to stop"],
+    [waiting, "that would not run"],
+  ];
+  const list = (some: typeof parts): string =>
+    some.flatMap(([number, what]) => (number > 0 ? [`${number} ${what}`] : [])).join(", ");
+  const told = [list(parts), list(tasks) && `tasks: ${list(tasks)}`].filter((part) => part !== "");
+  return `Plan: ${told.join("; ")}. Nothing was changed.`;
+}
+
+export function whyText(given: WhyReport, now: number): string {
+  const why = escapedTexts(given);
+  const { Name, Kind, Update, Running, Wanted, Waiting, Nodes, Tasks } = why;
+  const text: string[] = [];
+  if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);
+  if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
+  for (const waiting of Waiting) text.push(waitingText("waits", waiting));
+  if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
+  else if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
+  if (why.Scale !== undefined) text.push(scaleText(why.Scale, now));
+  text.push(
+    someLines(
+      (why.Volumes ?? []).map((volume) => volumeText(volume, now)),
+      "volumes",
+    ),
+  );
+  if (Nodes !== undefined) {
+    const { Node = "" } = Tasks.find((one) => isWanted(one.DesiredState) && one.Node !== "") ?? {};
+    text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);
+    text.push(nodesTable(Nodes, Node));
+  }
+  if (Tasks.length === 0) return text.join("");
+  const rows = Tasks.map((task) => ({
+    ...task,
+    State: `${capital(task.State)} ${formatAgo(task.Since, now)}`,
+    ExitCode: task.ExitCode ?? "",
+    Message: task.Err ?? task.Message,
+  }));
+  return `${text.join("")}\n${table(rows, PAST_COLUMNS)}`;
+}
+
+function scaleText({ Min, Max, Signals, Decision, LastChange }: ScaleReport, now: number): string {
+  const signals = Signals.map(({ Name, Text, Wish }) => {
+    return `  ${Name}: ${Text}${Wish === undefined ? "" : ` → ${Wish}`}\n`;
+  });
+  const last =
+    LastChange && `The last change was ${formatAgo(LastChange.At, now)} (${LastChange.Reason}).\n`;
+  return `Its count follows the load within ${Min}..${Max}:\n${signals.join("")}${Decision}\n${last ?? ""}`;
+}
+
+function volumeText(volume: VolumeReport, now: number): string {
+  const { Name, Node, State, Backup } = volume;
+  const place = Node === "" ? `: ${State}` : ` is on ${Node} (${State})`;
+  const noun = Name.startsWith("/") ? "Folder" : "Volume";
+  const warnings = volumeWarnings(volume).map((warning) => `  ! ${warning}\n`);
+  const backup = Backup === undefined ? "" : ` Last backup: ${lastBackupText(Backup, now)}.`;
+  return `${noun} ${Name}${place}.${backup}\n${warnings.join("")}`;
+}
+
+export function volumeWarnings(volume: VolumeReport): string[] {
+  const { Name, Warning, StaysBecause, Move, Advice } = volume;
+  const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
+  return [Warning, Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
+    (warning) => warning || [],
+  );
+}
+
+const PAST_COLUMNS = {
+  Name: "TASK",
+  Node: "NODE",
+  State: "STATE",
+  ExitCode: "EXIT CODE",
+  Message: "MESSAGE",
+};
+
+function isWanted(desiredState: string): boolean {
+  return desiredState !== "shutdown" && desiredState !== "remove";
+}
+
+function nodesTable(nodes: readonly NodeAnswer[], taken: string): string {
+  const shown = nodes.filter(({ Node }, at) => at < MAX_NODES || Node === taken);
+  const rows = shown.map((node) => {
+    const at = nodes.indexOf(node);
+    const { Refusal, Failures, Spread = [] } = node;
+    const order = at === 0 ? "first choice" : `choice ${at + 1}`;
+    const notes = [...Spread, ...(Failures === undefined ? [] : [`${Failures} failures lately`])];
+    return {
+      ...node,
+      Node: node.Node === taken ? `${node.Node} *` : node.Node,
+      Answer: Refusal === undefined ? [order, ...notes].join("; ") : `no: ${Refusal}`,
+    };
+  });
+  const columns = { Node: "NODE", ServiceTasks: "OF THE SERVICE", Tasks: "TASKS", Answer: "" };
+  const more = nodes.length - shown.length;
+  return table(rows, columns) + (more > 0 ? `and ${more} more nodes (--json names all)\n` : "");
+}

@@ -1,0 +1,63 @@
+/** `skep status` says whether all is well, and if not, what is wrong and what to do next. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Command, Option } from "commander";
+import { SEVERITIES, type Severity } from "../../../shared/features/problems/problem.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { joinLines, renderObject } from "../../output.ts";
+import { type ClusterStatus, isUndecided, readStatus } from "./read-driver.ts";
+import { statusLines } from "./status-text.ts";
+import { styleOf, watchStatus } from "./watch-driver.ts";
+
+interface StatusOptions {
+  readonly json?: boolean;
+  readonly watch?: boolean;
+  readonly failOn: Severity;
+}
+
+/** The managers need about 10 s after a start or an election. */
+const SETTLING_MS = 30_000;
+const POLL_MS = 500;
+
+export function registerStatus(program: Command, context: CliContext): void {
+  const failOn = new Option("--fail-on <severity>", "The least severity that exits with 5");
+  program
+    .command("status")
+    .description("Say whether all is well; if not, what is wrong, why, and the next step")
+    .option("-w, --watch", "Go on until Ctrl-C; a pipe gets only the changes")
+    .option("--json", "Print the API's list of problems; with --watch, one line for each change")
+    .addOption(failOn.choices(SEVERITIES).default("warning"))
+    .addHelpText("after", "\nExit codes: 0 all is well, 5 problems, 4 no manager answers.")
+    .action((options: StatusOptions) =>
+      options.watch === true
+        ? watchStatus(context, options.json === true)
+        : showStatus(context, options),
+    );
+}
+
+async function showStatus(context: CliContext, { json, failOn }: StatusOptions): Promise<void> {
+  const status = await awaitVerdict(context);
+  if (json === true) context.write(renderObject(status.list, { json }, () => ""));
+  else context.raw(joinLines(statusLines(status, styleOf(context))));
+  if (isUndecided(status.list)) {
+    const next = "Try again. `skep raft status` shows whether they keep a leader.";
+    throw new CliError(EXIT.unavailable, `the managers have not settled. ${next}`);
+  }
+  const failing = SEVERITIES.slice(0, SEVERITIES.indexOf(failOn) + 1);
+  if (status.list.problems.some(({ severity }) => failing.includes(severity))) {
+    throw new CliError(EXIT.notConverged, "");
+  }
+}
+
+async function awaitVerdict(context: CliContext): Promise<ClusterStatus> {
+  const deadline = context.now() + SETTLING_MS;
+  let status = await readStatus(context);
+  if (isUndecided(status.list) && context.interactive) {
+    context.note("Waiting some seconds for the managers, after a start or an election.\n");
+  }
+  while (isUndecided(status.list) && context.now() < deadline) {
+    await sleep(POLL_MS);
+    status = await readStatus(context);
+  }
+  return status;
+}

@@ -1,0 +1,69 @@
+/** Asks a manager how its cluster is. */
+import type { ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { ApiNode, ApiService } from "../../commands/api-types.ts";
+import type { RaftStatus } from "../../commands/raft-status.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+
+export interface ClusterStatus {
+  readonly list: ProblemList;
+  /** The leader's hostname. Absent during an election and without a quorum. */
+  readonly leader?: string;
+  /** Only if all is well. */
+  readonly summary?: Summary;
+}
+
+export interface Summary {
+  readonly nodes: readonly ApiNode[];
+  readonly services: readonly ApiService[];
+}
+
+/** Longer than a manager waits for a leader, so that its own refusal arrives first. */
+const TIMEOUT_MS = 10_000;
+
+/** After a start and around an election, an empty list is no proof that all is well. */
+export function isUndecided({ problems, settling }: ProblemList): boolean {
+  return problems.length === 0 && settling === true;
+}
+
+export async function readStatus(context: CliContext): Promise<ClusterStatus> {
+  const list = await readProblems(context);
+  if (list.problems.length > 0 || isUndecided(list))
+    return { list, ...(await readLeader(context)) };
+  try {
+    const [nodes, services] = await Promise.all([
+      ask<ApiNode[]>(context, "/nodes"),
+      ask<ApiService[]>(context, "/services?status=true"),
+    ]);
+    return { list, summary: { nodes, services }, ...(await readLeader(context)) };
+  } catch (error) {
+    if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
+    // The list names a lost quorum only once an election would have been over.
+    const later = await readProblems(context);
+    if (later.problems.length === 0 && !isUndecided(later)) throw error;
+    return { list: later, ...(await readLeader(context)) };
+  }
+}
+
+async function readProblems(context: CliContext): Promise<ProblemList> {
+  try {
+    return await ask<ProblemList>(context, "/skep/v1/problems");
+  } catch (error) {
+    if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
+    throw new CliError(
+      EXIT.failed,
+      `${context.api().target.name} keeps no list of problems: it is older than Skep 0.3.0, or ` +
+        "no skepd. `skep version` shows what it is, and `skep service ls` what runs.",
+    );
+  }
+}
+
+async function readLeader(context: CliContext): Promise<Pick<ClusterStatus, "leader">> {
+  const { Members } = await ask<RaftStatus>(context, "/skep/v1/raft/status");
+  const leader = Members.find(({ Role }) => Role === "leader");
+  return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };
+}
+
+function ask<Answer>(context: CliContext, path: string): Promise<Answer> {
+  return context.api().call<Answer>(path, { signal: context.signal, timeoutMs: TIMEOUT_MS });
+}

@@ -1,0 +1,109 @@
+/** Follows a cluster's status until Ctrl-C: redraws a terminal, or prints what has changed. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CliContext } from "../../context.ts";
+import { asCliError, CliError, EXIT } from "../../exit.ts";
+import { joinLines } from "../../output.ts";
+import { changesBetween, type Look, noticesBetween } from "./changes.ts";
+import { painted, type Style, timeText } from "./problem-text.ts";
+import { readStatus } from "./read-driver.ts";
+import { statusLines } from "./status-text.ts";
+
+/** Shows a look. The first one has none before it. */
+type Show = (look: Look, before: Look | undefined) => void;
+
+const MIN_PAUSE_MS = 1_000;
+const MAX_PAUSE_MS = 5_000;
+/** A large cluster answers slowly, and is asked less often. */
+const PAUSE_PER_MS = 10;
+const KEPT_NOTICES = 2;
+const [HOME, CLEAR_RIGHT, CLEAR_BELOW] = ["\u001b[H", "\u001b[K", "\u001b[J"];
+/** A line that wrapped would push the verdict off the screen. */
+const [NO_WRAP, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
+
+export function styleOf({ screen }: CliContext): Style {
+  const columns = screen === "none" ? Number.POSITIVE_INFINITY : process.stdout.columns || 80;
+  return { hasColours: screen === "colour", columns };
+}
+
+/** The first request must succeed, so that a wrong address is an error. */
+export async function watchStatus(context: CliContext, asJson: boolean): Promise<never> {
+  const canRedraw = context.screen !== "none" && process.env["TERM"] !== "dumb";
+  const show = asJson ? printLists(context) : canRedraw ? redraw(context) : printChanges(context);
+  let look: Look = { status: await readStatus(context) };
+  show(look, undefined);
+  let pauseMs = MIN_PAUSE_MS;
+  while (true) {
+    await sleep(pauseMs, undefined, { signal: context.signal }).catch(() => {
+      throw new CliError(EXIT.interrupted, "");
+    });
+    const [before, began] = [look, context.now()];
+    look = await lookAgain(context, before);
+    show(look, before);
+    const tookMs = context.now() - began;
+    pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, tookMs * PAUSE_PER_MS));
+  }
+}
+
+async function lookAgain(context: CliContext, { status }: Look): Promise<Look> {
+  try {
+    return { status: await readStatus(context) };
+  } catch (error) {
+    if (context.signal.aborted) throw new CliError(EXIT.interrupted, "");
+    const known = asCliError(error);
+    if (known === undefined) throw error;
+    return { status, failure: known.message };
+  }
+}
+
+function datedNotices(context: CliContext, look: Look, before = look): readonly string[] {
+  return noticesBetween(before, look).map((notice) => `${timeText(context.now())} ${notice}`);
+}
+
+function printLists(context: CliContext): Show {
+  return (look, before) => {
+    context.note(joinLines(datedNotices(context, look, before)));
+    const contentOf = (one?: Look): string => JSON.stringify({ ...one?.status.list, atMs: 0 });
+    if (contentOf(look) === contentOf(before)) return;
+    context.write(`${JSON.stringify(look.status.list)}\n`);
+  };
+}
+
+function printChanges(context: CliContext): Show {
+  return (look, before) => {
+    const style = styleOf(context);
+    const paragraphs =
+      before === undefined
+        ? [statusLines(look.status, style)]
+        : changesBetween(before.status, look.status, style);
+    const time = timeText(context.now());
+    const dated = paragraphs.flatMap(([first, ...rest]) => [`${time} ${first}`, ...rest]);
+    context.raw(joinLines([...datedNotices(context, look, before), ...dated]));
+  };
+}
+
+function redraw(context: CliContext): Show {
+  let notices: readonly string[] = [];
+  let answeredMs = context.now();
+  return (look, before) => {
+    notices = [...notices, ...datedNotices(context, look, before)].slice(-KEPT_NOTICES);
+    if (look.failure === undefined) answeredMs = context.now();
+    const style = styleOf(context);
+    const time = timeText(answeredMs);
+    const stale = `? The manager does not answer. This is how it was at ${time}:`;
+    const head = look.failure === undefined ? [] : [painted(style, "red", stale)];
+    const foot = ["", ...notices, `As of ${time}. Ctrl-C ends.`];
+    // An old verdict loses its colour, so that nobody takes its green for the present.
+    const shown = { ...style, hasColours: style.hasColours && look.failure === undefined };
+    const room = (process.stdout.rows || 24) - head.length - foot.length - 1;
+    const lines = [...head, ...fitted(look, shown, room), ...foot];
+    const rows = joinLines(lines.map((line) => CLEAR_RIGHT + line));
+    context.raw(`${HOME}${NO_WRAP}${rows}${WRAP}${CLEAR_BELOW}`);
+  };
+}
+
+function fitted({ status }: Look, style: Style, room: number): readonly string[] {
+  const whole = statusLines(status, style);
+  if (whole.length <= room) return whole;
+  const brief = statusLines(status, { ...style, isBrief: true });
+  return [...brief.slice(0, Math.max(1, room - 1)), "… `skep status` shows everything."];
+}

@@ -1,0 +1,78 @@
+/** `skep http` shows the sites that the edges serve, and why one does not answer. */
+import { Argument, type Command } from "commander";
+import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
+import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import { type CliContext, warn, withOutput } from "../../context.ts";
+import { type OutputOptions, renderRows } from "../../output.ts";
+import { registerCertificates } from "./certificates.ts";
+
+const PATH = "/skep/v1/http";
+const ROUTE_COLUMNS = {
+  Host: "HOST",
+  Service: "SERVICE",
+  Target: "TARGET",
+  Ready: "READY",
+  Certificate: "CERTIFICATE",
+  Problem: "PROBLEM",
+};
+const EDGE_COLUMNS = {
+  Node: "NODE",
+  Addr: "ADDRESS",
+  State: "STATE",
+  Version: "HAPROXY",
+  Problem: "PROBLEM",
+};
+
+export function registerHttp(program: Command, context: CliContext): void {
+  const http = program.command("http").description("Manage the sites that Skep serves over HTTPS");
+  const read = (): Promise<HttpReport> => context.api().call<HttpReport>(PATH);
+  withOutput(
+    http.command("ls").alias("list").description("List hosts, their services and certificates"),
+  ).action(async (options: OutputOptions) => {
+    const { Routes, Warnings } = await read();
+    context.write(renderRows(Routes.map(routeRow), ROUTE_COLUMNS, Routes, options));
+    for (const warning of Warnings) warn(context, warning);
+  });
+  withOutput(http.command("edges").description("List the nodes that serve the sites")).action(
+    async (options: OutputOptions) => {
+      const { Edges } = await read();
+      const rows = Edges.map(({ NodeID, ...edge }) => ({ ID: NodeID, ...edge }));
+      context.write(renderRows(rows, EDGE_COLUMNS, Edges, options));
+    },
+  );
+  http
+    .command("access-log")
+    .description("Print or set whether the edges log each request")
+    .addArgument(new Argument("[state]").choices(["on", "off"]))
+    .action(async (wanted: "on" | "off" | undefined) => {
+      if (wanted !== undefined) {
+        const body = { Enabled: wanted === "on" };
+        await context.api().call(`${PATH}/access-log`, { method: "POST", body });
+      }
+      context.write(`${wanted ?? ((await read()).AccessLog ? "on" : "off")}\n`);
+    });
+  registerCertificates(http, context);
+}
+
+function routeRow(route: RouteReport): Record<keyof typeof ROUTE_COLUMNS | "ID", string> {
+  const { Path, Service, RedirectTo, CanaryPercent, Certificate } = route;
+  const Host = Path === "/" ? route.Host : `${route.Host}${Path}`;
+  const port = `port ${route.Port}${route.Protocol === "h2c" ? " (h2c)" : ""}`;
+  const canary = CanaryPercent === undefined ? "" : ` (canary ${CanaryPercent}%)`;
+  return {
+    ID: Host,
+    Host,
+    Service,
+    Target: RedirectTo === undefined ? port : `https://${RedirectTo}`,
+    Ready: RedirectTo === undefined ? `${route.ReadyTasks}/${route.WantedTasks}${canary}` : "-",
+    Certificate: Certificate === undefined ? "" : certificateText(Certificate),
+    Problem: plainLine([route.Problem, Certificate?.Problem].filter(Boolean).join("; ")),
+  };
+}
+
+function certificateText({ Source, State, NotAfter = "" }: CertificateStatus): string {
+  const [day] = NotAfter.split("T");
+  if (State === "valid") return `${Source}, until ${day}`;
+  return State === "expired" ? `${Source}, expired on ${day}` : `${Source}, ${State}`;
+}

@@ -1,0 +1,65 @@
+import { expect, test } from "vitest";
+import { CliError, EXIT } from "../../exit.ts";
+import { awaitStack } from "./await-stack.ts";
+import { node, resultOf, service, snapshotOf, task } from "./waiting/testing.ts";
+
+const WEB = service("web", [task("t", "running", { ServiceID: "web" })]);
+const ANSWERS = { "/services": [WEB], "/tasks": WEB.tasks, "/nodes": [node(1)], "/info": {} };
+
+/** Each look at the clock moves it by two seconds. `before` may fail a request. */
+function wait(before: (now: number, interrupt: AbortController) => void, timeoutMs = 60_000) {
+  const interrupt = new AbortController();
+  const printed: string[] = [];
+  let now = 0;
+  const call = async (path: string) => {
+    before(now, interrupt);
+    return ANSWERS[path];
+  };
+  const context = {
+    api: () => ({ call, target: { name: "unix:///skep.sock" } }),
+    write: (text: string) => printed.push(text),
+    note: (text: string) => printed.push(text),
+    rawNote: (text: string) => printed.push(text),
+    interactive: false,
+    signal: interrupt.signal,
+    now: () => {
+      now += 2_000;
+      return now;
+    },
+  };
+  const ended = awaitStack(context, "shop", resultOf(snapshotOf([WEB]), "create"), timeoutMs);
+  return { ended, printed };
+}
+
+function lose(): never {
+  throw new CliError(EXIT.unavailable, "no leader");
+}
+
+test("goes on after an election", async () => {
+  const { ended, printed } = wait((now) => now < 10_000 && lose());
+  await ended;
+  expect(printed).toEqual([
+    "no answer from the cluster, trying again: no leader\n",
+    "· shop_web  1/1  started; watching that it stays up\n",
+    "✔ shop_web  1/1  running\n",
+    "shop is up.\n",
+  ]);
+});
+
+test("watches tasks that run at the timeout to the end", async () => {
+  await expect(wait(() => {}, 1_000).ended).resolves.toBeUndefined();
+});
+
+test("says that the state is unknown if the cluster is silent at the timeout", async () => {
+  await expect(wait(lose, 5_000).ended).rejects.toMatchObject({
+    exitCode: EXIT.unavailable,
+    message: "shop is deployed, but its state is unknown: no leader",
+  });
+});
+
+test("says at Ctrl-C that the deploy goes on", async () => {
+  await expect(wait((_, interrupt) => interrupt.abort()).ended).rejects.toMatchObject({
+    exitCode: EXIT.interrupted,
+    message: expect.stringContaining("The cluster goes on with shop"),
+  });
+});

@@ -1,0 +1,97 @@
+/** Waits until the services of a deploy run, and shows their progress. waiting/README.md has the rules. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { StackResult } from "../../../shared/domain/stack.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import { type CliContext, warn } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { addressLines } from "./waiting/addresses.ts";
+import { ProgressDisplay } from "./waiting/display.ts";
+import {
+  readClusterHost,
+  readEvidence,
+  readSiteWarnings,
+  readSnapshot,
+} from "./waiting/read-driver.ts";
+import { culpritsOf, describeOutcome, type Ending } from "./waiting/report.ts";
+import type { Snapshot } from "./waiting/snapshot.ts";
+import { judgeStack, type StackProgress } from "./waiting/stack-progress.ts";
+import { afterOutage, applySnapshot, newWatch } from "./waiting/watch.ts";
+
+const POLL_MS = 400;
+
+/** Throws a CliError unless every service of `result` runs or has completed. */
+export async function awaitStack(
+  context: CliContext,
+  name: string,
+  result: StackResult,
+  timeoutMs: number,
+): Promise<void> {
+  const display = new ProgressDisplay(context.rawNote, context.interactive && process.stderr);
+  try {
+    const { snapshot, progress } = await follow(context, display, name, result, timeoutMs);
+    display.finish();
+    const ending = { stack: name, result, snapshot, progress, timeoutMs };
+    if (progress.outcome !== "done") throw await failure(context, ending);
+    const addresses = addressLines(snapshot, await readClusterHost(context, snapshot));
+    context.write([`${name} is up.`, ...addresses, ""].join("\n"));
+    for (const warning of await readSiteWarnings(context, snapshot)) {
+      warn(context, warning);
+    }
+  } catch (error) {
+    display.finish();
+    if (!context.signal.aborted) throw error;
+    throw new CliError(
+      EXIT.interrupted,
+      `stopped waiting. The cluster goes on with ${name}: \`skep stack ps ${name}\` shows how far it is.`,
+    );
+  }
+}
+
+/** Returns when the outcome is known, or the time is up. */
+async function follow(
+  context: CliContext,
+  display: ProgressDisplay,
+  name: string,
+  result: StackResult,
+  timeoutMs: number,
+): Promise<{ readonly snapshot: Snapshot; readonly progress: StackProgress }> {
+  const deadline = context.now() + timeoutMs;
+  let watch = newWatch(result);
+  while (true) {
+    const began = context.now();
+    // An election or a restart of skepd fails requests in many ways, and all of them pass.
+    const read = await readSnapshot(context, name, watch.services).then(
+      (snapshot) => ({ snapshot }),
+      (error: unknown) => ({ problem: messageOf(error) }),
+    );
+    context.signal.throwIfAborted();
+    const now = context.now();
+    if ("snapshot" in read) {
+      watch = applySnapshot(watch, read.snapshot, now);
+      const progress = judgeStack(watch, read.snapshot, now);
+      display.show(progress.services);
+      // Tasks that began to run in time are watched to the end.
+      const goesOn =
+        progress.outcome === "settling" || (progress.outcome === "waiting" && now < deadline);
+      if (!goesOn) return { snapshot: read.snapshot, progress };
+    } else if (now < deadline) {
+      watch = afterOutage(watch);
+      display.warn(`no answer from the cluster, trying again: ${read.problem}`);
+    } else {
+      const message = `${name} is deployed, but its state is unknown: ${read.problem}`;
+      throw new CliError(EXIT.unavailable, message);
+    }
+    // A manager that is slow to answer gets as long a rest.
+    const pauseMs = "snapshot" in read ? Math.max(POLL_MS, now - began) : POLL_MS;
+    await sleep(pauseMs, undefined, { signal: context.signal });
+  }
+}
+
+async function failure(context: CliContext, ending: Ending): Promise<CliError> {
+  const evidence = await Promise.all(
+    culpritsOf(ending.progress).map(
+      async ({ id, name, task }) => [id, await readEvidence(context, name, task)] as const,
+    ),
+  );
+  return new CliError(EXIT.notConverged, describeOutcome(ending, new Map(evidence)));
+}

@@ -1,0 +1,43 @@
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { Command } from "commander";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { CliContext } from "../../context.ts";
+import { registerStack } from "./command.ts";
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "skep-docker-"));
+  const docker = join(folder, "docker");
+  writeFileSync(
+    docker,
+    `#!/bin/sh
+echo "$*" >> ${folder}/calls
+case "$*" in *config*) touch ${folder}/asked; exec sleep 20;; esac
+`,
+  );
+  chmodSync(docker, 0o755);
+  vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
+});
+
+test("a deployment that is interrupted takes no further step", async () => {
+  const interrupt = new AbortController();
+  const program = new Command().exitOverride();
+  const context = { dockerFlags: () => [], signal: interrupt.signal } as Partial<CliContext>;
+  registerStack(program, context as CliContext);
+  const deployed = program.parseAsync(["stack", "deploy", "shop"], { from: "user" });
+  const ended = expect(deployed).rejects.toThrow("interrupted");
+  await vi.waitUntil(() => existsSync(join(folder, "asked")), 5_000);
+  interrupt.abort();
+  await ended;
+  expect(readFileSync(join(folder, "calls"), "utf8").trim().split("\n")).toEqual([
+    "compose version",
+    "compose --project-name shop config --format json",
+  ]);
+});

@@ -1,0 +1,108 @@
+/** `skep up` and `skep stack deploy`, which deploy Compose files, and `skep stack`. */
+import { type Command, Option } from "commander";
+import { type CliContext, gather, parsed } from "../../context.ts";
+import { usageError } from "../../units.ts";
+import { awaitStack } from "./await-stack.ts";
+import { registerStackCommands } from "./commands.ts";
+import { DEFAULT_TIMEOUT_MS } from "./compose/convert/lifecycle.ts";
+import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
+import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
+import { type ProjectOptions, resolveProject } from "./compose/project/project-driver.ts";
+
+interface CommandOptions extends ProjectOptions, ImageOptions {
+  readonly dryRun?: boolean;
+  readonly prune?: boolean;
+  readonly renewAnonVolumes?: boolean;
+  /** Nanoseconds. */
+  readonly timeout?: number;
+  readonly strict?: boolean;
+  readonly wait?: boolean;
+  /** `docker stack deploy` names unchanged services too, and runs their jobs again. */
+  readonly isLikeDocker?: boolean;
+}
+
+interface UpOptions extends CommandOptions {
+  readonly file?: readonly string[];
+  readonly detach?: boolean;
+  readonly projectName?: string;
+  readonly removeOrphans?: boolean;
+}
+
+export function registerStack(program: Command, context: CliContext): void {
+  withDeployOptions(program.command("up"))
+    .description("Run a Compose file on the cluster, and wait until it runs")
+    .argument("[stack]", "Default: the project's name, as for docker compose")
+    .option("-d, --detach", "Do not wait")
+    // These are for the fingers that know docker compose.
+    .option("-f, --file <file>", "The same as --compose-file", gather)
+    .option("-p, --project-name <stack>", "The same as the argument")
+    .option("--remove-orphans", "The same as --prune")
+    .option("--wait", "Wait, also with --detach")
+    .option("--build", "Build the images, which every deploy does")
+    .action((stack: string | undefined, given: UpOptions) => {
+      const { projectName = stack, composeFile = [], file = [], wait = !given.detach } = given;
+      if (stack !== undefined && projectName !== stack) {
+        throw usageError("--project-name", String(projectName), `${stack}, as the argument says`);
+      }
+      const prune = given.prune === true || given.removeOrphans === true;
+      const options = { ...given, composeFile: [...composeFile, ...file], prune, wait };
+      return deploy(context, projectName, { ...options, strict: true });
+    });
+  const stacks = program.command("stack").description("Deploy, list and roll back stacks");
+  withDeployOptions(stacks.command("deploy"))
+    .description("Create or change the services of a Compose file")
+    .argument("<stack>")
+    .option("--wait", "Wait until the stack runs")
+    .option("--strict", "Refuse a file with a field that can't be applied")
+    .action((stack: string, options: CommandOptions) =>
+      deploy(context, stack, { ...options, isLikeDocker: true }),
+    );
+  registerStackCommands(stacks, context);
+}
+
+export function withProjectOptions(command: Command): Command {
+  const resolving = new Option("--resolve-image <when>", "Ask for the digests of images");
+  return command
+    .option("-c, --compose-file <file>", "Default: as docker compose; can be repeated", gather)
+    .option("--env-file <file>", "Default: .env; can be repeated", gather)
+    .option("--profile <name>", "Enable a profile; can be repeated", gather)
+    .addOption(resolving.choices(RESOLVE_CHOICES));
+}
+
+function withDeployOptions(command: Command): Command {
+  return withProjectOptions(command)
+    .option("--dry-run", "Print the project as a stack file, and change nothing")
+    .option("--prune", "Remove services that the file no longer has")
+    .option(
+      "-V, --renew-anon-volumes",
+      "Start with empty anonymous volumes, also at an image's VOLUME",
+    )
+    .option("--with-registry-auth", "Send the nodes the credentials of docker login")
+    .addOption(parsed("--timeout <duration>", "How long the stack may take to run (default: 10m)"));
+}
+
+async function deploy(
+  context: CliContext,
+  stack: string | undefined,
+  options: CommandOptions,
+): Promise<void> {
+  const timeoutMs = options.timeout === undefined ? undefined : options.timeout / 1e6;
+  if (timeoutMs !== undefined && timeoutMs < 1_000) {
+    throw usageError("--timeout", `${timeoutMs}ms`, "at least 1s");
+  }
+  const resolved = await resolveProject(context, stack, options);
+  if (options.dryRun === true) return printStackFile(context, resolved, options.strict === true);
+  // `skep plan` sets this variable. In a plan the end is reached at once, or never.
+  const isPlan = process.env["SKEP_PLAN"] !== undefined;
+  const { isLikeDocker = false } = options;
+  const result = await deployProject(context, resolved, {
+    ...options,
+    timeoutMs,
+    isPlan,
+    rerunsJobs: isLikeDocker,
+  });
+  const changes = result.Changes.filter(({ Action }) => isLikeDocker || Action !== "none");
+  context.write(changes.map(changeLine).join(""));
+  if (options.wait !== true || isPlan) return;
+  await awaitStack(context, resolved.project.name, result, timeoutMs ?? DEFAULT_TIMEOUT_MS);
+}

@@ -1,0 +1,175 @@
+/** `skep stack ls`, `ps`, `history`, `rollback` and `rm`, for stacks of any client. */
+import type { Command } from "commander";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type {
+  StackRollback,
+  StackSummary,
+  StackVersionReport,
+} from "../../../shared/domain/stack.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { escapedLine } from "../../../shared/util/plain-text.ts";
+import type { ApiService } from "../../commands/api-types.ts";
+import { addTasks } from "../../commands/task-rows.ts";
+import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context.ts";
+import { CliError, EXIT, RefusalError } from "../../exit.ts";
+import { capital, type OutputOptions, renderObject, renderRows } from "../../output.ts";
+import { formatAgo, parseCount } from "../../units.ts";
+import { awaitStack } from "./await-stack.ts";
+import { removeStack } from "./remove-stack.ts";
+import {
+  isFromOlderManager,
+  listMembers,
+  postToStack,
+  stackFilter,
+  stackPath,
+} from "./stack-api.ts";
+
+const STACK_COLUMNS = {
+  Name: "NAME",
+  Services: "SERVICES",
+  Tasks: "TASKS",
+  Version: "VERSION",
+  UpdatedAt: "UPDATED",
+};
+const VERSION_COLUMNS = {
+  Version: "VERSION",
+  CreatedAt: "CREATED",
+  Client: "BY",
+  Change: "CHANGE",
+};
+const DEFAULT_TIMEOUT_MS = 5 * 60_000;
+
+interface TimeoutOption {
+  /** The value is in nanoseconds. */
+  readonly timeout?: number;
+}
+
+interface RollbackOptions extends OutputOptions, TimeoutOption {
+  readonly to?: string;
+  readonly detach?: boolean;
+}
+
+export function registerStackCommands(stack: Command, context: CliContext): void {
+  withOutput(stack.command("ls").alias("list"), false)
+    .description("List stacks")
+    .option("-q, --quiet", "Print only names")
+    .action((options: OutputOptions) => listStacks(context, options));
+  addTasks(stack, context, async (name: string) => {
+    const services = await listMembers(context, "service", name);
+    if (services.length === 0)
+      throw new RefusalError(EXIT.notFound, `stack ${escapedLine(name)} not found`);
+    return [stackFilter(name)];
+  })
+    .description("List the tasks of a stack")
+    .argument("<stack>");
+  withOutput(stack.command("history"), false)
+    .description("List the versions that a stack can go back to")
+    .argument("<stack>")
+    .action((name: string, options: OutputOptions) => listVersions(context, name, options));
+  withOutput(stack.command("rollback"), false)
+    .description("Bring back the services, secrets and configs of an earlier version")
+    .argument("<stack>")
+    .option("--to <version>", "A version of `skep stack history`. Default: before the last change")
+    .option("-d, --detach", "Return at once instead of waiting until the stack runs")
+    .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 5m"))
+    .action((name: string, options: RollbackOptions) => rollBack(context, name, options));
+  stack
+    .command("rm")
+    .aliases(["remove", "down"])
+    .description("Remove the services, secrets, configs and networks of stacks. Volumes stay")
+    .argument("<stack...>")
+    .addOption(
+      parsed("--timeout <duration>", "Wait at most this long for tasks to stop. Default: 5m"),
+    )
+    .action(async (names: readonly string[], options: TimeoutOption) => {
+      for (const name of names) await removeStack(context, name, timeoutMsOf(options));
+    });
+}
+
+function timeoutMsOf({ timeout }: TimeoutOption): number {
+  return timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6;
+}
+
+async function listStacks(context: CliContext, options: OutputOptions): Promise<void> {
+  const query = { status: true, filters: filtersQuery([`label=${STACK_LABEL}`]) };
+  const services = await context.api().call<readonly ApiService[]>("/services", { query });
+  // A manager of Skep 0.2.0 lacks this route.
+  const versions = (await context.api().find<readonly StackSummary[]>("/skep/v1/stacks")) ?? [];
+  const stackOf = ({ Spec }: ApiService): string => Spec.Labels?.[STACK_LABEL] ?? "";
+  const stacks = [...new Set(services.map(stackOf))].sort(compareNames).map((Name) => {
+    const own = services.filter((service) => stackOf(service) === Name);
+    // A job that has completed is not missing.
+    const lasting = own.filter(({ Spec }) => !Spec.Mode?.ReplicatedJob && !Spec.Mode?.GlobalJob);
+    const count = (field: "RunningTasks" | "DesiredTasks"): number =>
+      lasting.reduce((sum, { ServiceStatus }) => sum + (ServiceStatus?.[field] ?? 0), 0);
+    return {
+      Name,
+      Services: own.length,
+      RunningTasks: count("RunningTasks"),
+      DesiredTasks: count("DesiredTasks"),
+      ...versions.find((one) => one.Name === Name),
+    };
+  });
+  const rows = stacks.map(({ Name, Services, RunningTasks, DesiredTasks, Version, UpdatedAt }) => ({
+    ID: Name,
+    Name,
+    Services,
+    Tasks: `${RunningTasks}/${DesiredTasks}`,
+    Version: Version ?? "",
+    UpdatedAt: UpdatedAt === undefined ? "" : formatAgo(UpdatedAt, context.now()),
+  }));
+  context.write(renderRows(rows, STACK_COLUMNS, stacks, options));
+}
+
+async function listVersions(
+  context: CliContext,
+  name: string,
+  options: OutputOptions,
+): Promise<void> {
+  const path = stackPath(name, "history");
+  const versions = await needingVersions(context.api().call<readonly StackVersionReport[]>(path));
+  const rows = versions.map(({ Version, CreatedAt, Client, Cause, Changes }) => ({
+    Version,
+    CreatedAt: formatAgo(CreatedAt, context.now()),
+    Client,
+    Change: Changes.length === 0 ? Cause : `${Cause}: ${Changes.join("; ")}`,
+  }));
+  context.write(renderRows(rows, VERSION_COLUMNS, versions, options));
+}
+
+async function rollBack(
+  context: CliContext,
+  name: string,
+  options: RollbackOptions,
+): Promise<void> {
+  const body = options.to === undefined ? {} : { To: parseCount(options.to, "--to") };
+  const result = await needingVersions(postToStack<StackRollback>(context, name, "rollback", body));
+  for (const { Kind, Name, Message } of result.Warnings) {
+    warn(context, `${Kind} ${Name}: ${Message}`);
+  }
+  context.write(renderObject(result, options, () => describeRollback(name, result)));
+  // `skep plan` sets this variable. A plan is at its end at once, or never.
+  if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
+  const isForScripts = options.json === true || options.format !== undefined;
+  const output = isForScripts ? { ...context, write: context.note } : context;
+  await awaitStack(output, name, result, timeoutMsOf(options));
+}
+
+function describeRollback(name: string, { To, Version, Changes }: StackRollback): string {
+  const lines = Changes.filter(({ Action }) => Action !== "none").map(
+    ({ Action, Kind, Name }) => `${capital(Action)}d ${Kind} ${Name}\n`,
+  );
+  if (lines.length === 0) return `${name} has the specs of version ${To} already.\n`;
+  return `${name} goes back to version ${To}, as version ${Version}.\n${lines.join("")}`;
+}
+
+async function needingVersions<Answer>(call: Promise<Answer>): Promise<Answer> {
+  try {
+    return await call;
+  } catch (error) {
+    if (!isFromOlderManager(error)) throw error;
+    const message =
+      "a manager runs Skep 0.2.0, which keeps no versions of stacks: upgrade all managers";
+    throw new CliError(EXIT.failed, message);
+  }
+}

@@ -1,0 +1,123 @@
+/** Asks the cluster what the conversion of a project depends on. */
+
+import { type DescribedNode, nodeFrom } from "../../../../shared/domain/api-node.ts";
+import { BASE_LEVEL } from "../../../../shared/domain/feature-level.ts";
+import { isLocalDriver } from "../../../../shared/domain/local-volumes.ts";
+import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import type { FoundVolumes } from "../../../../shared/domain/stack.ts";
+import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import { GPU } from "../../../../shared/features/devices/node-devices.ts";
+import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
+import { type CliContext, filtersQuery } from "../../../context.ts";
+import { CliError } from "../../../exit.ts";
+import { networkKeysOf, PREDEFINED } from "./convert/networks.ts";
+import { type ClusterFacts, fullName } from "./convert/scope.ts";
+import { existingVolumes, volumeNamesOf } from "./existing-volumes.ts";
+import type { Project } from "./project/model.ts";
+import type { Remark } from "./remark.ts";
+
+interface ApiNetwork {
+  readonly Name: string;
+  readonly Scope: string;
+}
+
+interface ApiVolume {
+  readonly Name: string;
+  readonly Driver: string;
+  readonly Options: object | null;
+}
+
+async function runningSpecs(context: CliContext, stack: string): Promise<readonly ServiceSpec[]> {
+  const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
+  const services = await context
+    .api()
+    .call<readonly ApiService[]>("/services", { query, signal: context.signal });
+  return services.map(({ Spec }) => Spec);
+}
+
+export async function clusterFacts(context: CliContext, stack: string): Promise<ClusterFacts> {
+  const nodes = await context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal });
+  const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
+  return {
+    level: Math.min(...managers.map(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel)),
+    nodes: nodes.map(({ Description: { Platform, Resources, Devices } = {} }) => ({
+      architecture: Platform?.Architecture ?? "",
+      devices: Devices && {
+        paths: Devices.Paths,
+        unlistedFolders: Devices.UnlistedFolders,
+        cdi: Devices.CDI,
+        missingPaths: [],
+        runtimes: [],
+        hasCdi: true,
+      },
+      hasGpu: (Resources?.GenericResources ?? []).some(
+        (one) => (one.NamedResourceSpec ?? one.DiscreteResourceSpec)?.Kind?.toLowerCase() === GPU,
+      ),
+    })),
+    running: await runningSpecs(context, stack),
+  };
+}
+
+/** Refuses each external network that is missing, or that only one machine's engine has. */
+export async function externalNetworkRemarks(
+  context: CliContext,
+  project: Project,
+): Promise<readonly Remark[]> {
+  const used = new Set(Object.values(project.services ?? {}).flatMap(networkKeysOf));
+  const external = [...used].filter((key) => project.networks?.[key]?.external === true);
+  if (external.length === 0) return [];
+  const networks = await context
+    .api()
+    .call<readonly ApiNetwork[]>("/networks", { signal: context.signal });
+  return external.flatMap((key): readonly Remark[] => {
+    const name = fullName(project, key, project.networks?.[key]);
+    const found = networks.filter(({ Name }) => Name === name);
+    if (PREDEFINED.includes(name) || found.some(({ Scope }) => Scope === "swarm")) return [];
+    const create = `docker network create --driver overlay --attachable ${name}`;
+    const message =
+      found.length === 0
+        ? `the cluster has no network ${name}. Make it: ${create}`
+        : `${name} reaches only the containers of one machine. Replace it: docker network rm ${name} && ${create}`;
+    return [{ verdict: "refused", path: ["networks", key, "external"], message }];
+  });
+}
+
+export async function findVolumes(
+  context: CliContext,
+  project: Project,
+  services: readonly ServiceSpec[],
+): Promise<{ readonly found?: FoundVolumes; readonly remarks: readonly Remark[] }> {
+  if (project.volumes === undefined) return { remarks: [] };
+  const api = context.api();
+  const { signal } = context;
+  const [info, all, homes = []] = await Promise.all([
+    api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
+    api.call<readonly ApiService[]>("/services", { signal }),
+    api.find<readonly VolumeReport[]>("/skep/v1/volumes"),
+  ]);
+  const node = nodeFrom(await api.call<DescribedNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
+  const known = new Set([
+    ...homes.map(({ Name }) => Name),
+    ...all.flatMap(({ Spec }) => volumeNamesOf(Spec)),
+  ]);
+  const onNode = await engineVolumes(context);
+  const { names, remarks } = existingVolumes({ project, services, node, onNode, known });
+  return { ...(names.length > 0 && { found: { NodeID: node.id, Names: names } }), remarks };
+}
+
+/** A manager without an engine has no volumes to list. */
+async function engineVolumes({ api, signal }: CliContext): Promise<ReadonlyMap<string, boolean>> {
+  try {
+    const { Volumes } = await api().call<{ readonly Volumes: readonly ApiVolume[] | null }>(
+      "/volumes",
+      { signal },
+    );
+    return new Map(
+      Volumes?.map(({ Name, Driver, Options }) => [Name, isLocalDriver(Driver, Options ?? {})]),
+    );
+  } catch (error) {
+    if (error instanceof CliError && /no container engine/.test(error.message)) return new Map();
+    throw error;
+  }
+}

@@ -1,0 +1,174 @@
+/** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
+import { keepsImageVolumes } from "../../../../shared/domain/image-volumes.ts";
+import type {
+  StackChange,
+  StackDeploy,
+  StackResult,
+  StackSpec,
+} from "../../../../shared/domain/stack.ts";
+import { type CliContext, warn } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { sendStack } from "../send-stack.ts";
+import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
+import { type Conversion, convert, orphanRemarks } from "./convert/convert.ts";
+import { NOT_REPORTED } from "./convert/devices.ts";
+import type { ClusterFacts } from "./convert/scope.ts";
+import {
+  buildImages,
+  builtServices,
+  type ImageOptions,
+  nameImages,
+} from "./images/images-driver.ts";
+import { placePaths } from "./paths/place-paths-driver.ts";
+import { placesIn } from "./project/lines.ts";
+import type { Project } from "./project/model.ts";
+import type { ResolvedProject } from "./project/project-driver.ts";
+import { withoutRefusedLabels } from "./refused-labels.ts";
+import type { Remark } from "./remark.ts";
+import { fromManager, reportOn } from "./remarks-text.ts";
+import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
+
+export interface DeployOptions extends ImageOptions {
+  readonly prune?: boolean;
+  readonly rerunsJobs?: boolean;
+  readonly renewAnonVolumes?: boolean;
+  /** Refuses a file that would lose a field. */
+  readonly strict?: boolean;
+  /** How long a task may take to become healthy. Without one, a service keeps its time. */
+  readonly timeoutMs?: number | undefined;
+  /** The requests go to a plan, so no image is built. */
+  readonly isPlan: boolean;
+}
+
+/** Nodes report their devices every 20 s. */
+const LOOKS_FOR_DEVICES = 25;
+const LOOK_AGAIN_MS = 1_000;
+
+export async function deployProject(
+  context: CliContext,
+  resolved: ResolvedProject,
+  options: DeployOptions,
+): Promise<StackResult> {
+  const { project, folder, sources } = resolved;
+  const { name: stack } = project;
+  const { prune: Prune = false, strict = false, isPlan } = options;
+  const { cluster, ...converted } = await convertForCluster(context, resolved, options);
+  const { running } = cluster;
+  const AnonymousVolumes = anonymousVolumesOf(cluster, options);
+  const paths = await placePaths(context, {
+    stack,
+    folder,
+    spec: converted.spec,
+    running,
+    sources,
+  });
+  const volumes = await findVolumes(context, project, paths.spec.Services);
+  const remarks = [
+    ...[converted, paths, volumes].flatMap((step) => step.remarks),
+    ...(await externalNetworkRemarks(context, project)),
+    ...(Prune ? [] : orphanRemarks(paths.spec, running)),
+  ];
+  // The manager would only repeat what is refused already, in the words of specs.
+  const isRefused = remarks.some(({ verdict }) => verdict === "refused");
+  const checked = isRefused ? undefined : await check(context, project, paths.spec, Prune);
+  report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
+
+  if (!isPlan) await buildImages(resolved);
+  else if (builtServices(resolved).length > 0) context.note("A plan builds no image.\n");
+  const { spec } = checked ?? paths;
+  const { services, logins } = await nameImages(context, resolved, spec.Services, cluster, options);
+  const deploy = {
+    Spec: { ...spec, Services: services },
+    Prune,
+    RegistryAuth: logins,
+    RerunJobs: options.rerunsJobs === true,
+    ...(AnonymousVolumes && { AnonymousVolumes }),
+    ...(volumes.found && { FoundVolumes: volumes.found }),
+  };
+  const resolves = options.resolveImage === "never" ? "never" : "always";
+  const result = await sendStack(context, stack, deploy, resolves);
+  const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
+  report(context, resolved, warnings, false);
+  return result;
+}
+
+/** An older leader would ignore the request without a word. skepd warns of what is not kept. */
+function anonymousVolumesOf(
+  { level }: ClusterFacts,
+  { renewAnonVolumes }: DeployOptions,
+): StackDeploy["AnonymousVolumes"] {
+  if (keepsImageVolumes(level)) return renewAnonVolumes ? "renew" : "keep";
+  if (!renewAnonVolumes) return undefined;
+  const message = "--renew-anon-volumes needs Skep 0.4.0 on all managers. Upgrade them first";
+  throw new CliError(EXIT.failed, message);
+}
+
+/** A device may be seconds old, so a strict deploy awaits the nodes' next reports before it refuses. */
+async function convertForCluster(
+  context: CliContext,
+  resolved: ResolvedProject,
+  { strict, isPlan, timeoutMs }: DeployOptions,
+): Promise<Conversion & { readonly cluster: ClusterFacts }> {
+  for (let look = 0; ; look++) {
+    const cluster = await clusterFacts(context, resolved.project.name);
+    const converted = convert({ ...resolved, cluster, startTimeoutMs: timeoutMs });
+    const lacks = converted.remarks.some(({ message }) => message.startsWith(NOT_REPORTED));
+    if (!lacks || !strict || isPlan || look === LOOKS_FOR_DEVICES) return { ...converted, cluster };
+    if (look === 0) context.note("Waiting for the nodes to report their devices.\n");
+    await sleep(LOOK_AGAIN_MS);
+  }
+}
+
+/** The manager names one fault of each service at a time, so a loss leads to another check. */
+async function check(
+  context: CliContext,
+  project: Project,
+  Spec: StackSpec,
+  Prune: boolean,
+): Promise<Conversion> {
+  const { Refusals } = await sendStack(context, project.name, { Spec, Prune, Check: true });
+  const lost = withoutRefusedLabels(project, Spec, Refusals);
+  if (lost.remarks.length === 0) {
+    return { spec: Spec, remarks: Refusals.map((one) => fromManager(project, "refused", one)) };
+  }
+  const { spec, remarks } = await check(context, project, lost.spec, Prune);
+  return { spec, remarks: [...lost.remarks, ...remarks] };
+}
+
+/** Prints the project as a file for `docker stack deploy`. Needs no cluster. */
+export function printStackFile(
+  context: CliContext,
+  resolved: ResolvedProject,
+  isStrict: boolean,
+): void {
+  const cluster = { level: FEATURE_LEVEL, nodes: undefined, running: [] };
+  const { remarks } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
+  report(context, resolved, remarks, isStrict);
+  const { file, lacks } = toStackFile(resolved.project.name, JSON.parse(resolved.printed));
+  if (lacks.length > 0) context.note(`A stack file cannot express ${lacks.join(", ")}.\n`);
+  for (const warning of unknownLabelWarnings(file)) warn(context, warning);
+  context.write(`${JSON.stringify(file, null, 2)}\n`);
+}
+
+function report(
+  context: CliContext,
+  { sources }: ResolvedProject,
+  remarks: readonly Remark[],
+  isStrict: boolean,
+): void {
+  if (remarks.length === 0) return;
+  const { notes, refusal } = reportOn(remarks, isStrict, placesIn(sources));
+  if (refusal !== undefined) throw new CliError(EXIT.failed, refusal);
+  context.note(notes);
+}
+
+/** The lines of `docker stack deploy`, which scripts read. */
+export function changeLine({ Kind, Name, ID, Action }: StackChange): string {
+  if (Action === "create") return `Creating ${Kind} ${Name}\n`;
+  if (Action === "remove") return `Removing ${Kind} ${Name}\n`;
+  if (Kind === "service") return `Updating service ${Name} (id: ${ID})\n`;
+  return Action === "update" ? `Updating ${Kind} ${Name}\n` : "";
+}

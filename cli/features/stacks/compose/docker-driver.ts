@@ -1,0 +1,51 @@
+/** Runs the docker CLI, whose compose plugin resolves a project and builds its images. */
+import { spawn } from "node:child_process";
+import { text as readText } from "node:stream/consumers";
+import type { CliContext } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+
+export const MISSING = "this needs the docker CLI with its compose plugin (docker-compose-plugin)";
+
+export interface Run {
+  readonly input?: string | undefined;
+  readonly env?: NodeJS.ProcessEnv;
+  /** The user sees its output as it comes. */
+  readonly shown?: boolean;
+  /** Instead of what docker says. */
+  readonly failure?: string;
+  /** Follows what docker says of a failure. */
+  readonly nextStep?: string;
+}
+
+/** Returns its output. Ends docker with this process, so that no later step follows. */
+export async function runDocker(
+  context: CliContext,
+  args: readonly string[],
+  { input = "", env, shown = false, failure, nextStep = "" }: Run = {},
+): Promise<string> {
+  const { signal } = context;
+  const output = shown ? "inherit" : "pipe";
+  const child = spawn("docker", [...context.dockerFlags(), ...args], {
+    stdio: ["pipe", output, output],
+    env,
+    signal,
+  });
+  const ended = new Promise<number>((resolve, reject) => {
+    child.on("error", () => {
+      reject(new CliError(EXIT.failed, signal.aborted ? "interrupted" : MISSING));
+    });
+    child.on("close", (code) => resolve(code ?? EXIT.interrupted));
+  });
+  // It may end before it has read everything; its exit code says why.
+  child.stdin?.on("error", () => {});
+  child.stdin?.end(input);
+  const [code, printed, errors] = await Promise.all([
+    ended,
+    child.stdout ? readText(child.stdout) : "",
+    child.stderr ? readText(child.stderr) : "",
+  ]);
+  if (failure === undefined && errors !== "") context.note(errors);
+  // Without a failure of ours, docker has said why.
+  if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep);
+  return printed;
+}

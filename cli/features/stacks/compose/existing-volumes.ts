@@ -1,0 +1,65 @@
+/**
+ * Decides what becomes of volumes that have data before the deploy. Compose would mount those of
+ * its own machine, so a new service goes there, and not to a node with an empty one.
+ */
+import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/constraint.ts";
+import { localVolumesOf } from "../../../../shared/domain/local-volumes.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { fullName } from "./convert/scope.ts";
+import { hasOneTask } from "./paths/binds.ts";
+import type { Project } from "./project/model.ts";
+import type { Remark } from "./remark.ts";
+
+export interface VolumeFacts {
+  readonly project: Project;
+  readonly services: readonly ServiceSpec[];
+  /** The node of the skepd that the CLI talks to. */
+  readonly node: ConstrainedNode;
+  /** That node's volumes, each with true if its data lie on the node's own disk. */
+  readonly onNode: ReadonlyMap<string, boolean>;
+  /** The volumes that have a home, or that some service mounts already. */
+  readonly known: ReadonlySet<string>;
+}
+
+export interface ExistingVolumes {
+  /** The volumes whose home is to be the node. */
+  readonly names: readonly string[];
+  readonly remarks: readonly Remark[];
+}
+
+export function volumeNamesOf(spec: ServiceSpec): readonly string[] {
+  return localVolumesOf(spec, "", 1).flatMap(({ name, folder }) => (folder ? [] : [name]));
+}
+
+export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
+  const { project, services, node, onNode, known } = facts;
+  const host = node.description?.hostname ?? node.id;
+  const names: string[] = [];
+  const remarks: Remark[] = [];
+  for (const [key, volume] of Object.entries(project.volumes ?? {})) {
+    const name = fullName(project, key, volume);
+    const users = services.filter((spec) => volumeNamesOf(spec).includes(name));
+    if (users.length === 0 || known.has(name) || onNode.get(name) === false) continue;
+    const say = (verdict: Remark["verdict"], message: string): void => {
+      remarks.push({ verdict, path: ["volumes", key], message });
+    };
+    const constraints = users.flatMap((spec) => spec.TaskTemplate?.Placement?.Constraints ?? []);
+    if (!onNode.has(name)) {
+      if (volume.external !== true || constraints.length > 0) continue;
+      const instead = `Make it with docker volume create ${name}, or give its services a constraint for the node that has it`;
+      say(
+        "lost",
+        `${host} has no volume ${name}, and another node would make an empty one. ${instead}`,
+      );
+    } else if (!nodeMeets(constraints, node) || !users.some(hasOneTask)) {
+      say("notice", `${host} has a volume ${name}, but tasks on other nodes use their node's own`);
+    } else if ((node.spec.Availability ?? "active") !== "active") {
+      const instead = "Make the node active, or give the services a constraint for another node";
+      say("lost", `${name} is on ${host}, which takes no tasks. ${instead}`);
+    } else {
+      names.push(name);
+      say("notice", `${name} exists on ${host}, so its services run there`);
+    }
+  }
+  return { names, remarks };
+}

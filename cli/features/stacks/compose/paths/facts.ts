@@ -1,0 +1,57 @@
+/** What the decisions about paths are based on. place-paths-driver.ts finds these facts. */
+import type { ConstrainedNode } from "../../../../../shared/domain/constraint.ts";
+import type { PathReport } from "../../../../../shared/domain/path-report.ts";
+import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
+import type { StackSpec } from "../../../../../shared/domain/stack.ts";
+import type { VolumeReport } from "../../../../../shared/domain/volume-report.ts";
+import type { Source } from "../project/lines.ts";
+
+export interface Project {
+  readonly stack: string;
+  /** The project's folder. */
+  readonly folder: string;
+  readonly spec: StackSpec;
+  /** The stack's stored specs. */
+  readonly running: readonly ServiceSpec[];
+  /** The project's Compose files. */
+  readonly sources?: readonly Source[];
+}
+
+export interface ProjectFile {
+  readonly data: Uint8Array;
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+export interface PastTask {
+  readonly service: string;
+  readonly nodeId: string;
+  /** The sources of its bind mounts. */
+  readonly sources: readonly string[];
+  /** `well` runs or has completed. `ran` has ended, and `never` did not get to start. */
+  readonly outcome: "well" | "ran" | "never";
+  /** False for the history of a slot. */
+  readonly isCurrent: boolean;
+}
+
+export interface Facts extends Project {
+  readonly nodes: readonly ConstrainedNode[];
+  /** The node of the skepd that the CLI talks to. */
+  readonly ownNodeId: string;
+  /** Whether that node has the very folder that the CLI reads. A skepd of 0.2.0 can't tell. */
+  readonly seesProject: boolean | undefined;
+  /** False while a manager runs 0.2.0, which knows neither the label nor homes. */
+  readonly storesLabels: boolean;
+  /** By source: as the CLI sees a path inside the project, and as skepd sees any other path. */
+  readonly paths: ReadonlyMap<string, PathReport>;
+  /** By source: the project's files that fit into configs. */
+  readonly files: ReadonlyMap<string, ProjectFile>;
+  /** The sources that a Compose file writes as absolute paths. No checkout changes them. */
+  readonly absoluteSources?: ReadonlySet<string>;
+  /** The folders inside the project that have a stored source, and a Compose file of their own. */
+  readonly innerCheckouts?: readonly string[];
+  readonly homes: readonly VolumeReport[];
+  /** Newest first. */
+  readonly tasks: readonly PastTask[];
+}

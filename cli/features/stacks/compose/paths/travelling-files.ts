@@ -1,0 +1,62 @@
+/** Turns the project's read-only files into configs. */
+
+import { createHash } from "node:crypto";
+import { basename, relative } from "node:path/posix";
+import { overlap } from "../../../../../shared/domain/folders.ts";
+import { STACK_LABEL } from "../../../../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../../../../shared/domain/service-mode.ts";
+import type { ConfigReference, ConfigSpec } from "../../../../../shared/domain/spec.ts";
+import { EMPTY_FILE } from "../convert/files.ts";
+import type { Bind } from "./binds.ts";
+import type { Facts, Project, ProjectFile } from "./facts.ts";
+
+const MAX_NAME = 64;
+const HASH_LENGTH = 8;
+
+/** Returns the file if the mount may become a config. */
+export function travellingFile(
+  facts: Facts,
+  bind: Bind,
+  all: readonly Bind[],
+): ProjectFile | undefined {
+  if (bind.mount.ReadOnly !== true) return undefined;
+  // A config would not show what another service writes. A mount of the whole project is for code.
+  const isWritten = all.some(
+    ({ scope, mount, source }) =>
+      scope === "project" &&
+      mount.ReadOnly !== true &&
+      relative(facts.folder, source) !== "" &&
+      overlap(source, bind.source),
+  );
+  return isWritten && !isPerNode(bind.service) ? undefined : facts.files.get(bind.source);
+}
+
+export function digestOf(data: Uint8Array | string): string {
+  return createHash("sha256").update(data).digest("hex");
+}
+
+/** The name depends on neither the data nor the checkout, so new data are a new version of it. */
+export function configOf(
+  { stack, folder }: Project,
+  source: string,
+  file: ProjectFile,
+): ConfigSpec {
+  // No update may add the template that stands for an empty file, so that is another config.
+  const isEmpty = file.data.length === 0;
+  const key = `${stack}\0${relative(folder, source)}${isEmpty ? "\0empty" : ""}`;
+  const start = `${stack}_${basename(source)}`.replace(/[^\w.-]/g, "-");
+  const hash = digestOf(key).slice(0, HASH_LENGTH);
+  return {
+    Name: `${start.slice(0, MAX_NAME - HASH_LENGTH - 1)}-${hash}`,
+    Labels: { [STACK_LABEL]: stack },
+    ...(isEmpty ? EMPTY_FILE : { Data: Buffer.from(file.data).toString("base64") }),
+  };
+}
+
+export function referenceTo(config: ConfigSpec, bind: Bind, file: ProjectFile): ConfigReference {
+  const { mode: Mode, uid, gid } = file;
+  return {
+    ConfigName: config.Name ?? "",
+    File: { Name: bind.mount.Target ?? "", UID: String(uid), GID: String(gid), Mode },
+  };
+}

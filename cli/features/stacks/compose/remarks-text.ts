@@ -1,0 +1,101 @@
+/** Decides whether remarks stop a deploy, and words them. */
+import { NEXT_RUNS } from "../../../../shared/domain/service-report.ts";
+import type { StackRemark } from "../../../../shared/domain/stack.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import { fullName } from "./convert/scope.ts";
+import type { PlaceOf } from "./project/lines.ts";
+import type { Project } from "./project/model.ts";
+import type { Remark, Verdict } from "./remark.ts";
+
+export interface Report {
+  /** For standard error. */
+  readonly notes: string;
+  /** Undefined if the deploy goes on. */
+  readonly refusal: string | undefined;
+}
+
+/** @param isStrict true if a lost field stops the deploy */
+export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf: PlaceOf): Report {
+  const having = (...verdicts: readonly Verdict[]): readonly Remark[] =>
+    remarks.filter(({ verdict }) => verdicts.includes(verdict));
+  const linesOf = (some: readonly Remark[], before: string): readonly string[] => [
+    ...new Set(some.map((remark) => `${before}${escapedLine(lineOf(remark, placeOf))}`)),
+  ];
+  const refused = linesOf(isStrict ? having("refused", "lost") : having("refused"), "  ");
+  if (refused.length > 0) {
+    return {
+      notes: "",
+      refusal: ["a cluster cannot do this:", ...refused, "Nothing was changed."].join("\n"),
+    };
+  }
+  const ignored = [...new Set(having("no-effect").map(({ path }) => fieldOf(path)))];
+  const notes = [
+    ...(ignored.length > 0 ? [`A cluster ignores ${ignored.join(", ")}.`] : []),
+    ...linesOf(having("lost"), "warning: not applied: "),
+    ...linesOf(
+      having("notice").filter((remark) => !isSchedule(remark)),
+      "warning: ",
+    ),
+    ...remarks.filter(isSchedule).map(({ path, message }) => `${fieldOf(path)}: ${message}`),
+  ];
+  return { notes: notes.map((line) => `${escapedLine(line)}\n`).join(""), refusal: undefined };
+}
+
+function isSchedule({ message }: Remark): boolean {
+  return message.startsWith(NEXT_RUNS);
+}
+
+function lineOf({ path, message }: Remark, placeOf: PlaceOf): string {
+  return [placeOf(path), fieldOf(path), message].filter(Boolean).join(": ");
+}
+
+/** Like `web.ports.name` or `networks.front.driver`. */
+function fieldOf(path: Remark["path"]): string {
+  const names = path.filter((step) => typeof step === "string");
+  return (names[0] === "services" ? names.slice(1) : names).join(".");
+}
+
+/** The fields of a Compose file that the manager's names of a spec's fields stand for. */
+const SPEC_FIELDS: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^[\w.]*Ports\b|^port\b/, ["ports"]],
+  [/^[\w.]*Mounts\b/, ["volumes"]],
+  [/^[\w.]*Healthcheck\b/, ["healthcheck"]],
+  [/^[\w.]*Ulimits\b/, ["ulimits"]],
+  [/^[\w.]*Hostname\b/, ["hostname"]],
+  [/^[\w.]*Hosts\b/, ["extra_hosts"]],
+  [/^[\w.]*Nameservers\b/, ["dns"]],
+  [/^[\w.]*Networks\b|^Labels\["skep\.address"\]/, ["networks"]],
+  [/^[\w.]*Placement\b/, ["deploy", "placement"]],
+  [/^UpdateConfig\b/, ["deploy", "update_config"]],
+  [/^RollbackConfig\b/, ["deploy", "rollback_config"]],
+  [/^[\w.]*RestartPolicy\b/, ["deploy", "restart_policy"]],
+];
+
+/** Puts what the manager says of an object at that object's place in the file. */
+export function fromManager(
+  project: Project,
+  verdict: Verdict,
+  { Kind, Name, Message }: StackRemark,
+): Remark {
+  if (Kind !== "service") {
+    const kind = `${Kind}s` as const;
+    const [key = Name] =
+      Object.entries(project[kind] ?? {}).find(
+        ([key, one]) => fullName(project, key, one) === Name,
+      ) ?? [];
+    return { verdict, path: [kind, key], message: Message };
+  }
+  const name = Name.slice(`${project.name}_`.length);
+  const service = project.services?.[name];
+  const [, label = "", rest = ""] = /^Labels\["([^"]+)"\]: (.*)$/s.exec(Message) ?? [];
+  if (service?.deploy?.labels?.[label] !== undefined) {
+    return { verdict, path: ["services", name, "deploy", "labels", label], message: rest };
+  }
+  if (service?.labels?.[label] !== undefined) {
+    return { verdict, path: ["services", name, "labels", label], message: rest };
+  }
+  const [, field = []] = SPEC_FIELDS.find(([pattern]) => pattern.test(Message)) ?? [];
+  // The file's own field takes the place of the spec's.
+  const message = field.length === 0 ? Message : Message.replace(/^TaskTemplate\.\S+: /, "");
+  return { verdict, path: ["services", name, ...field], message };
+}

@@ -1,0 +1,121 @@
+/** Removes a stack, and waits until its names are free for the next deploy. Volumes stay. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { escapedLine } from "../../../shared/util/plain-text.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT, RefusalError } from "../../exit.ts";
+import { listMembers } from "./stack-api.ts";
+
+const POLL_MS = 400;
+/** A task in one of these states may have a container that runs. */
+const ON_NODE: ReadonlySet<string> = new Set(["preparing", "ready", "starting", "running"]);
+
+type Kind = "service" | "secret" | "config" | "network";
+
+interface Member {
+  readonly kind: Kind;
+  readonly id: string;
+  readonly name: string;
+}
+
+export async function removeStack(
+  context: CliContext,
+  stack: string,
+  timeoutMs: number,
+): Promise<void> {
+  const deadline = context.now() + timeoutMs;
+  const services = await membersOf(context, ["service"], stack);
+  const others = await membersOf(context, ["secret", "config", "network"], stack);
+  if (services.length + others.length === 0) {
+    throw new RefusalError(EXIT.notFound, `stack ${escapedLine(stack)} not found`);
+  }
+  for (const service of services) await remove(context, service);
+  // A task that is stopping may still read its secrets, and write to its volume.
+  await waitWhile(context, deadline, () => runningTasks(context, services));
+  const failures: string[] = [];
+  for (const member of others) {
+    try {
+      await waitWhile(context, deadline, () => removeUnlessHeld(context, member, services));
+    } catch (error) {
+      if (!(error instanceof CliError) || error.exitCode !== EXIT.failed) throw error;
+      failures.push(`  ${member.kind} ${member.name}: ${error.message}`);
+    }
+  }
+  if (failures.length === 0) return;
+  throw new CliError(EXIT.failed, [`these objects of ${stack} stay:`, ...failures].join("\n"));
+}
+
+async function membersOf(
+  context: CliContext,
+  kinds: readonly Kind[],
+  stack: string,
+): Promise<readonly Member[]> {
+  const members: Member[] = [];
+  for (const kind of kinds) {
+    type Listed = Partial<ApiService> & { readonly Id?: string; readonly Name?: string };
+    for (const { ID, Id, Name, Spec } of await listMembers<Listed>(context, kind, stack)) {
+      members.push({ kind, id: ID ?? Id ?? "", name: Spec?.Name ?? Name ?? "" });
+    }
+  }
+  return members;
+}
+
+async function remove(context: CliContext, { kind, id, name }: Member): Promise<void> {
+  try {
+    await context.api().call(`/${kind}s/${id}`, { method: "DELETE" });
+    context.write(`Removed ${kind} ${name}\n`);
+  } catch (error) {
+    // Another client has removed it meanwhile.
+    if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
+  }
+}
+
+/** Returns the refusal if only a task of the removed services holds the object. */
+async function removeUnlessHeld(
+  context: CliContext,
+  member: Member,
+  services: readonly Member[],
+): Promise<string | undefined> {
+  try {
+    await remove(context, member);
+    return undefined;
+  } catch (error) {
+    const taskId = error instanceof CliError && /in use by task (\w+)/.exec(error.message)?.[1];
+    if (!taskId) throw error;
+    const task = await context.api().find<ApiTask>(`/tasks/${taskId}`);
+    if (task !== undefined && !services.some(({ id }) => id === task.ServiceID)) throw error;
+    return `${member.kind} ${member.name} is still in use`;
+  }
+}
+
+/** Names the services that still have a container on a node that answers. */
+async function runningTasks(
+  context: CliContext,
+  services: readonly Member[],
+): Promise<string | undefined> {
+  if (services.length === 0) return undefined;
+  const nodes = await context.api().call<readonly ApiNode[]>("/nodes");
+  const ready = new Set(nodes.filter(({ Status }) => Status.State === "ready").map(({ ID }) => ID));
+  const tasks = await context.api().call<readonly ApiTask[]>("/tasks");
+  const running = tasks.filter(
+    (one) => ON_NODE.has(one.Status.State) && ready.has(one.NodeID ?? ""),
+  );
+  const left = services.filter(({ id }) => running.some(({ ServiceID }) => ServiceID === id));
+  if (left.length === 0) return undefined;
+  return `tasks of ${left.map(({ name }) => name).join(", ")} are still stopping`;
+}
+
+/** @param obstacle returns undefined when the wait is over */
+async function waitWhile(
+  context: CliContext,
+  deadline: number,
+  obstacle: () => Promise<string | undefined>,
+): Promise<void> {
+  for (let why = await obstacle(); why !== undefined; why = await obstacle()) {
+    if (context.now() >= deadline) {
+      throw new CliError(EXIT.notConverged, `${why}. Run the command again to remove the rest`);
+    }
+    await sleep(POLL_MS);
+    if (context.signal.aborted) throw new CliError(EXIT.interrupted, `interrupted: ${why}`);
+  }
+}

@@ -1,0 +1,68 @@
+/** Sends a whole stack to the managers, which commit it at once or refuse it. */
+import { RESOLVE_IMAGE } from "../../../shared/domain/docker-api.ts";
+import type { StackDeploy, StackResult } from "../../../shared/domain/stack.ts";
+import { withImageProgress } from "../../commands/image-progress.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { sendOneByOne } from "./send-one-by-one.ts";
+import { isFromOlderManager, postToStack } from "./stack-api.ts";
+
+/** The API takes no larger body. */
+const MAX_BYTES = 4 * 1024 * 1024;
+const NAMED_OBJECTS = 3;
+
+const ONE_BY_ONE =
+  "A manager runs Skep 0.2.0, so the objects are checked and sent one by one, and a refusal may " +
+  "leave a part of the stack deployed. The stack gets no version.\n";
+const NO_VERSION =
+  "A manager runs Skep 0.2.0, so the stack gets no version, and `skep stack rollback` cannot " +
+  "undo this deploy.\n";
+
+/**
+ * Returns the warnings for the caller to print. A `Check` also returns its refusals, and a deploy
+ * throws them as one CliError.
+ *
+ * @param resolveImage whether skepd gives a digest to each image that has none
+ */
+export async function sendStack(
+  context: CliContext,
+  name: string,
+  deploy: StackDeploy,
+  resolveImage: "always" | "never" = "always",
+): Promise<StackResult> {
+  checkSize(name, deploy);
+  const isCheck = deploy.Check === true;
+  try {
+    const query = { [RESOLVE_IMAGE]: resolveImage };
+    const images = deploy.Spec.Services.flatMap(
+      (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
+    );
+    const sent = postToStack<StackResult>(context, name, "deploy", deploy, query);
+    const result = await withImageProgress(context, isCheck ? [] : images, sent);
+    const isChanged = result.Changes.some(({ Action }) => Action !== "none");
+    if (!isCheck && isChanged && result.Version === undefined) context.note(NO_VERSION);
+    return result;
+  } catch (error) {
+    if (!isFromOlderManager(error)) throw error;
+    if (!isCheck) context.note(ONE_BY_ONE);
+    return sendOneByOne(context, name, deploy);
+  }
+}
+
+function checkSize(name: string, deploy: StackDeploy): void {
+  const bytesOf = (value: object): number => Buffer.byteLength(JSON.stringify(value));
+  const bytes = bytesOf(deploy);
+  if (bytes <= MAX_BYTES) return;
+  const { Secrets, Configs, Services } = deploy.Spec;
+  const largest = [...Secrets, ...Configs, ...Services]
+    .map((spec) => ({ name: spec.Name, bytes: bytesOf(spec) }))
+    .sort((a, b) => b.bytes - a.bytes)
+    .slice(0, NAMED_OBJECTS)
+    .map((one) => `${one.name} (${one.bytes})`);
+  throw new CliError(
+    EXIT.failed,
+    `stack ${name} has ${bytes} bytes as a request: expected at most ${MAX_BYTES}. Its largest ` +
+      `objects are ${largest.join(", ")}. Create large secrets and configs with skep secret set ` +
+      "or skep config set, and declare them as external",
+  );
+}

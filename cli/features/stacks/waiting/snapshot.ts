@@ -1,0 +1,85 @@
+/** One reading of a stack through Docker's API, and what it says about single tasks and services. */
+
+import { LABELS } from "../../../../shared/domain/gen/labels.ts";
+import { isOwnFailure } from "../../../../shared/domain/interrupted.ts";
+import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../../../shared/domain/service-mode.ts";
+import { DEFAULTS, type ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { type Dependency, parseAfter } from "../../../../shared/domain/start-condition.ts";
+import { isTerminal, type TaskState } from "../../../../shared/domain/task-state.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+
+export interface StackTask extends ApiTask {
+  /** True if the task runs its service's present spec, or belongs to a job's present run. */
+  readonly isUpToDate: boolean;
+}
+
+export interface StackService extends ApiService {
+  /** Oldest first. */
+  readonly tasks: readonly StackTask[];
+}
+
+/** Both maps have ids as keys. */
+export interface Snapshot {
+  readonly services: ReadonlyMap<string, StackService>;
+  readonly nodes: ReadonlyMap<string, ApiNode>;
+}
+
+export function isJob({ Mode }: ServiceSpec): boolean {
+  return Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
+}
+
+/** True if the restart policy replaces even a task that exits with 0, without a limit. */
+export function restartsAlways(spec: ServiceSpec): boolean {
+  const condition = spec.TaskTemplate?.RestartPolicy?.Condition ?? DEFAULTS.restart.Condition;
+  return condition === "any" && !isJob(spec) && !mayGiveUp(spec);
+}
+
+/** True if the restart policy can leave a failed task without a replacement. */
+export function mayGiveUp(spec: ServiceSpec): boolean {
+  const { Condition, MaxAttempts = 0 } = spec.TaskTemplate?.RestartPolicy ?? {};
+  return Condition === "none" || MaxAttempts > 0;
+}
+
+/** Returns what the service waits for, by full names. */
+export function dependenciesOf({ Labels = {} }: ServiceSpec): readonly Dependency[] {
+  const dependencies = parseAfter(Labels[LABELS.after.name] ?? "") ?? [];
+  return dependencies.map((one) => ({ ...one, service: `${Labels[STACK_LABEL]}_${one.service}` }));
+}
+
+/** True for a job, and for a service whose completion another service waits for. */
+export function mustComplete({ Spec: spec }: ApiService, { services }: Snapshot): boolean {
+  const isAwaited = ({ service, condition }: Dependency): boolean =>
+    service === spec.Name && condition === "completed";
+  return (
+    isJob(spec) || [...services.values()].some(({ Spec }) => dependenciesOf(Spec).some(isAwaited))
+  );
+}
+
+export function isWanted({ DesiredState }: ApiTask): boolean {
+  return DesiredState !== "shutdown" && DesiredState !== "remove";
+}
+
+export function hasEnded({ Status }: ApiTask): boolean {
+  return isTerminal(Status.State as TaskState);
+}
+
+/** A drain, a reboot or `docker kill` is no crash. */
+export function hasCrashed({ Status }: ApiTask, spec: ServiceSpec): boolean {
+  if (Status.State === "complete") return restartsAlways(spec);
+  return isOwnFailure({ state: Status.State as TaskState, message: Status.Message ?? "" });
+}
+
+/** The managers can't tell whether a task still runs while its node is not ready. */
+export function runs(task: ApiTask, { nodes }: Snapshot): boolean {
+  const isReady = nodes.get(task.NodeID ?? "")?.Status.State === "ready";
+  return isReady && isWanted(task) && task.Status.State === "running";
+}
+
+export function slotOf(task: ApiTask, spec: ServiceSpec): string {
+  return isPerNode(spec) ? (task.NodeID ?? "") : String(task.Slot ?? 0);
+}
+
+export function hostnameOf({ NodeID = "" }: ApiTask, { nodes }: Snapshot): string {
+  return nodes.get(NodeID)?.Description?.Hostname ?? NodeID;
+}

@@ -1,0 +1,100 @@
+/**
+ * Remembers what one snapshot can't tell: how long tasks have run, and which have crashed since the
+ * deploy. All times are this machine's, because the clocks of the nodes may differ from it.
+ */
+
+import type { StackChange, StackResult } from "../../../../shared/domain/stack.ts";
+import type { Instant } from "../../../../shared/util/clock.ts";
+import {
+  dependenciesOf,
+  hasCrashed,
+  hasEnded,
+  isWanted,
+  mustComplete,
+  runs,
+  type Snapshot,
+  type StackService,
+  type StackTask,
+} from "./snapshot.ts";
+
+export interface Crash {
+  readonly task: StackTask;
+  readonly seenAt: Instant;
+  /** True if the task may have missed a service that was still starting. */
+  readonly isExcused: boolean;
+}
+
+export interface Watch {
+  readonly services: readonly StackChange[];
+  readonly first?: Snapshot;
+  /** The snapshots have come without a gap since then. */
+  readonly steadySince?: Instant;
+  /** By task. */
+  readonly runningSince: ReadonlyMap<string, Instant>;
+  /** By service, oldest first. The cluster itself keeps only a slot's last few tasks. */
+  readonly crashes: ReadonlyMap<string, readonly Crash[]>;
+  /** By service, the last task that it wanted while none ran. Scaling to zero removes the task. */
+  readonly notRunning: ReadonlyMap<string, StackTask>;
+}
+
+/** A task that is this much older than the wait needs no watching, even if the clocks differ. */
+const ESTABLISHED_MS = 60_000;
+const STARTING: readonly string[] = ["assigned", "accepted", "preparing", "ready", "starting"];
+
+export function newWatch({ Changes }: StackResult): Watch {
+  const services = Changes.filter(({ Kind, Action }) => Kind === "service" && Action !== "remove");
+  return { services, runningSince: new Map(), crashes: new Map(), notRunning: new Map() };
+}
+
+export function afterOutage({ steadySince: _, ...watch }: Watch): Watch {
+  return { ...watch, runningSince: new Map(), notRunning: new Map() };
+}
+
+export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): Watch {
+  const { first = snapshot, steadySince = now } = watch;
+  const runningSince = new Map<string, Instant>();
+  const crashes = new Map<string, readonly Crash[]>();
+  const notRunning = new Map(watch.notRunning);
+  for (const { ID, Action } of watch.services) {
+    const service = snapshot.services.get(ID);
+    if (service === undefined) continue;
+    for (const task of service.tasks.filter((one) => runs(one, snapshot))) {
+      const reported = Date.parse(task.Status.Timestamp ?? "");
+      const isEstablished = snapshot === first && now - reported > ESTABLISHED_MS;
+      runningSince.set(
+        task.ID,
+        isEstablished ? reported : (watch.runningSince.get(task.ID) ?? now),
+      );
+    }
+    const wanted = service.tasks.filter((task) => isWanted(task) && task.isUpToDate);
+    const newest = wanted.at(-1);
+    if (wanted.some((task) => runs(task, snapshot))) notRunning.delete(ID);
+    else if (newest !== undefined) notRunning.set(ID, newest);
+    const known = watch.crashes.get(ID) ?? [];
+    const earlier = Action === "create" ? [] : (first.services.get(ID)?.tasks ?? []);
+    const seen = [...earlier.filter(hasEnded), ...known.map(({ task }) => task)];
+    const seenIds = new Set(seen.map((task) => task.ID));
+    const added = service.tasks
+      .filter((task) => !seenIds.has(task.ID) && hasCrashed(task, service.Spec))
+      .map((task) => ({ task, seenAt: now, isExcused: isExcused(task, service, watch, snapshot) }));
+    crashes.set(ID, [...known, ...added]);
+  }
+  return { services: watch.services, first, steadySince, runningSince, crashes, notRunning };
+}
+
+/**
+ * Any service may need any other, since many files have no `depends_on`. A job that names what it
+ * needs is taken at its word, so that a slow bystander does not hide a failing migration.
+ */
+function isExcused(task: StackTask, own: StackService, watch: Watch, snapshot: Snapshot): boolean {
+  if (task.Status.State === "rejected") return false;
+  const isJob = mustComplete(own, snapshot);
+  const named = isJob ? dependenciesOf(own.Spec).map(({ service }) => service) : [];
+  return [...snapshot.services.values()].some((other) => {
+    if (other === own || (watch.crashes.get(other.ID)?.length ?? 0) > 0) return false;
+    if (named.length > 0 && !named.includes(other.Spec.Name ?? "")) return false;
+    const isUnderWay = ({ Status: { State } }: StackTask): boolean =>
+      STARTING.includes(State) || (State === "running" && !isJob && mustComplete(other, snapshot));
+    return other.tasks.some((one) => isWanted(one) && isUnderWay(one));
+  });
+}

@@ -1,0 +1,233 @@
+/** `skep volume use`, `discard` and `rm`, and what `skep volume ls` says of copies. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Command } from "commander";
+import type {
+  CopyReport,
+  CopySurvey,
+  DeletionProgress,
+  DeletionReport,
+  UseReport,
+} from "../../../shared/features/volume-copies/copy-report.ts";
+import { formatAge } from "../../../shared/util/age.ts";
+import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
+import { askPatiently } from "../../commands/follow-progress.ts";
+import { confirm } from "../../confirm-driver.ts";
+import { type CliContext, gather, warn } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { formatAgo } from "../../units.ts";
+import { followMove, successText } from "../volume-moves/follow-move.ts";
+
+const VOLUMES = "/skep/v1/volumes";
+const COPIES = "/skep/v1/volume-copies";
+const POLL_MS = 50;
+/** A large volume is measured in the background, and a later list shows its size. */
+const SURVEY_MS = 2_000;
+/** Before a question, because only a measurement finds late writes in an old copy. */
+const THOROUGH_MS = 60_000;
+
+interface UseOptions {
+  readonly copy?: readonly string[];
+  readonly detach?: boolean;
+}
+
+interface DeleteOptions {
+  readonly copy?: readonly string[];
+  readonly node?: string;
+  readonly yes?: boolean;
+}
+
+export function registerCopies(volume: Command, context: CliContext): void {
+  volume
+    .command("use")
+    .summary("Make a node's copy of a volume the current one")
+    .description(
+      "Stop the volume's tasks, and start them with a copy that the node has. The present data " +
+        "become an old copy. If the home is down, you vouch that it runs no task any more.",
+    )
+    .usage("[options] <volume...> <node>")
+    .argument("<words...>", "One or more volumes, and then the node")
+    .option("--copy <id>", "Which of the node's copies, if it has several; can be repeated", gather)
+    .option("-d, --detach", "Return at once; the change goes on in the background")
+    .action((words: string[], options: UseOptions) => use(context, words, options));
+  volume
+    .command("discard")
+    .summary("Delete the old copies of a volume")
+    .description("Delete a volume's old copies, or one of its copies. On a terminal it asks first.")
+    .argument("<volume>")
+    .option("--copy <id>", "Delete only this copy; can be repeated", gather)
+    .option("-y, --yes", "Do not ask")
+    .action((name: string, options: DeleteOptions) => discard(context, name, options));
+  volume
+    .command("rm")
+    .alias("remove")
+    .summary("Delete a volume that no service uses")
+    .description(
+      "Delete an unused volume on the node that has it. Its old copies and its backups stay. " +
+        "On a terminal it asks first.",
+    )
+    .argument("<volume...>")
+    .option("--node <node>", "Which node's volume, if several have one. Default: the home")
+    .option("-y, --yes", "Do not ask")
+    .action(async (names: string[], options: DeleteOptions) => {
+      for (const name of names) await remove(context, name, options);
+    });
+}
+
+async function use(
+  context: CliContext,
+  words: readonly string[],
+  { copy: Copies = [], detach = false }: UseOptions,
+): Promise<void> {
+  const [Names, Node] = [words.slice(0, -1), words.at(-1)];
+  if (Names.length === 0) {
+    const example = `\`skep volume use ${Node} NODE\``;
+    throw new CliError(EXIT.usage, `missing required argument 'node', as in ${example}`);
+  }
+  const body = { Names, Node, Copies };
+  const used = await context.api().call<UseReport>(`${VOLUMES}/use`, { method: "POST", body });
+  const { Move } = used;
+  if (Move === undefined) {
+    context.write(`The current copy of ${Names.join(", ")} stays on ${escapedLine(used.Node)}.\n`);
+    return;
+  }
+  if (used.IsHomeDown) {
+    const later = "Skep stops that task and keeps its copy when the node returns";
+    warn(context, `${Move.From} is down. If it is only cut off, its task still runs; ${later}`);
+  }
+  if (detach) context.write(`Changing to ${Move.To}. \`skep volume moves\` shows how far.\n`);
+  else context.write(successText(await followMove(context, Move)));
+}
+
+/** Has the nodes look at their copies. Returns undefined if the managers run 0.3.0. */
+export async function surveyCopies(
+  context: CliContext,
+  volume?: string,
+  waitMs: number = SURVEY_MS,
+): Promise<CopySurvey | undefined> {
+  const { signal } = context;
+  const ask = (refresh: string): Promise<CopySurvey> =>
+    context.api().call(COPIES, { query: { volume, refresh }, signal });
+  const until = performance.now() + waitMs;
+  try {
+    let survey = await ask("1");
+    while (!survey.IsDone && performance.now() < until) {
+      await sleep(POLL_MS, undefined, { signal });
+      survey = await ask("0");
+    }
+    return survey;
+  } catch (error) {
+    if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
+    throw error;
+  }
+}
+
+/** Like `old 3f2a… on node-1 (1.20 GiB, written 2 days ago, 5 days left)`. */
+export function copyText(copy: CopyReport, now: number): string {
+  const { ID, Role, Node, Bytes, LastWrite, KeptUntil, IsUnique, State } = copy;
+  const leftMs = KeptUntil === undefined ? 0 : Date.parse(KeptUntil) - now;
+  const facts = [
+    Bytes !== undefined && formatBytes(Bytes),
+    LastWrite !== undefined && `written ${formatAgo(LastWrite, now)}`,
+    State,
+    IsUnique && Role !== "current" && "has writes that exist nowhere else",
+    !IsUnique && leftMs > 0 && `${formatAge(leftMs)} left`,
+  ].filter(Boolean);
+  const what = [Role, ID, "on", Node].filter(Boolean).join(" ");
+  return facts.length === 0 ? what : `${what} (${facts.join(", ")})`;
+}
+
+function asks(context: CliContext, { yes }: DeleteOptions): boolean {
+  return yes !== true && context.interactive && process.stdin.isTTY === true;
+}
+
+async function confirmDeletion(
+  context: CliContext,
+  name: string,
+  copies: readonly CopyReport[],
+): Promise<void> {
+  context.note(`This deletes, of volume ${escapedLine(name)}:\n`);
+  for (const copy of copies) {
+    const mark = copy.Role === "current" ? ": no other copy has all of its writes" : "";
+    context.note(`  ${escapedLine(copyText(copy, context.now()))}${mark}\n`);
+  }
+  await confirm(context, "Delete?");
+}
+
+function post<Answer>(
+  context: CliContext,
+  name: string,
+  action: string,
+  body?: object,
+): Promise<Answer> {
+  const path = `${VOLUMES}/${encodeURIComponent(name)}/${action}`;
+  return context.api().call<Answer>(path, { method: "POST", ...(body && { body }) });
+}
+
+function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
+  if (ID !== "" && ID.startsWith(typed)) return true;
+  return Role !== "current" && Role !== "other" && (Name === typed || Name.endsWith(`.${typed}`));
+}
+
+async function discard(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
+  let ids = options.copy;
+  if (asks(context, options)) {
+    const survey = await surveyCopies(context, name, THOROUGH_MS);
+    if (survey?.IsDone === false) warn(context, "a node still measures, and may find later writes");
+    const all = survey?.Volumes[0]?.Copies ?? [];
+    const named = ids?.map((typed) => all.find((copy) => isNamedBy(copy, typed)));
+    const old = all.filter(({ Role, State }) => Role === "old" && State !== "not yet set aside");
+    const listed = named ?? old;
+    // The managers say what is wrong with a request that names nothing.
+    if (survey === undefined) await confirm(context, `Delete the old copies of ${name}?`);
+    else if (listed.length > 0 && listed.every((copy) => copy !== undefined)) {
+      await confirmDeletion(context, name, listed);
+      ids ??= old.map(({ ID }) => ID);
+    }
+  }
+  const { Copies } = await (ids === undefined
+    ? post<DeletionReport>(context, name, "discard")
+    : post<DeletionReport>(context, name, "copies/discard", { Copies: ids }));
+  for (const copy of Copies) {
+    context.write(`${escapedLine(`${copy.Node} deletes ${copy.Name}`)}\n`);
+    if (copy.Name === name) await awaitDeletion(context, copy);
+  }
+}
+
+async function remove(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
+  const all = (await surveyCopies(context, name))?.Volumes[0]?.Copies ?? [];
+  const check = { Node: options.node, DryRun: true };
+  const [found] = (await post<DeletionReport>(context, name, "remove", check)).Copies;
+  const isThis = ({ NodeID, Name }: CopyReport): boolean =>
+    NodeID === found?.NodeID && Name === name;
+  if (asks(context, options)) await confirmDeletion(context, name, all.filter(isThis));
+  const { Copies } = await post<DeletionReport>(context, name, "remove", { Node: found?.NodeID });
+  for (const copy of Copies) await awaitDeletion(context, copy);
+  context.write(`${name}\n`);
+  for (const copy of all.filter((one) => !isThis(one)))
+    warn(
+      context,
+      `a copy of ${name} stays: ${copyText({ ...copy, IsUnique: true }, context.now())}`,
+    );
+}
+
+async function awaitDeletion(
+  context: CliContext,
+  { ID, Node, Name }: DeletionReport["Copies"][number],
+): Promise<void> {
+  const { signal } = context;
+  const ask = (): Promise<DeletionProgress> =>
+    context.api().call(`${COPIES}/${ID}/deletion`, { signal });
+  for (;;) {
+    const {
+      IsDone,
+      IsDeferred,
+      Error: error,
+    } = await askPatiently(context, "see `skep volume ls`", ask);
+    if (error !== undefined)
+      throw new CliError(EXIT.failed, escapedLine(`cannot delete ${Name} on ${Node}: ${error}`));
+    if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
+    if (IsDone) return;
+  }
+}

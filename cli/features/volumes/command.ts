@@ -1,0 +1,100 @@
+/** `skep volume` shows on which node each local volume lies, and lets tasks start without it. */
+
+import { Argument, type Command } from "commander";
+import type { VolumePolicy, VolumeReport } from "../../../shared/domain/volume-report.ts";
+import { type CliContext, warn, withOutput } from "../../context.ts";
+import { CliError } from "../../exit.ts";
+import { type OutputOptions, renderRows } from "../../output.ts";
+import { lastBackupText } from "../plan/backup-words.ts";
+import { volumeWarnings } from "../plan/words.ts";
+import { registerBackup } from "../volume-backups/backup.ts";
+import { registerRestore } from "../volume-backups/restore.ts";
+import { copyText, registerCopies, surveyCopies } from "../volume-copies/command.ts";
+import { oldCopiesText, registerMoves } from "../volume-moves/command.ts";
+
+const PATH = "/skep/v1/volumes";
+const COLUMNS = { Name: "NAME", Node: "HOME", State: "STATE", Services: "SERVICES" };
+
+export function registerVolume(program: Command, context: CliContext): void {
+  const volume = program
+    .command("volume")
+    .description("Manage the homes of local volumes and folders");
+  withOutput(
+    volume
+      .command("ls")
+      .alias("list")
+      .description("List volumes and folders, their nodes, their services and their copies"),
+  ).action(async (options: OutputOptions) => {
+    const volumes = await listVolumes(context, options);
+    const rows = volumes.map(({ Name, Node, State, Services, OldCopies, Backup, Copies }) => ({
+      ID: Name,
+      Name,
+      Node,
+      State,
+      Services: Services.join(", "),
+      Backup: Backup === undefined ? "" : lastBackupText(Backup, context.now()),
+      OldCopies: oldCopiesText(OldCopies ?? [], context.now()),
+      Copies: (Copies ?? []).map((copy) => copyText(copy, context.now())).join(", "),
+    }));
+    const columns = {
+      ...COLUMNS,
+      ...(volumes.some(({ Backup }) => Backup !== undefined) && { Backup: "LAST BACKUP" }),
+      ...(volumes.some(({ OldCopies }) => OldCopies !== undefined) && { OldCopies: "OLD COPIES" }),
+      ...(volumes.some(({ Copies = [] }) => Copies.length > 0) && { Copies: "COPIES" }),
+    };
+    context.write(renderRows(rows, columns, volumes, options));
+    for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
+  });
+  registerMoves(volume, context);
+  registerCopies(volume, context);
+  registerBackup(volume, context);
+  registerRestore(volume, context);
+  volume
+    .command("forget")
+    .summary("Let a volume's tasks start without its data")
+    .description(
+      "Let a volume's tasks start on any node, without its data. You vouch that its last task " +
+        "has ended. Nothing is deleted. A folder's name is its path.",
+    )
+    .argument("<volume...>")
+    .action(async (Names: string[]) => {
+      await act(context, "forget", { Names });
+      for (const name of Names) context.write(`${name}\n`);
+    });
+  volume
+    .command("policy")
+    .description("Print or set whether tasks wait for their volume's home, or start anywhere")
+    .addArgument(new Argument("[policy]").choices(["home", "anywhere"]))
+    .action(async (wanted: VolumePolicy["Policy"] | undefined) => {
+      if (wanted !== undefined) await act(context, "policy", { Policy: wanted });
+      const Policy = wanted ?? (await context.api().call<VolumePolicy>(`${PATH}/policy`)).Policy;
+      context.write(`${Policy}\n`);
+    });
+}
+
+/** Only the leader hears the nodes, so the list comes without their news if it does not answer. */
+async function listVolumes(
+  context: CliContext,
+  { quiet }: OutputOptions,
+): Promise<readonly VolumeReport[]> {
+  const list = (): Promise<VolumeReport[]> => context.api().call(PATH);
+  const stored = await list();
+  if (quiet || stored.length === 0) return stored;
+  const survey = await surveyCopies(context).catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    warn(context, `the copies were not measured: ${error.message}`);
+  });
+  if (survey === undefined) return stored;
+  const copies = new Map(survey.Volumes.map(({ Name, Copies }) => [Name, Copies]));
+  return (await list()).map((volume) => {
+    const Copies = copies.get(volume.Name);
+    return Copies === undefined ? volume : { ...volume, Copies };
+  });
+}
+
+async function act(context: CliContext, action: string, body: object): Promise<void> {
+  const { Warnings } = await context
+    .api()
+    .call<{ readonly Warnings: readonly string[] }>(`${PATH}/${action}`, { method: "POST", body });
+  for (const warning of Warnings) warn(context, warning);
+}

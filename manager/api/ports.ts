@@ -1,0 +1,95 @@
+/** What the gateway needs from the rest of the manager. */
+
+import type { Instant } from "../../shared/util/clock.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { ApiAnswer } from "../api/route.ts";
+import type { Consistency } from "../consistency/consistency-loop.ts";
+import type { Control } from "../control/control-server.ts";
+import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
+import type { IssuerInfo } from "../gateway/render-swarm.ts";
+import type { Consensus, StateImage } from "../raft/consensus.ts";
+import type { RaftDetails } from "../raft/options.ts";
+import type { Store } from "../store/types.ts";
+import type { MemoryOption } from "../task-limit/limit.ts";
+import type { SwarmEvent } from "../telemetry/swarm-event.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
+import type { ManagerFeature } from "./feature.ts";
+
+export interface LogSelector {
+  readonly serviceIds: readonly string[];
+  readonly taskIds: readonly string[];
+}
+
+export interface LogOptions {
+  readonly stdout: boolean;
+  readonly stderr: boolean;
+  readonly follow: boolean;
+  /** -1 for all. */
+  readonly tail: number;
+  readonly sinceMs: Instant;
+  /** 0: no end. `tail` counts the lines before it. */
+  readonly untilMs: Instant;
+}
+
+export interface LogReader {
+  /** Reports gaps as `warning`. */
+  read(
+    selector: LogSelector,
+    options: LogOptions,
+    signal: AbortSignal,
+  ): AsyncIterable<{ readonly lines: readonly LogLine[]; readonly warning?: string }>;
+}
+
+export interface EventSource {
+  /**
+   * Past events from `sinceMs` (undefined: none), then live ones until `untilMs` (undefined: until
+   * aborted). Throws UNAVAILABLE without history.
+   */
+  events(
+    range: { readonly sinceMs: Instant | undefined; readonly untilMs: Instant | undefined },
+    signal: AbortSignal,
+  ): AsyncIterable<SwarmEvent>;
+}
+
+/** What a plan is asked. All answers are plain data. */
+export type PlanQuestion =
+  /** A request of the Docker API, to the plan's own gateway. */
+  | {
+      readonly kind: "request";
+      readonly method: string;
+      readonly url: string;
+      readonly registryAuth: string | undefined;
+      readonly body: Uint8Array;
+    }
+  | { readonly kind: "report" }
+  | { readonly kind: "why"; readonly name: string };
+
+/** Copies of the cluster, on which changes are tried. */
+export interface Plans {
+  open(signal: AbortSignal): Promise<string>;
+  ask(id: string, question: PlanQuestion): Promise<ApiAnswer>;
+  close(id: string): Promise<void>;
+}
+
+export interface GatewayPorts extends MemoryOption {
+  readonly store: Store;
+  readonly consensus: Consensus;
+  readonly features: readonly ManagerFeature[];
+  readonly control: Control;
+  readonly logs: LogReader;
+  readonly events: EventSource;
+  /** A plan has no views. */
+  readonly views?: ViewReader;
+  readonly metrics?: () => Promise<string>;
+  /** A plan has no plans. */
+  readonly plans?: Plans;
+  /** A plan has no other managers. */
+  readonly consistency?: Consistency;
+  /** True if the caller passes the read barrier itself, before each request. */
+  readonly passesBarrier?: boolean;
+  readonly details: () => RaftDetails;
+  readonly image: () => StateImage;
+  readonly issuerOf: (rootCertPem: string) => IssuerInfo;
+  readonly logger: Logger;
+  readonly now: () => Instant;
+}

@@ -1,0 +1,123 @@
+/** Control's requests, as they come over the wire. The leader checks them. */
+import type { skep } from "../../proto/messages.ts";
+import { refuse } from "../../shared/util/document.ts";
+
+const CREATED = ["service", "network", "secret", "config", "volume", "ui-token"] as const;
+const UPDATED = ["service", "node", "cluster", "secret", "config", "volume"] as const;
+type Removed = (typeof CREATED)[number] | "node";
+const REMOVED: readonly Removed[] = [...CREATED, "node"];
+
+/** Decoded messages have every field. */
+export type DecodedRequest<Message> = {
+  readonly [Field in Exclude<keyof Message, "$unknowns">]-?: NonNullable<Message[Field]>;
+};
+
+export interface CreateRequest
+  extends Omit<DecodedRequest<skep.v1.CreateRequest.$Properties>, "client"> {
+  readonly kind: (typeof CREATED)[number];
+  readonly client?: string;
+}
+
+export interface UpdateRequest extends DecodedRequest<skep.v1.UpdateRequest.$Properties> {
+  readonly kind: (typeof UPDATED)[number];
+  readonly registryAuthFrom: "spec" | "previous-spec";
+  readonly rollback: "" | "previous";
+}
+
+export interface RemoveRequest extends DecodedRequest<skep.v1.RemoveRequest.$Properties> {
+  readonly kind: Removed;
+}
+
+export type UsageRequest = DecodedRequest<skep.v1.UsageQuery.$Properties>;
+
+export type LiveUsageRequest = DecodedRequest<skep.v1.LiveUsageQuery.$Properties>;
+
+export type ServiceActionRequest = DecodedRequest<skep.v1.ServiceActionRequest.$Properties>;
+
+export type ServiceActionResult = DecodedRequest<skep.v1.ServiceActionResponse.$Properties>;
+
+export interface ClusterActionRequest {
+  readonly action: string;
+  readonly argumentsJson: Uint8Array;
+  readonly subject?: string;
+  readonly client?: string;
+}
+
+export type ClusterActionResult = DecodedRequest<skep.v1.ClusterActionResponse.$Properties>;
+
+export type ReachTaskRequest = DecodedRequest<skep.v1.ReachTaskRequest.$Properties>;
+
+export type CreateResult = DecodedRequest<skep.v1.CreateResponse.$Properties>;
+
+export type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
+
+export type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
+
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
+
+export function updateRequest(
+  given: Pick<UpdateRequest, "kind" | "id" | "versionIndex" | "specJson"> & Partial<UpdateRequest>,
+): UpdateRequest {
+  return {
+    registryAuth: NO_BYTES,
+    registryAuthFrom: "spec",
+    rollback: "",
+    rotateWorkerToken: false,
+    rotateManagerToken: false,
+    rotateManagerUnlockKey: false,
+    replaceData: false,
+    client: "",
+    ...given,
+  };
+}
+
+export function checkCreate(
+  request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
+): CreateRequest {
+  const { kind, specJson, registryAuth, client } = request;
+  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client };
+}
+
+export function checkUpdate(
+  request: DecodedRequest<skep.v1.UpdateRequest.$Properties>,
+): UpdateRequest {
+  const { kind, id, versionIndex, specJson, registryAuthFrom, rollback } = request;
+  return updateRequest({
+    ...request,
+    kind: oneOf("kind", kind, UPDATED),
+    id: id || refuse("id", "expected a value"),
+    versionIndex,
+    specJson,
+    registryAuthFrom: oneOf("registry_auth_from", registryAuthFrom || "spec", [
+      "spec",
+      "previous-spec",
+    ]),
+    rollback: rollback && oneOf("rollback", rollback, ["previous"]),
+  });
+}
+
+export function checkRemove(
+  request: DecodedRequest<skep.v1.RemoveRequest.$Properties>,
+): RemoveRequest {
+  const { kind, id, force } = request;
+  return { kind: oneOf("kind", kind, REMOVED), id: id || refuse("id", "expected a value"), force };
+}
+
+const MAX_POINTS = 500;
+
+export function checkLiveUsage(request: LiveUsageRequest): LiveUsageRequest {
+  const { serviceId, fromMs, toMs, points } = request;
+  if (serviceId === "") return request;
+  if (!(points >= 1 && points <= MAX_POINTS)) refuse("points", `expected 1 to ${MAX_POINTS}`);
+  if (!(fromMs < toMs)) refuse("from_ms", "expected a time before to_ms");
+  return request;
+}
+
+function oneOf<const Value extends string>(
+  field: string,
+  value: string,
+  values: readonly Value[],
+): Value {
+  const found = values.find((one) => one === value);
+  return found ?? refuse(field, `${value}: expected one of ${values.join(", ")}`);
+}

@@ -1,0 +1,35 @@
+/** Encodes this manager's state as a backup. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { encodeBackup } from "../../shared/node/backup-file.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { onlyCluster } from "../control/node-writes.ts";
+import type { Consensus, StateImage } from "../raft/consensus.ts";
+import type { Store } from "../store/types.ts";
+
+export interface BackupSource {
+  readonly store: Store;
+  readonly consensus: Consensus;
+  readonly image: () => StateImage;
+}
+
+/** Freezes the state at once. Call `readBarrier` first, to include all acknowledged writes. */
+export function takeBackup(source: BackupSource, now: Instant): AsyncIterable<Uint8Array> {
+  const image = source.image();
+  const facts = {
+    clusterId: source.store.view(onlyCluster).id,
+    index: image.index,
+    term: source.consensus.status().term,
+    createdMs: now,
+    skepVersion: SKEP_VERSION,
+  };
+  return inTurns(encodeBackup(facts, image.chunks()));
+}
+
+/** Lets other work run between frames, because encoding is synchronous. */
+async function* inTurns(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for (const chunk of chunks) {
+    yield chunk;
+    await nextTurn();
+  }
+}

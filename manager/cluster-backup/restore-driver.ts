@@ -1,0 +1,75 @@
+/**
+ * Restores a backup into a manager's state directory. Verifies the checksum before it writes
+ * anything.
+ */
+import { createReadStream } from "node:fs";
+import {
+  type BesideSwarm,
+  checkBesideSwarm,
+  dataPathIn,
+} from "../../shared/domain/network/beside-swarm.ts";
+import { backupChunks, verifyBackup } from "../../shared/node/backup-file.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { newId } from "../../shared/util/ids.ts";
+import type { Rng } from "../../shared/util/rng.ts";
+import { certifyFirst, type FirstCluster } from "../ca/bootstrap.ts";
+import { newNode } from "../ca/issuance.ts";
+import { sealingKeyOf } from "../process/lock-loop.ts";
+import { NodeDisk } from "../raft/log/adapters/node-disk.ts";
+import { foundFromImage } from "../raft/log/found-from-image.ts";
+import { imageChunks, readImage } from "../store/image.ts";
+import { adoptState, clusterOf } from "./restored-state.ts";
+
+/**
+ * The old cluster went on writing after the backup. A version that its clients saw must not return
+ * with other contents.
+ */
+const INDEX_GAP = 1_000_000;
+const TERM_GAP = 1_000;
+
+export interface RestoreOptions {
+  readonly file: string;
+  readonly beside?: BesideSwarm | undefined;
+  readonly stateDir: string;
+  readonly advertiseAddr: string;
+  /** Without a port. */
+  readonly addr: string;
+  readonly clock: Clock;
+  readonly rng: Rng;
+}
+
+export async function restoreCluster(options: RestoreOptions): Promise<FirstCluster> {
+  const { file, beside, stateDir, advertiseAddr, addr, clock, rng } = options;
+  const facts = await verifyBackup(createReadStream(file));
+  const state = await readImage(backupChunks(createReadStream(file)));
+  const now = clock.now();
+  const stored = clusterOf(state, facts.clusterId);
+  if (beside !== undefined)
+    checkBesideSwarm("restore", beside, dataPathIn(stored, state.all("network")));
+  const first = await certifyFirst(
+    stored,
+    {
+      ...newNode(newId<NodeId>(rng), "manager", "active", { addr }),
+      meta: { versionIndex: facts.index, createdMs: now, updatedMs: now },
+    },
+    now,
+  );
+  const { cluster, node } = first;
+  adoptState(state, node, now, facts.createdMs);
+  await foundFromImage({
+    disk: new NodeDisk(stateDir),
+    clock,
+    rng,
+    nodeId: node.id,
+    clusterId: cluster.id,
+    advertiseAddr,
+    sealingKey: sealingKeyOf(cluster.unlockKey),
+    index: facts.index + INDEX_GAP,
+    // Higher than any term that agents remember.
+    term: facts.term + TERM_GAP,
+    chunks: imageChunks(state.freeze()),
+    level: state.level,
+  });
+  return first;
+}

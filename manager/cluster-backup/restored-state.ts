@@ -1,0 +1,56 @@
+/**
+ * Adapts a backed-up state to one new manager: keeps what users configured, drops what was observed
+ * of the old managers. Pure.
+ */
+
+import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
+import type { Cluster, Node } from "../../shared/domain/objects.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
+import type { State } from "../store/state.ts";
+import { doubtVolumes } from "../volumes/restored.ts";
+
+export function clusterOf(state: Pick<State, "all">, clusterId: string): Cluster {
+  const [cluster, second] = [...state.all("cluster")];
+  if (cluster === undefined || second !== undefined) {
+    throw unfit(`it has ${second === undefined ? "no" : "more than one"} cluster`);
+  }
+  if (cluster.id !== clusterId) {
+    throw unfit(`it contains cluster ${cluster.id}, but its header names ${clusterId}`);
+  }
+  if (cluster.rootCa.keyPem === "") throw unfit("it has no key of the root certificate");
+  return cluster;
+}
+
+/**
+ * A former manager becomes a worker that is down, so that its tasks move and `node rm` works. Its
+ * machine can't rejoin, because the Raft group is new.
+ */
+function formerManager(node: Node, now: Instant): Node {
+  const { manager: _, ...rest } = node;
+  return {
+    ...rest,
+    spec: { ...node.spec, Role: "worker" },
+    role: "worker",
+    status: {
+      ...node.status,
+      state: "down",
+      message: DOWN_BECAUSE.restored,
+    },
+    downSinceMs: now,
+  };
+}
+
+/** @param backupMs when the backup was made */
+export function adoptState(state: State, self: Node, now: Instant, backupMs: Instant = 0): void {
+  doubtVolumes(state, backupMs, now);
+  for (const node of [...state.all("node")]) {
+    const isManager = node.spec.Role === "manager" || node.role === "manager";
+    if (isManager) state.put("node", Object.freeze(formerManager(node, now)));
+  }
+  state.put("node", Object.freeze(self));
+}
+
+function unfit(why: string): ClusterError {
+  return new ClusterError("INVALID_ARGUMENT", `this backup cannot be restored: ${why}`);
+}

@@ -1,0 +1,105 @@
+/** Warns where a published port answers at more or at fewer places than its user may expect. */
+
+import { levelOf, runsVersion } from "../../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { labelOf } from "../../../shared/domain/label-values.ts";
+import { type BindAddress, isWildcard } from "../../../shared/domain/network/bind-address.ts";
+import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
+import {
+  BIND_LABEL,
+  boundAddresses,
+  mappingOf,
+} from "../../../shared/domain/network/port-bindings.ts";
+import { isWithin } from "../../../shared/domain/network/segments.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
+import type { PortConfig } from "../../../shared/domain/published-ports.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isLoopback } from "../../../shared/util/ip.ts";
+import type { ReadTx } from "../../store/types.ts";
+
+const MAX_LISTED = 3;
+
+export function boundPortWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: ServiceSpec = {},
+): readonly string[] {
+  return [
+    ...openedPorts(spec, stored),
+    ...unlimitedHostPorts(spec),
+    ...closedOnNodes(tx, spec),
+    ...unknownAddresses(tx, spec),
+  ];
+}
+
+const portsOf = (spec: ServiceSpec): readonly PortConfig[] => spec.EndpointSpec?.Ports ?? [];
+
+function listed(names: readonly string[]): string {
+  const more = names.length - MAX_LISTED;
+  return `${names.slice(0, MAX_LISTED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}
+
+/** Finds the ports that this request opens to all, although their target port was bound. */
+function openedPorts(spec: ServiceSpec, stored: ServiceSpec): readonly string[] {
+  if (labelOf(stored, BIND_LABEL) === undefined) return [];
+  const targetOf = (port: PortConfig): string => mappingOf({ ...port, PublishedPort: 0 });
+  const wasBound = (port: PortConfig): boolean => boundAddresses(stored, port) !== undefined;
+  const targets = new Set(portsOf(stored).filter(wasBound).map(targetOf));
+  const wasOpen = new Set(
+    portsOf(stored)
+      .filter((port) => !wasBound(port))
+      .map(mappingOf),
+  );
+  const opened = portsOf(spec)
+    .filter((port) => boundAddresses(spec, port) === undefined && targets.has(targetOf(port)))
+    .map(mappingOf)
+    .filter((mapping) => !wasOpen.has(mapping));
+  if (opened.length === 0) return [];
+  const where = spec.Labels?.[ADDRESS_LABEL.name] ?? "all addresses";
+  return [`without an entry in ${BIND_LABEL.name}, ${listed(opened)} will answer on ${where}`];
+}
+
+function unlimitedHostPorts(spec: ServiceSpec): readonly string[] {
+  if (labelOf(spec, ADDRESS_LABEL) === undefined) return [];
+  const open = portsOf(spec).filter(
+    (port) => port.PublishMode === "host" && boundAddresses(spec, port) === undefined,
+  );
+  if (open.length === 0) return [];
+  return [
+    `${ADDRESS_LABEL.name} does not limit host-mode ports, so ${listed(open.map(mappingOf))} ` +
+      `will answer on all addresses. Use ${BIND_LABEL.name}`,
+  ];
+}
+
+function closedOnNodes(tx: ReadTx, spec: ServiceSpec): readonly string[] {
+  const isInMesh = (port: PortConfig): boolean =>
+    port.PublishMode !== "host" && boundAddresses(spec, port) !== undefined;
+  if (!portsOf(spec).some(isInMesh)) return [];
+  const reasons = [...tx.all("node")].flatMap((node) => {
+    const why = whyUnserved(node);
+    return why === undefined ? [] : `${hostnameOf(node)} (it ${why})`;
+  });
+  if (reasons.length === 0) return [];
+  return [`the ports of ${BIND_LABEL.name} stay closed on ${listed(reasons)}`];
+}
+
+function whyUnserved(node: Node): string | undefined {
+  if (node.description === undefined) return undefined;
+  if (levelOf(node) < (BIND_LABEL.level ?? 0)) return runsVersion(node.description.skepVersion);
+  return node.description.runtime === "process" ? "has no container engine" : undefined;
+}
+
+/** Nodes report only their IPv4 subnets, so the warning misses other addresses that none has. */
+function unknownAddresses(tx: ReadTx, spec: ServiceSpec): readonly string[] {
+  const addresses = new Set([...(labelOf(spec, BIND_LABEL)?.values() ?? [])].flat());
+  if (addresses.size === 0) return [];
+  const subnets = [...tx.all("node")].flatMap(({ description }) => description?.hostNetworks ?? []);
+  const mayExist = (address: BindAddress): boolean =>
+    isWildcard(address) ||
+    isLoopback(address) ||
+    address.includes(":") ||
+    subnets.some((subnet) => isWithin({ subnet }, address));
+  const unknown = [...addresses].filter((address) => !mayExist(address));
+  if (subnets.length === 0 || unknown.length === 0) return [];
+  return [`no node has ${listed(unknown)}, so nothing answers there until a node does`];
+}

@@ -1,0 +1,12 @@
+/** Lets a service choose which Docker API its tasks get. read-api-server.ts answers their reads. */
+import { API_LABEL } from "../../../shared/domain/api-access.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
+import { checkApiAccess } from "./service-check.ts";
+
+export const READ_API: ManagerFeature = {
+  labels: [API_LABEL],
+  check: (_tx, spec, stored) => {
+    checkApiAccess(spec, stored?.spec);
+    return [];
+  },
+};

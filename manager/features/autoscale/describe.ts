@@ -1,0 +1,130 @@
+/** Puts a service's load and the last decision about its count into words. */
+
+import type { Service } from "../../../shared/domain/objects.ts";
+import {
+  type Range,
+  type SignalName,
+  wantedReplicas,
+} from "../../../shared/domain/replica-range.ts";
+import type { ScaleReport, SignalState } from "../../../shared/features/autoscale/scale-report.ts";
+import { timestamp } from "../../api/json.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { runningTasks } from "./reporter.ts";
+import { type Decision, type Reading, type Situation, wishOf } from "./rule.ts";
+import type { ScaledService } from "./scaled-service.ts";
+import { whyNotSeveral } from "./writes.ts";
+
+const short = (value: number): number =>
+  value < 100 ? Number(value.toPrecision(3)) : Math.round(value);
+const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
+
+/** Each row says the load of all tasks, and the target of one. */
+const WORDS: Readonly<Record<SignalName, (total: number, target: number) => [string, string]>> = {
+  cpu: (total, target) => [`${short(total)} cores in use`, `${short(target)}`],
+  memory: (total, target) => [`${mebibytes(total)} in use`, mebibytes(target)],
+  requests: (total, target) => [`${total} open`, `${target}`],
+  redis: (total, target) => [`a backlog of ${total}`, `${target}`],
+  promql: (total, target) => [`a result of ${short(total)}`, `${target}`],
+};
+
+function loadText({ signal, total, target, uncounted = 0, isActive, problem }: Reading): string {
+  if (total === undefined) return problem ?? "no task runs";
+  const [load, each] = WORDS[signal](total, target);
+  return [
+    total === 0 && isActive ? "a client is active" : load,
+    Number.isFinite(target) ? `target ${each} a task` : "any request keeps one task",
+    ...(problem ? [problem] : uncounted > 0 ? [`${uncounted} starting and not counted`] : []),
+  ].join(", ");
+}
+
+/** Says why the count changes. */
+export function reasonOf({ decisive }: Decision): string {
+  return decisive ? `${decisive.signal}: ${loadText(decisive)}` : "the count was outside the range";
+}
+
+function signalState(reading: Reading, replicas: number): SignalState {
+  const { signal: Name, target, total, problem } = reading;
+  const Wish = wishOf(reading, replicas);
+  return {
+    Name,
+    ...(Number.isFinite(target) && { Target: target }),
+    ...(total !== undefined && { Total: total }),
+    ...(Wish !== undefined && { Wish }),
+    ...(problem !== undefined && { Problem: problem }),
+    Text: loadText(reading),
+  };
+}
+
+function verdictOf(
+  name: string,
+  { now, range, running }: Situation,
+  { replicas, wish, obstacle }: Decision,
+): readonly [state: string, sentence: string] {
+  const asks = `The load asks for ${wish}`;
+  switch (obstacle?.kind) {
+    case undefined:
+      if (replicas === 0) return ["asleep", "The service has no work, and starts when some comes."];
+      if (wish === undefined) return ["no task", "No task runs, so the load is unknown."];
+      return running === 0
+        ? ["no task", "The count fits the load, but no task runs."]
+        : ["steady", "The count fits the load."];
+    case "pinned":
+      return [
+        "pinned",
+        `A user has pinned the count. To follow the load: skep scale unpin ${name}`,
+      ];
+    case "maximum":
+      return ["at maximum", `${asks}, but the maximum is ${range.max}. Raise it in skep.scale.`];
+    case "minimum":
+      return ["at minimum", `The load needs less than the minimum of ${range.min}.`];
+    case "confirming":
+      return ["rising", `${asks}. The count follows if that lasts for a moment.`];
+    case "no-task":
+      return ["no task", `${asks}, but the count does not rise until a task runs.`];
+    case "starting":
+      return ["starting", `${asks}, but the count does not fall until the task has started.`];
+    case "no-room":
+      return ["no room", `A task has no node, so the count does not rise: ${obstacle.text}.`];
+    case "update":
+      return ["updating", `${asks}, but the count does not fall until the update has ended.`];
+    case "signal":
+      return [
+        "no signal",
+        `The count does not fall while a signal fails (${obstacle.text.replace(/\.$/, "")}).`,
+      ];
+    case "window": {
+      const seconds = Math.ceil((obstacle.untilMs - now) / 1_000);
+      return ["falling", `${asks}. If it stays low, the count falls in ${seconds} s.`];
+    }
+  }
+}
+
+export function describeScale(
+  tx: ReadTx,
+  service: Service,
+  range: Range,
+  scaled: ScaledService | undefined,
+): ScaleReport {
+  const { id: ID, spec, scale } = service;
+  const Name = spec.Name ?? "";
+  const { situation, decision } = scaled?.last ?? {};
+  const unfit = whyNotSeveral(spec, range.max);
+  const [State, Decision] =
+    situation && decision
+      ? verdictOf(Name, situation, decision)
+      : ["waiting", unfit ?? "The leader has not measured the load yet."];
+  return {
+    ID,
+    Name,
+    Min: range.min,
+    Max: range.max,
+    Replicas: wantedReplicas(service),
+    Running: runningTasks(tx, service).length,
+    Pinned: scale?.isPinned === true,
+    Signals: situation?.readings.map((one) => signalState(one, situation.replicas)) ?? [],
+    ...(decision?.wish !== undefined && { Wish: decision.wish }),
+    State,
+    Decision,
+    ...(scale && { LastChange: { At: timestamp(scale.sinceMs), Reason: scale.reason } }),
+  };
+}

@@ -1,0 +1,195 @@
+/** The labels that name a service's signals. shared/domain/replica-range.ts has `skep.scale` itself. */
+import { RANGE_LABEL } from "../../../shared/domain/replica-range.ts";
+import {
+  DURATION,
+  type Label,
+  type LabelValues,
+  lacks,
+} from "../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { PROMQL_SECRET, REDIS_SECRET } from "../../../shared/features/autoscale/secret-labels.ts";
+import { type ServerUrl, serverUrls } from "../../../shared/features/autoscale/server-url.ts";
+import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
+import { CPU_TARGETS, MEMORY_TARGETS, type UsageTarget, whyNoTarget } from "./usage-target.ts";
+
+const MAX_TEXT_CHARACTERS = 4_000;
+
+/** Returns a `misplaced` that asks for the range, and for these labels with an example of each. */
+function needs(others: Readonly<Record<string, string>> = {}) {
+  const examples = Object.entries({ [RANGE_LABEL.name]: "2..20", ...others });
+  return (spec: ServiceSpec): string | undefined => {
+    const [name, example] = examples.find(([one]) => lacks(spec, one) !== undefined) ?? [];
+    return name && `${lacks(spec, name)}, like ${name}=${example}`;
+  };
+}
+
+const PER_TASK: LabelValues<number> = {
+  expected: "a number above 0 for each task, like 20",
+  examples: ["20", "0.5"],
+  parse: (text) =>
+    /^\d{1,15}(\.\d{1,9})?$/.test(text) && Number(text) > 0 ? Number(text) : undefined,
+};
+
+function texts(what: string, example: string): LabelValues<string> {
+  return {
+    expected: `${what}, like ${example}`,
+    examples: [example],
+    parse: (text) => (text.trim() !== "" && text.length <= MAX_TEXT_CHARACTERS ? text : undefined),
+  };
+}
+
+export const CPU_LABEL: Label<UsageTarget> = {
+  name: "skep.scale.cpu",
+  level: 3,
+  ...CPU_TARGETS,
+  misplaced: (spec) => needs()(spec) ?? whyNoTarget(spec, "cpu", CPU_LABEL),
+  about: "Each task should use [this much CPU](../guides/autoscaling.md#cpu-and-memory).",
+};
+
+export const MEMORY_LABEL: Label<UsageTarget> = {
+  name: "skep.scale.memory",
+  level: 3,
+  ...MEMORY_TARGETS,
+  misplaced: (spec) => needs()(spec) ?? whyNoTarget(spec, "memory", MEMORY_LABEL),
+  about: "Each task should use [this much memory](../guides/autoscaling.md#cpu-and-memory).",
+};
+
+export const REQUESTS_LABEL: Label<number> = {
+  name: "skep.scale.requests",
+  level: 3,
+  ...PER_TASK,
+  misplaced: needs({ [HTTP_LABEL.name]: "shop.example.com:8080" }),
+  about: "Each task should have this many [open requests](../guides/autoscaling.md#requests).",
+};
+
+const needsRedis = needs({ "skep.scale.redis": "jobs" });
+
+export const REDIS_LABEL: Label<string> = {
+  name: "skep.scale.redis",
+  level: 3,
+  ...texts("the key of a list or a stream", "jobs"),
+  respell: (text) =>
+    /^rediss?:\/\//i.test(text) ? { problem: "the address goes in skep.scale.redis.url" } : text,
+  misplaced: needs({
+    "skep.scale.redis.url": "redis://queue:6379",
+    "skep.scale.redis.target": "50",
+  }),
+  about:
+    "The replicas follow the backlog of this [list or stream](../guides/autoscaling.md#redis).",
+};
+
+export const REDIS_URL_LABEL: Label<ServerUrl> = {
+  name: "skep.scale.redis.url",
+  level: 3,
+  ...serverUrls({
+    plain: "redis",
+    ports: [6379, 6379],
+    path: /^(\/\d{1,5})?$/,
+    example: "redis://queue:6379/0",
+    secretLabel: REDIS_SECRET.name,
+  }),
+  misplaced: needsRedis,
+  about: "This Redis server has the key. Its host may be a service.",
+};
+
+export const REDIS_TARGET_LABEL: Label<number> = {
+  name: "skep.scale.redis.target",
+  level: 3,
+  ...PER_TASK,
+  misplaced: needsRedis,
+  about: "Each task should have this many entries of the backlog.",
+};
+
+export const REDIS_GROUP_LABEL: Label<string> = {
+  name: "skep.scale.redis.group",
+  level: 3,
+  ...texts("the name of a stream's consumer group", "workers"),
+  misplaced: needsRedis,
+  about: "Only this consumer group counts. The default is the group with the largest backlog.",
+};
+
+export const REDIS_SECRET_LABEL: Label<string> = {
+  ...REDIS_SECRET,
+  level: 3,
+  misplaced: needsRedis,
+  about: "This secret holds the password for Redis.",
+};
+
+const needsPromql = needs({ "skep.scale.promql": "sum(jobs_waiting)" });
+
+export const PROMQL_LABEL: Label<string> = {
+  name: "skep.scale.promql",
+  level: 3,
+  otherWords: ["scaleprometheus", "scalequery"],
+  ...texts("a query that gives one number", "sum(jobs_waiting)"),
+  misplaced: needs({
+    "skep.scale.promql.url": "http://prometheus:9090",
+    "skep.scale.promql.target": "50",
+  }),
+  about: "The replicas follow the result of this [query](../guides/autoscaling.md#prometheus).",
+};
+
+export const PROMQL_URL_LABEL: Label<ServerUrl> = {
+  name: "skep.scale.promql.url",
+  level: 3,
+  ...serverUrls({
+    plain: "http",
+    ports: [80, 443],
+    path: /^(\/[\w.~%:@-]{1,100}){0,10}$/,
+    example: "http://prometheus:9090",
+    secretLabel: PROMQL_SECRET.name,
+  }),
+  misplaced: needsPromql,
+  about: "This Prometheus server answers the query. Its host may be a service.",
+};
+
+export const PROMQL_TARGET_LABEL: Label<number> = {
+  name: "skep.scale.promql.target",
+  level: 3,
+  ...PER_TASK,
+  misplaced: needsPromql,
+  about: "Each task should have this share of the query's result.",
+};
+
+export const PROMQL_SECRET_LABEL: Label<string> = {
+  ...PROMQL_SECRET,
+  level: 3,
+  misplaced: needsPromql,
+  about: "This secret holds a bearer token, or the password of the address's user.",
+};
+
+export const WINDOW_LABEL: Label<number> = {
+  name: "skep.scale.window",
+  level: 3,
+  otherWords: ["scalecooldown", "scaledown", "scaleidle"],
+  ...DURATION,
+  misplaced: needs(),
+  about: "The load must stay low for that long before replicas go. The default is `5m`.",
+};
+
+export const WARMUP_LABEL: Label<number> = {
+  name: "skep.scale.warmup",
+  level: 3,
+  ...DURATION,
+  misplaced: needs(),
+  about:
+    "A new task's CPU and memory [do not count](../guides/autoscaling.md#cpu-and-memory) that long.",
+};
+
+export const SCALE_LABELS: readonly Label[] = [
+  RANGE_LABEL,
+  CPU_LABEL,
+  MEMORY_LABEL,
+  REQUESTS_LABEL,
+  REDIS_LABEL,
+  REDIS_URL_LABEL,
+  REDIS_TARGET_LABEL,
+  REDIS_GROUP_LABEL,
+  REDIS_SECRET_LABEL,
+  PROMQL_LABEL,
+  PROMQL_URL_LABEL,
+  PROMQL_TARGET_LABEL,
+  PROMQL_SECRET_LABEL,
+  WINDOW_LABEL,
+  WARMUP_LABEL,
+];

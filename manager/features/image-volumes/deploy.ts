@@ -1,0 +1,205 @@
+/** Gives a service of `skep up` or `skep stack deploy` its lasting mounts. */
+
+import { levelOf } from "../../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import {
+  covers,
+  DISCARD_ADVICE,
+  discardsImageVolumes,
+  firstNameOf,
+  IMAGE_VOLUMES_LABEL,
+  isEngineName,
+  isLasting,
+  isSingleReplica,
+  keepsImageVolumes,
+  originOf,
+} from "../../../shared/domain/image-volumes.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
+import { isSameSpec, keepUnchanged } from "../../../shared/domain/same-spec.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { SeenVolumes } from "../../../shared/domain/stack.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import {
+  isUnnamed,
+  mountsOf,
+  targetOf,
+  withMounts,
+} from "../../../shared/features/migration/kept-mounts.ts";
+import { lastingName } from "../../../shared/node/lasting-name.ts";
+import { refuse } from "../../../shared/util/document.ts";
+import { compareSpecs } from "../../orchestrator/dirty.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import {
+  asLasting,
+  inFirstSlot,
+  isPlaceholder,
+  mountAt,
+  usualNameOf,
+  withLastingMount,
+  withLastingMounts,
+} from "../../volumes/lasting-mounts.ts";
+import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../../volumes/policy.ts";
+import { adoptVolumes, specOfTask } from "./adopt.ts";
+
+export interface Keeping {
+  /** Has the lasting mounts of `stored`, unless they are renewed. */
+  readonly spec: ServiceSpec;
+  readonly stored: Service | undefined;
+  readonly seen: SeenVolumes;
+  /** Makes the names of the volumes new. Set for `--renew-anon-volumes`. */
+  readonly renewal: string | undefined;
+}
+
+export interface Kept {
+  readonly spec: ServiceSpec;
+  /** An adoption has written another version of it. */
+  readonly stored: Service | undefined;
+  readonly notices: readonly string[];
+}
+
+export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
+  const { stored: before, seen, renewal } = keeping;
+  const keeps = isSingleReplica(keeping.spec) && !discardsImageVolumes(keeping.spec);
+  const stored = keeps && before && renewal === undefined ? adopted(tx, before, keeping) : before;
+  const given = stored === before ? keeping.spec : withLastingMounts(keeping.spec, stored?.spec);
+  const had = mountsOf(before?.spec ?? {});
+  const lasting = had.filter(isLasting);
+  const nameAt = (path: string): string => {
+    if (renewal !== undefined) return lastingName(given.Name ?? "", path, `${renewal}_1`);
+    const [usual, old] = [usualNameOf(given, path), mountAt(lasting, path)];
+    return old ? firstNameOf(old) : (tx.get("lastingVolume", usual)?.name ?? usual);
+  };
+  const named = mountsOf(given).map((mount) => {
+    // A mark would replace the task of a mount that an earlier release has made.
+    const isOld = had.some((one) => one.Source === mount.Source && !isLasting(one));
+    if (!isPlaceholder(given, mount) || (isOld && renewal === undefined)) return mount;
+    const name = nameAt(targetOf(mount));
+    if (!keeps && name === firstNameOf(mount)) return mount;
+    return asLasting(given, mount, inEachSlot(mount, name), "file");
+  });
+  let spec = withMounts(given, named);
+  const declared = seen.Paths ?? lasting.filter((one) => originOf(one) === "image").map(targetOf);
+  const open = openPaths(spec, declared);
+  if (open.length > 0 && keeps && (renewal !== undefined || getsNewTask(tx, stored, spec))) {
+    const inOwnSlot = isInOtherSlot(tx, stored) ? (name: string) => name : inFirstSlot;
+    for (const path of open) spec = withLastingMount(spec, path, inOwnSlot(nameAt(path)));
+  } else if (open.length > 0 && renewal !== undefined && stored) spec = restarted(spec);
+  const added = mountsOf(spec).filter((one) => isLasting(one) && !mountAt(lasting, targetOf(one)));
+  return {
+    spec,
+    stored,
+    notices: keeps ? [...noticesOf(spec, added), ...olderHomes(tx, added)] : [],
+  };
+}
+
+/** True after a scaling down that has removed the first slot, because its task did not run. */
+function isInOtherSlot(tx: ReadTx, stored: Service | undefined): boolean {
+  const tasks = stored === undefined ? [] : tx.by("task", "service", stored.id);
+  const slots = tasks.filter((task) => task.desiredState !== "remove").map(({ slot }) => slot);
+  return slots.length > 0 && !slots.includes(1);
+}
+
+/** The paths at which the engine would make an anonymous volume. */
+function openPaths(spec: ServiceSpec, declared: readonly string[]): readonly string[] {
+  const unnamed = mountsOf(spec).filter(isUnnamed).map(targetOf);
+  return [...new Set([...declared, ...unnamed])].filter((path) => !covers(spec, path));
+}
+
+/** A path that the file lists as an anonymous volume keeps the data that the container has there. */
+function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service {
+  const named = mountsOf(spec).filter((mount) => !isPlaceholder(spec, mount));
+  const wanted = withMounts(spec, named);
+  // The task of an unchanged service keeps its volumes, so the next deploy may adopt them.
+  const open = isSameSpec(stored.spec, spec) ? [] : openPaths(wanted, seen.Paths ?? []);
+  checkSeen(tx, stored, open, seen);
+  return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
+}
+
+/** False if a new mount would be the only reason to replace a task, or to run a command again. */
+function getsNewTask(tx: ReadTx, stored: Service | undefined, spec: ServiceSpec): boolean {
+  if (stored === undefined) return true;
+  if (compareSpecs(stored.spec, keepUnchanged(stored.spec, spec)) === "task") return true;
+  const tasks = tx.by("task", "service", stored.id);
+  return !tasks.some(({ status }) => status.state === "running" || status.state === "complete");
+}
+
+/** A file's anonymous volume lasts in every slot. An adopted one has no name for the others. */
+function inEachSlot({ Source = "" }: Mount, name: string): string {
+  if (isEngineName(name)) return inFirstSlot(name);
+  return Source.includes("{{") ? name.replace(/1$/, "{{.Task.Slot}}") : name;
+}
+
+/** New tasks get new anonymous volumes from their engines. */
+function restarted(spec: ServiceSpec): ServiceSpec {
+  const ForceUpdate = (spec.TaskTemplate?.ForceUpdate ?? 0) + 1;
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } };
+}
+
+/** A new volume must not take the place of one that a running task has, and nobody has seen. */
+function checkSeen(tx: ReadTx, { id }: Service, paths: readonly string[], seen: SeenVolumes): void {
+  const running = tx
+    .by("task", "service", id)
+    .filter((task) => isWanted(task) && task.status.state === "running");
+  const [task] = running;
+  if (task === undefined || running.some((one) => one.id === seen.Container?.TaskID)) return;
+  const path = paths.find((one) => !covers(specOfTask(tx, task) ?? {}, one));
+  const node = tx.get("node", task.nodeId);
+  if (path === undefined || node === undefined) return;
+  refuse(
+    "",
+    `${hostnameOf(node)} has not said which volume the running task has at ${path}, so its data ` +
+      "would be lost. Deploy again when that node answers. To start without the data, add " +
+      `--renew-anon-volumes or the label ${IMAGE_VOLUMES_LABEL.name}=discard`,
+    "UNAVAILABLE",
+  );
+}
+
+function noticesOf(spec: ServiceSpec, added: readonly Mount[]): readonly string[] {
+  if (added.length === 0) return [];
+  const service = { id: "ID" as Service["id"], spec };
+  const effects = [
+    waitsForHome(spec, false) && "waits for its node if that is down",
+    hasFollowingVolumes(service) && "takes the data along when the node is drained",
+    hasOneWriter(service, false) && "updates stop-first",
+  ].filter((effect) => effect !== false);
+  const list = new Intl.ListFormat("en").format(effects);
+  const places = added.map((mount) => {
+    const what = originOf(mount) === "image" ? "the image's VOLUME" : "the anonymous volume at";
+    return `${what} ${targetOf(mount)} keeps its data across deploys, in the volume ${firstNameOf(mount)}`;
+  });
+  const sentences = [
+    places.join("; "),
+    ...(effects.length > 0 ? [`The service now ${list}`] : []),
+    ...(added.some((mount) => originOf(mount) === "image") ? [DISCARD_ADVICE] : []),
+  ];
+  return [sentences.join(". ")];
+}
+
+/** An older agent removes a container with the anonymous volumes that no other one mounts. */
+function olderHomes(tx: ReadTx, added: readonly Mount[]): readonly string[] {
+  return added.flatMap((mount) => {
+    const name = firstNameOf(mount);
+    const home = isEngineName(name) ? tx.get("volumeHome", name) : undefined;
+    const node = home && tx.get("node", home.nodeId);
+    if (node === undefined || keepsImageVolumes(levelOf(node))) return [];
+    return (
+      `the older Skep on ${hostnameOf(node)} deletes the data at ${targetOf(mount)} with the ` +
+      "service's last container. Upgrade that node before you remove the service or scale it to 0"
+    );
+  });
+}
+
+/** `volumes_from` names a lender's anonymous volume by its usual name, which it may not have. */
+export function withBorrowedVolumes(spec: ServiceSpec, all: readonly ServiceSpec[]): ServiceSpec {
+  const lent = (mount: Mount): Mount | undefined =>
+    all.flatMap((lender) =>
+      mountsOf(lender).filter(
+        (one) => isLasting(one) && mount.Source === usualNameOf(lender, targetOf(one)),
+      ),
+    )[0];
+  const mounts = mountsOf(spec).map((mount) => {
+    const volume = mount.Type === "volume" && !isLasting(mount) ? lent(mount) : undefined;
+    return volume === undefined ? mount : { ...mount, Source: firstNameOf(volume) };
+  });
+  return withMounts(spec, mounts);
+}

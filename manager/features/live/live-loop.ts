@@ -1,0 +1,337 @@
+/**
+ * The live thread's work: applies what the main thread sends, groups the changes into lines, and
+ * gives the lines to readers and to the history.
+ */
+
+import { applyChanges, emptyMaps } from "../../../shared/features/live/live-tables.ts";
+import type {
+  LiveChanges,
+  Timeline,
+  TimelineEvent,
+} from "../../../shared/features/live/protocol.ts";
+import { type Clock, every, type Instant, type Timer } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { KeptProblems } from "../problems/source.ts";
+import { ChangeGroup } from "./change-group.ts";
+import { countEvents, EventLog, REPEAT_MS } from "./event-log.ts";
+import type { LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
+import type { History } from "./history-driver.ts";
+import type { ChangesLine, StateLine } from "./history-segments.ts";
+import { LiveCluster } from "./live-cluster.ts";
+import { encodeLine, LiveStream } from "./live-stream-server.ts";
+import { ProblemLog } from "./problem-log.ts";
+import { type Election, electionEvent, happeningsOf } from "./timeline-events.ts";
+import { type AskUsage, LiveUsageLoop } from "./usage-loop.ts";
+
+const GROUP_MS = 200;
+const ALIVE_MS = 5_000;
+const FLUSH_MS = 2_000;
+const RETRY_HISTORY_MS = 60_000;
+const MAX_EVENTS = 1_000;
+const NO_CHANGES: LiveChanges = {};
+export const HISTORY_MS: number = 7 * 24 * 3_600_000;
+
+export type FeedMessage = Extract<
+  ToLive,
+  { kind: "part" | "whole" | "batches" | "managers" | "problems" }
+>;
+
+export interface LiveLoopOptions {
+  readonly clock: Clock;
+  /** Undefined: keep none. It passes on the events of the past. */
+  readonly openHistory: ((onEvent: (event: TimelineEvent) => void) => History) | undefined;
+  readonly askUsage: AskUsage;
+  readonly log: (level: "info" | "warn", message: string) => void;
+}
+
+export class LiveLoop {
+  readonly stream: LiveStream;
+  readonly usage: LiveUsageLoop;
+  /** What this manager knew of the problems before its restart. */
+  readonly keptProblems: KeptProblems | undefined;
+  readonly #options: LiveLoopOptions;
+  readonly #problems = new ProblemLog();
+  #unsavedProblems: KeptProblems | undefined;
+  readonly #cluster = new LiveCluster();
+  #arriving = emptyMaps();
+  readonly #events = new EventLog(() => this.#options.clock.now() - HISTORY_MS);
+  readonly #group = new ChangeGroup();
+  #groupEvents: TimelineEvent[] = [];
+  #groupFromMs: Instant = 0;
+  /** The group's entries are in the history already. */
+  #isReplayed = false;
+  #sentMs: Instant = 0;
+  #sending: Timer | undefined;
+  #history: History | undefined;
+  #failedMs: Instant | undefined;
+  /** Since when the history lacks entries. */
+  #gapFromMs: Instant | undefined;
+  #election: Election | undefined;
+  /** Since this process started. */
+  #hasSeenLeader = false;
+  #leaderlessMs: Instant | undefined;
+  readonly #timers = new Set<Timer>();
+
+  constructor(options: LiveLoopOptions) {
+    this.#options = options;
+    this.stream = new LiveStream(() => {
+      this.#sendGroup();
+      return this.#cluster;
+    });
+    try {
+      this.#history = options.openHistory?.((event) => this.#events.put(event));
+      this.#election = this.#history?.lastElection;
+      const { ended = [], kept } = this.#history?.takeProblems() ?? {};
+      for (const problem of ended) this.#problems.put(problem);
+      this.#problems.follow(kept?.list.problems ?? [], [], 0);
+      this.keptProblems = kept;
+    } catch (error) {
+      options.log("warn", `the cluster's history cannot be read: ${messageOf(error)}`);
+    }
+    this.usage = new LiveUsageLoop({
+      clock: options.clock,
+      stream: this.stream,
+      maps: () => this.#cluster.maps,
+      history: () => this.#history,
+      record: (atMs, bytes) => this.#recordUsage(atMs, bytes),
+      ask: options.askUsage,
+    });
+    this.#timers.add(every(options.clock, ALIVE_MS, () => this.#sayAlive()));
+    this.#timers.add(every(options.clock, REPEAT_MS, () => this.#sendCounts()));
+    this.#timers.add(every(options.clock, FLUSH_MS, () => this.#flushHistory()));
+  }
+
+  /** On the disk. */
+  get historyBytes(): number {
+    return this.#history?.bytes ?? 0;
+  }
+
+  handle(message: FeedMessage): void {
+    switch (message.kind) {
+      case "part":
+        applyChanges(this.#arriving, message.changes);
+        break;
+      case "whole":
+        this.#restore(message);
+        break;
+      case "batches":
+        for (const batch of message.batches) this.#apply(batch);
+        break;
+      case "problems":
+        this.#showProblems(message);
+        break;
+      case "managers":
+        this.#see(message.seen);
+    }
+  }
+
+  close(): void {
+    for (const timer of this.#timers) timer.cancel();
+    this.usage.close();
+    this.#sendCounts();
+    this.#flushHistory();
+    this.stream.close();
+  }
+
+  #restore({ index, atMs }: Extract<ToLive, { kind: "whole" }>): void {
+    this.#sendGroup();
+    this.#cluster.restore(index, atMs, this.#arriving);
+    this.#arriving = emptyMaps();
+    this.stream.reset();
+    const last = this.#history?.last;
+    if (index <= (last?.index ?? 0) || atMs === 0) return;
+    // This manager never got the entries between them.
+    this.#gapFromMs ??= last?.atMs;
+    this.#keep((history) => this.#beginSegment(history, atMs));
+  }
+
+  #apply(batch: LiveBatch): void {
+    const { atMs, changes, election } = batch;
+    const isReplayed = batch.index <= (this.#history?.last?.index ?? 0);
+    this.#openGroup(atMs, isReplayed);
+    if (!isReplayed) {
+      for (const happening of happeningsOf(this.#cluster.maps, changes, atMs, batch.deploys)) {
+        const event = this.#events.add(happening);
+        if (event !== undefined) this.#groupEvents.push(event);
+      }
+    }
+    this.#group.add(changes);
+    this.#group.add(this.#cluster.apply(batch));
+    if (election !== undefined) this.#elected(election, atMs);
+    this.#sendSoon();
+  }
+
+  #showProblems({ list, ledger }: KeptProblems): void {
+    this.stream.send({ kind: "problems", ...list });
+    const ended = this.#problems.follow(list.problems, ledger.ended, list.atMs);
+    if (ended.length > 0) this.#keep((history) => history.addEndedProblems(ended));
+    this.#unsavedProblems = { list, ledger };
+  }
+
+  #see(seen: ManagersSeen): void {
+    const { index, atMs, hasLeader } = this.#cluster;
+    // Among late entries, the present would look like their past.
+    const now = seen.isBehind ? atMs : this.#options.clock.now();
+    this.#openGroup(now, index < (this.#history?.last?.index ?? 0));
+    this.#group.add(this.#cluster.see(seen, now));
+    if (seen.leader !== undefined) {
+      // After a start, the entries say when their leaders were elected.
+      if (this.#hasSeenLeader && !seen.isBehind && !this.#isReplayed) {
+        this.#elected({ term: seen.term, node: seen.leader }, now);
+      }
+      this.#hasSeenLeader = true;
+      this.#leaderlessMs = undefined;
+    } else if (this.#hasSeenLeader) {
+      this.#leaderlessMs ??= now;
+    }
+    this.#sendSoon();
+    if (this.#cluster.hasLeader !== hasLeader) this.#sayAlive();
+  }
+
+  #elected(election: Election, atMs: Instant): void {
+    const before = this.#election;
+    if (before !== undefined && election.term <= before.term) return;
+    this.#election = election;
+    if (!this.#isReplayed) this.#keep((history) => history.noteElection(election));
+    // This manager may have started long after its first known election.
+    if (before === undefined || this.#isReplayed) return;
+    const withoutMs = atMs - (this.#leaderlessMs ?? atMs);
+    const event = electionEvent(this.#cluster.maps, before, election, atMs, withoutMs);
+    this.#events.put(event);
+    this.#groupEvents.push(event);
+  }
+
+  /** Entries of different times don't share a line, however late they come. */
+  #openGroup(atMs: Instant, isReplayed: boolean): void {
+    const isNear = Math.abs(atMs - this.#groupFromMs) < GROUP_MS;
+    if (isNear && this.#isReplayed === isReplayed) return;
+    this.#sendGroup();
+    this.#groupFromMs = atMs;
+    this.#isReplayed = isReplayed;
+  }
+
+  #sendCounts(): void {
+    this.#groupEvents.push(...this.#events.takeUnsent());
+    this.#sendGroup();
+  }
+
+  #sendSoon(): void {
+    const { clock } = this.#options;
+    const waitMs = Math.max(0, this.#sentMs + GROUP_MS - clock.now());
+    this.#sending ??= clock.after(Math.min(waitMs, GROUP_MS), () => this.#sendGroup());
+  }
+
+  #sendGroup(): void {
+    this.#sending?.cancel();
+    this.#sending = undefined;
+    if (this.#group.isEmpty && this.#groupEvents.length === 0) return;
+    this.#sentMs = this.#options.clock.now();
+    const events = this.#groupEvents;
+    this.#groupEvents = [];
+    const line = this.#line(this.#group.take(), events);
+    const bytes = encodeLine(line);
+    this.stream.send(line, bytes);
+    if (!this.#isReplayed) this.#record(line, bytes);
+  }
+
+  #line(changes: LiveChanges, events: readonly TimelineEvent[]): ChangesLine {
+    const { index, atMs } = this.#cluster;
+    return { kind: "changes", index, atMs, changes, ...(events.length > 0 && { events }) };
+  }
+
+  #record(line: ChangesLine, bytes: Buffer): void {
+    this.#keep((history) => {
+      if (history.isFull(line.atMs)) this.#beginSegment(history, line.atMs);
+      else history.add(line, bytes);
+      history.addEvents(line.events ?? []);
+    });
+  }
+
+  #recordUsage(atMs: Instant, bytes: Buffer): void {
+    this.#sendGroup();
+    this.#keep((history) => {
+      // Also while nothing else changes, so that the oldest segments can go.
+      if (history.isFull(atMs)) this.#beginSegment(history, atMs);
+      history.addUsage(atMs, bytes);
+    });
+  }
+
+  /** The state takes the place of the line that led to it. */
+  #beginSegment(history: History, atMs: Instant): void {
+    const { index } = this.#cluster;
+    const line: StateLine = { kind: "state", index, atMs, state: this.#cluster.state() };
+    history.begin(line, encodeLine(line), {
+      ...(this.#gapFromMs !== undefined && { gapFromMs: this.#gapFromMs }),
+      ...(this.#election !== undefined && { election: this.#election }),
+    });
+    this.#gapFromMs = undefined;
+  }
+
+  #flushHistory(): void {
+    const last = this.#history?.last;
+    if (last === undefined || this.#failedMs !== undefined) return;
+    // Entries that change nothing here are recorded too. Otherwise they would look like a gap.
+    if (this.#group.isEmpty && this.#cluster.index > last.index && this.#cluster.atMs > 0) {
+      const line = this.#line(NO_CHANGES, []);
+      this.#record(line, encodeLine(line));
+    }
+    this.#keep((history) => {
+      history.flush();
+      if (this.#unsavedProblems !== undefined) history.keepProblems(this.#unsavedProblems);
+      this.#unsavedProblems = undefined;
+    });
+  }
+
+  /** A full or broken disk costs history only. */
+  #keep(write: (history: History) => void): void {
+    const { clock, log } = this.#options;
+    const history = this.#history;
+    if (history === undefined) return;
+    const failedMs = this.#failedMs;
+    if (failedMs !== undefined && Math.abs(clock.now() - failedMs) < RETRY_HISTORY_MS) return;
+    try {
+      write(history);
+      if (failedMs !== undefined) log("info", "the cluster's history is recorded again");
+      this.#failedMs = undefined;
+    } catch (error) {
+      const message = `the cluster's history is not recorded: ${messageOf(error)}`;
+      if (failedMs === undefined) log("warn", message);
+      this.#failedMs = clock.now();
+      this.#gapFromMs ??= history.last?.atMs;
+    }
+  }
+
+  #sayAlive(): void {
+    const atMs = this.#options.clock.now();
+    this.stream.send({ kind: "alive", atMs, hasLeader: this.#cluster.hasLeader });
+  }
+
+  /** Undefined if it is older than the history. */
+  async at(time: Instant): Promise<StateLine | undefined> {
+    this.#sendGroup();
+    this.#flushHistory();
+    const { index, atMs } = this.#cluster;
+    const line: StateLine | undefined =
+      time < atMs
+        ? await this.#history?.at(time)
+        : { kind: "state", index, atMs, state: this.#cluster.state() };
+    if (line === undefined) return undefined;
+    const usage = await this.usage.at(time);
+    return usage === undefined ? line : { ...line, usage };
+  }
+
+  timeline(fromMs: Instant, toMs: Instant, buckets: number): Timeline {
+    const segments = this.#history?.segments ?? [];
+    const events = this.#events.between(fromMs, toMs);
+    const gaps = segments.flatMap(({ gapFromMs, fromMs: gapToMs }) =>
+      gapFromMs === undefined ? [] : [[gapFromMs, gapToMs] as const],
+    );
+    return {
+      recordedFromMs: segments[0]?.fromMs ?? this.#cluster.atMs,
+      gaps: gaps.filter(([gapFromMs, gapToMs]) => gapFromMs < toMs && gapToMs > fromMs),
+      counts: countEvents(events, fromMs, toMs, buckets),
+      events: events.slice(-MAX_EVENTS),
+      problems: this.#problems.between(fromMs, toMs),
+    };
+  }
+}

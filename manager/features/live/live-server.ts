@@ -1,0 +1,244 @@
+/** Serves the live state over HTTP, in a thread of its own. */
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { finished } from "node:stream/promises";
+import { gzipSync } from "node:zlib";
+import { splitTarget } from "../../../shared/domain/docker-api.ts";
+import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
+import type { ChartRange } from "../../../shared/features/live/usage-lines.ts";
+import type { PageFiles } from "../../../shared/node/page-server/page-files.ts";
+import type { Slots } from "../../../shared/node/slots.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { refuse } from "../../../shared/util/document.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { refusalOf } from "../../api/refusal.ts";
+import type { LiveLoop } from "./live-loop.ts";
+import type { ChartOf } from "./usage-loop.ts";
+
+const PAGE = "/skep/v1/page/";
+
+export interface LivePorts {
+  /** For answers about the past. */
+  readonly slots: Slots;
+  readonly loop: LiveLoop;
+  readonly pageFiles: PageFiles;
+}
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+const MAX_BUCKETS = 2_000;
+const MAX_POINTS = 500;
+const MAX_WAIT_MS = 20_000;
+const MAX_READ_MS = 60_000;
+/** The state of a large cluster takes megabytes. */
+const COMPRESSED_BYTES = 64 << 10;
+
+interface LiveRequest {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly query: URLSearchParams;
+  readonly ports: LivePorts;
+}
+
+type Handler = (request: LiveRequest) => void | Promise<void>;
+
+interface LiveRoute extends RouteFacts {
+  readonly method: "GET";
+  readonly handler: Handler;
+}
+
+const STATE_ROUTES: readonly LiveRoute[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/live",
+    handler: streamLive,
+    page: "read-only",
+    about: "Streams the cluster's live state and its changes, one JSON object a line.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/at",
+    handler: sendPast,
+    page: "read-only",
+    about: "Returns the live state as it was at a past time.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/timeline",
+    handler: sendTimeline,
+    page: "read-only",
+    about: "Lists the deploys, failures and elections in a range of time.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/usage",
+    handler: sendUsage,
+    page: "read-only",
+    about: "Returns a chart of the usage of the cluster, of nodes, of services or of tasks.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/live/activity",
+    handler: sendActivity,
+    page: "read-only",
+    about:
+      "Returns a chart of the requests, errors and replicas of the service with the id `service`.",
+  },
+];
+
+export const LIVE_ROUTES: readonly RouteFacts[] = [
+  ...STATE_ROUTES,
+  { method: "GET", path: `${PAGE}:file`, about: "Returns one of the web page's files." },
+];
+
+export function createLiveServer(ports: LivePorts): Server {
+  return createServer((request, response) => {
+    answer(request, response, ports).catch((error: unknown) => {
+      if (response.headersSent) {
+        response.destroy();
+        return;
+      }
+      const { status, message } = refusalOf(error);
+      const text = `${JSON.stringify({ message })}\n`;
+      response.writeHead(status, { "Content-Type": "application/json" }).end(text);
+    });
+  });
+}
+
+async function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  ports: LivePorts,
+): Promise<void> {
+  const { path, query } = splitTarget(request.url ?? "/");
+  if (path.startsWith(PAGE)) {
+    request.resume();
+    return ports.pageFiles.send(path.slice(PAGE.length), request, response);
+  }
+  const handler = STATE_ROUTES.find((route) => route.path === path)?.handler;
+  const isRead = request.method === "GET" || request.method === "HEAD";
+  if (handler === undefined || !isRead) throw new ClusterError("NOT_FOUND", "page not found");
+  request.resume();
+  const asked = { request, response, query: new URLSearchParams(query), ports };
+  if (handler === streamLive) return handler(asked);
+  await inTurn(ports.slots, response, () => handler(asked));
+}
+
+/** Answers about the past take much memory. */
+async function inTurn(
+  slots: Slots,
+  response: ServerResponse,
+  answerIt: () => void | Promise<void>,
+): Promise<void> {
+  const waiting = new AbortController();
+  const message = "too many history queries: try again later";
+  const giveUp = (): void => waiting.abort(new ClusterError("UNAVAILABLE", message));
+  const timer = setTimeout(giveUp, MAX_WAIT_MS);
+  response.once("close", giveUp);
+  try {
+    await slots.run(waiting.signal, async () => {
+      clearTimeout(timer);
+      await answerIt();
+    });
+    // Without a slot, so that slow readers delay no others. After MAX_READ_MS they are cut off.
+    await finished(response, { signal: AbortSignal.timeout(MAX_READ_MS) });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function streamLive({ request, response, query, ports: { loop } }: LiveRequest): void {
+  const after = query.has("since") ? numberIn(query, "since") : undefined;
+  if (loop.stream.isFull) {
+    throw new ClusterError("UNAVAILABLE", "too many readers of the live state: try again later");
+  }
+  response.writeHead(200, { "Content-Type": "application/x-ndjson", "Cache-Control": "no-store" });
+  if (request.method === "HEAD") response.end();
+  else loop.stream.add(response, after);
+}
+
+async function sendPast(asked: LiveRequest): Promise<void> {
+  const { query, ports } = asked;
+  const { loop } = ports;
+  const time = numberIn(query, "time");
+  const line = await loop.at(time);
+  if (line === undefined) {
+    const { recordedFromMs } = loop.timeline(time, time + 1, 1);
+    const begin = new Date(recordedFromMs).toISOString();
+    const message = `time: ${time}: this manager's history begins at ${recordedFromMs} (${begin})`;
+    throw new ClusterError("OUT_OF_RANGE", message);
+  }
+  sendJson(asked, line);
+}
+
+function sendTimeline(asked: LiveRequest): void {
+  const { query, ports } = asked;
+  const { from, to } = rangeIn(query, DAY_MS);
+  const buckets = numberIn(query, "buckets", 100);
+  if (buckets < 1 || buckets > MAX_BUCKETS) {
+    refuse("buckets", `${buckets}: expected 1 to ${MAX_BUCKETS}`);
+  }
+  sendJson(asked, ports.loop.timeline(from, to, buckets));
+}
+
+async function sendUsage(asked: LiveRequest): Promise<void> {
+  const { query, ports } = asked;
+  sendJson(asked, await ports.loop.usage.chart(chartOf(query), chartRangeIn(query)));
+}
+
+async function sendActivity(asked: LiveRequest): Promise<void> {
+  const { query, ports } = asked;
+  const id = query.get("service") ?? refuse("service", "missing: expected the id of a service");
+  sendJson(asked, await ports.loop.usage.activity(id, chartRangeIn(query)));
+}
+
+function chartRangeIn(query: URLSearchParams): ChartRange {
+  const { from: fromMs, to: toMs } = rangeIn(query, HOUR_MS);
+  const points = numberIn(query, "points", 100);
+  if (points < 1 || points > MAX_POINTS) refuse("points", `${points}: expected 1 to ${MAX_POINTS}`);
+  return { fromMs, toMs, points };
+}
+
+function chartOf(query: URLSearchParams): ChartOf {
+  const by = query.get("by");
+  if (by === "node" || by === "service") return { kind: `${by}s` };
+  if (by !== null) refuse("by", `${by}: expected node or service`);
+  for (const kind of ["node", "service", "tasks"] as const) {
+    const id = query.get(kind);
+    if (id !== null) return { kind, id };
+  }
+  return { kind: "cluster" };
+}
+
+function rangeIn(
+  query: URLSearchParams,
+  usualMs: number,
+): { readonly from: Instant; readonly to: Instant } {
+  const to = numberIn(query, "to", Date.now());
+  const from = numberIn(query, "from", Math.max(0, to - usualMs));
+  if (from >= to) refuse("from", `${from}: expected a time before ${to}`);
+  return { from, to };
+}
+
+function sendJson({ request, response }: LiveRequest, value: object): void {
+  const plain = Buffer.from(`${JSON.stringify(value)}\n`);
+  const accepted = String(request.headers["accept-encoding"] ?? "");
+  const isCompressed = plain.length > COMPRESSED_BYTES && /\bgzip\b(?!;q=0)/.test(accepted);
+  // In this thread, because Raft may need libuv's for its disk.
+  const bytes = isCompressed ? gzipSync(plain, { level: 1 }) : plain;
+  response.writeHead(200, {
+    "Content-Type": "application/json",
+    "Content-Length": bytes.length,
+    "Cache-Control": "no-store",
+    ...(isCompressed && { "Content-Encoding": "gzip" }),
+  });
+  response.end(request.method === "HEAD" ? undefined : bytes);
+}
+
+/** Required without `usual`. */
+function numberIn(query: URLSearchParams, name: string, usual?: number): number {
+  const text = query.get(name);
+  if (text === null && usual !== undefined) return usual;
+  const value = Number(text);
+  if (text !== null && /^\d+$/.test(text) && Number.isSafeInteger(value)) return value;
+  return refuse(name, `${text ?? "missing"}: expected a whole number`);
+}

@@ -1,0 +1,63 @@
+/** Holds the services that `skep migrate` imports from a Docker Swarm, and releases them. */
+import {
+  MIGRATING_PATH,
+  type MigratingService,
+  STAGES_PATH,
+} from "../../../shared/features/migration/api.ts";
+import { withKeptFolders } from "../../../shared/features/migration/kept-folders.ts";
+import { withKeptMounts } from "../../../shared/features/migration/kept-mounts.ts";
+import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
+import { acting } from "../../api/ask-leader.ts";
+import { changeOf } from "../../api/event.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
+import { type Handler, json, read } from "../../api/route.ts";
+import { holdService } from "./hold-service.ts";
+import { changeStages } from "./stages.ts";
+
+const listMigrating: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) =>
+    json(
+      [...tx.all("service")].flatMap(({ id, meta, spec, migration }): MigratingService[] =>
+        migration
+          ? [
+              {
+                ID: id,
+                Name: spec.Name ?? id,
+                Version: meta.versionIndex,
+                Spec: spec,
+                Migration: migration,
+              },
+            ]
+          : [],
+      ),
+    ),
+  );
+
+export const MIGRATION: ManagerFeature = {
+  complete: (spec, stored) => withKeptFolders(withKeptMounts(spec, stored), stored),
+  check: (_tx, { Name }, stored) =>
+    stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [],
+  clusterActions: { "hold-service": holdService, "change-stages": changeStages },
+  serviceEvent: (before, after) =>
+    changeOf("migration", before.migration?.stage, after.migration?.stage),
+  routes: [
+    {
+      method: "GET",
+      path: MIGRATING_PATH,
+      handler: listMigrating,
+      about: "Lists the services that come from a Docker Swarm (`skep migrate status`).",
+    },
+    {
+      method: "POST",
+      path: MIGRATING_PATH,
+      handler: acting("hold-service"),
+      about: "Creates or changes a service that starts no task yet (`skep migrate import`).",
+    },
+    {
+      method: "POST",
+      path: STAGES_PATH,
+      handler: acting("change-stages"),
+      about: "Starts and stops such services (`skep migrate move`, `back` and `finish`).",
+    },
+  ],
+};

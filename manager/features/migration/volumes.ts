@@ -1,0 +1,54 @@
+/** What the beginning of a service's way asks of its volumes, and does to their homes. */
+
+import type { Node, Service } from "../../../shared/domain/objects.ts";
+import type { FoundHome, SeenHome } from "../../../shared/features/migration/api.ts";
+import { volumesOfSlots } from "../../../shared/features/migration/swarm-volumes.ts";
+import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
+import { refuse, show } from "../../../shared/util/document.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { WriteTx } from "../../store/types.ts";
+import { storesHomes } from "../../volumes/claim.ts";
+import { currentHome } from "../../volumes/current-home.ts";
+import { binds, homeAt, writeHome } from "../../volumes/home.ts";
+import { hasOutdatedCopy, isUnderWay } from "../../volumes/moving.ts";
+import type { VolumeView } from "../../volumes/volume-view.ts";
+
+/** Refuses to begin the service's way unless its volumes rest where the command has seen them. */
+export function checkVolumesRest(
+  view: VolumeView,
+  service: Service,
+  seen: readonly SeenHome[],
+): void {
+  for (const name of new Set([...volumesOfSlots(service), ...seen.map(({ Name }) => Name)])) {
+    const move = view.movesOf(name).find(isUnderWay);
+    if (move !== undefined) {
+      const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
+      const message = `volume ${name} is on its way to ${move.targetHostname}; ${remedy}`;
+      refuse("", message, "FAILED_PRECONDITION");
+    }
+    // The Swarm could start a task on that copy. The command tries again.
+    const doomed = view.recordedCopiesOf(name).filter(({ role, fate }) => role === "other" && fate);
+    const isBusy = ({ id }: Node): boolean =>
+      hasOutdatedCopy(view, name, id) || doomed.some(({ nodeId }) => nodeId === id);
+    if ([...view.nodes()].some(isBusy)) {
+      refuse("", `a node has yet to put away its outdated copy of volume ${name}`, "UNAVAILABLE");
+    }
+  }
+  for (const { Name, NodeID } of seen) {
+    const home = currentHome(view, Name);
+    if ((binds(home) ? home.nodeId : "") === NodeID) continue;
+    refuse("", `update out of sequence: the home of ${Name} has changed`, "FAILED_PRECONDITION");
+  }
+}
+
+/** Gives a home to each volume that has none, on the node where the command has found it. */
+export function adoptVolumes(tx: WriteTx, view: VolumeView, found: readonly FoundHome[]): void {
+  for (const { Name, NodeID } of found) {
+    if (!isVolumeName(Name)) refuse("Found", `${show(Name)}: expected the name of a volume`);
+    const node = tx.get("node", NodeID as NodeId);
+    if (node === undefined) refuse("Found", `${show(NodeID)}: expected the id of a node`);
+    const stored = tx.get("volumeHome", Name);
+    if (!storesHomes(tx) || binds(stored) || binds(currentHome(view, Name))) continue;
+    writeHome(tx, stored, { ...homeAt(Name, node.id, view.nodeOf, undefined), used: true });
+  }
+}

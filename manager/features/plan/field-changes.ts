@@ -1,0 +1,72 @@
+/** Compares two documents of the API, field by field. */
+import type { FieldChange } from "../../../shared/domain/plan-report.ts";
+
+type Value = string | number | boolean;
+type Words = readonly string[];
+type Document = Readonly<Record<string, unknown>>;
+
+/** Lists of objects are compared by these, so that a new port is not a change of all ports. */
+const NAMES = ["Target", "SecretName", "ConfigName", "Name", "TargetPort"] as const;
+
+/** For these fields, 0 or false means something else than no value. */
+const ZERO_COUNTS = /\.(?:Init|MemorySwappiness|SwapBytes)$/;
+
+/** As in Go's encoder, a zero, false, and an empty string, list or object are the same as none. */
+export function fieldChanges(before: object, after: object): readonly FieldChange[] {
+  const from = flatten(before);
+  const to = flatten(after);
+  return [...new Set([...from.keys(), ...to.keys()])].sort().flatMap((Field) => {
+    const [old, next] = [from.get(Field), to.get(Field)];
+    if (JSON.stringify(old) === JSON.stringify(next)) return [];
+    if (isNone(old) && isNone(next) && !ZERO_COUNTS.test(Field)) return [];
+    // Two lists may have the same words, split differently.
+    const isAmbiguous = shown(old) === shown(next);
+    const [From, To] = [old, next].map((one) => (isAmbiguous ? JSON.stringify(one) : shown(one)));
+    return [{ Field, ...(From !== undefined && { From }), ...(To !== undefined && { To }) }];
+  });
+}
+
+function shown(value: Value | Words | undefined): Value | undefined {
+  return typeof value === "object" ? value.join(" ") : value;
+}
+
+function isNone(value: Value | Words | undefined): boolean {
+  return value === undefined || value === 0 || value === false;
+}
+
+function flatten(document: object): ReadonlyMap<string, Value | Words> {
+  const values = new Map<string, Value | Words>();
+  const visit = (path: string, value: unknown): void => {
+    if (value === undefined || value === null) return;
+    if (value === "" && !/(?:^|\.)Labels\./.test(path)) return;
+    if (Array.isArray(value)) visitList(path, value);
+    else if (typeof value === "object") {
+      for (const [key, inner] of Object.entries(value)) visit(`${path}${path && "."}${key}`, inner);
+    } else values.set(path, value as Value);
+  };
+  const visitList = (path: string, list: readonly unknown[]): void => {
+    if (path.endsWith(".Env")) {
+      for (const text of list.map(String)) {
+        const at = text.indexOf("=");
+        values.set(`${path}.${at < 0 ? text : text.slice(0, at)}`, text.slice(at + 1));
+      }
+      return;
+    }
+    if (!list.every((item) => typeof item === "object" && item !== null)) {
+      if (list.length > 0) values.set(path, list.map(String));
+      return;
+    }
+    const names = (list as readonly Document[]).map((item) => nameOf(item));
+    const distinct = new Set(names).size === names.length;
+    list.forEach((item, at) => {
+      visit(`${path}.${distinct ? names[at] : at}`, item);
+    });
+  };
+  visit("", document);
+  return values;
+}
+
+function nameOf(item: Document): unknown {
+  const key = NAMES.find((name) => item[name] !== undefined);
+  return key === undefined ? JSON.stringify(item) : item[key];
+}

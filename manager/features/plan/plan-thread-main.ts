@@ -1,0 +1,44 @@
+/** Entry point of a plan's thread. */
+import { getPriority, setPriority } from "node:os";
+import { parentPort, workerData } from "node:worker_threads";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { PlanQuestion } from "../../api/ports.ts";
+import type { ApiAnswer } from "../../api/route.ts";
+import { ChunkQueue } from "../../raft/host/chunk-queue.ts";
+import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
+
+export type ToPlan =
+  /** Undefined after the image's last chunk. */
+  | { readonly kind: "chunk"; readonly chunk: Uint8Array | undefined }
+  | { readonly kind: "ask"; readonly seq: number; readonly question: PlanQuestion };
+
+export type FromPlan =
+  | { readonly kind: "pull" | "open" }
+  | { readonly kind: "failed"; readonly message: string }
+  | { readonly kind: "answer"; readonly seq: number; readonly answer: ApiAnswer };
+
+/** The manager's own threads go first. */
+const NICE = 5;
+
+const port = parentPort;
+if (port === null) throw new Error("this file is the entry of a worker thread");
+const post = (message: FromPlan): void => port.postMessage(message);
+
+// Of this thread only. Raising it would need a privilege.
+setPriority(0, Math.max(getPriority(), NICE));
+const image = new ChunkQueue(() => post({ kind: "pull" }));
+const opening = PlannedCluster.open(workerData as PlanOrigin, image);
+opening.then(
+  () => post({ kind: "open" }),
+  (error: unknown) => post({ kind: "failed", message: messageOf(error) }),
+);
+port.on("message", (message: ToPlan) => {
+  if (message.kind === "chunk") {
+    image.push(message.chunk);
+    return;
+  }
+  const { seq, question } = message;
+  void opening
+    .then((plan) => plan.ask(question))
+    .then((answer) => post({ kind: "answer", seq, answer }));
+});

@@ -1,0 +1,172 @@
+/**
+ * A manager's open plans. Each has a thread of its own, so that neither its work nor its memory
+ * delays the manager, which only encodes its state, a little at a time.
+ */
+import { Worker } from "node:worker_threads";
+import { hostNetworks } from "../../../shared/node/host-networks.ts";
+import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
+import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import { type NodeId, newId } from "../../../shared/util/ids.ts";
+import type { Rng } from "../../../shared/util/rng.ts";
+import type { PlanQuestion, Plans } from "../../api/ports.ts";
+import type { ApiAnswer } from "../../api/route.ts";
+import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
+import type { Consensus, StateImage } from "../../raft/consensus.ts";
+import type { MemoryOption } from "../../task-limit/limit.ts";
+import type { FromPlan, ToPlan } from "./plan-thread-main.ts";
+import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
+
+export interface PlansOptions extends MemoryOption {
+  readonly image: () => StateImage;
+  readonly consensus: Consensus;
+  readonly nodeId: NodeId;
+  readonly clock: Clock;
+  readonly rng: Rng;
+}
+
+/** Each takes as much memory as the manager's own state. */
+const MAX_OPEN = 4;
+/** Without a question. */
+const MAX_IDLE_MS = 5 * 60_000;
+
+interface OpenPlan {
+  ask(question: PlanQuestion): Promise<ApiAnswer>;
+  close(): void;
+}
+
+interface Entry {
+  readonly plan: Promise<OpenPlan>;
+  idle: Timer;
+}
+
+export class PlanThreads implements Plans {
+  readonly #options: PlansOptions;
+  readonly #open = new Map<string, Entry>();
+
+  constructor(options: PlansOptions) {
+    this.#options = options;
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  async open(signal: AbortSignal): Promise<string> {
+    const { consensus, image, rng } = this.#options;
+    await consensus.readBarrier(withTimeout(signal, REQUEST_TIMEOUT_MS));
+    if (this.#open.size >= MAX_OPEN) {
+      const message = `this manager has ${MAX_OPEN} open plans already: try again when one is done`;
+      throw new ClusterError("UNAVAILABLE", message);
+    }
+    const state = image();
+    const origin = this.#originAt(state.index);
+    const plan = IS_BUILT ? openThread(origin, state) : openHere(origin, state);
+    const id = newId<string>(rng);
+    this.#open.set(id, { plan, idle: this.#closeLater(id) });
+    try {
+      await plan;
+      // No client knows its ID.
+      signal.throwIfAborted();
+    } catch (error) {
+      await this.close(id);
+      throw error;
+    }
+    return id;
+  }
+
+  async ask(id: string, question: PlanQuestion): Promise<ApiAnswer> {
+    const entry = this.#open.get(id);
+    if (entry === undefined) throw new ClusterError("NOT_FOUND", `plan ${id} not found`);
+    entry.idle.cancel();
+    try {
+      return await (await entry.plan).ask(question);
+    } finally {
+      entry.idle.cancel();
+      if (this.#open.has(id)) entry.idle = this.#closeLater(id);
+    }
+  }
+
+  async close(id: string): Promise<void> {
+    const entry = this.#open.get(id);
+    this.#open.delete(id);
+    entry?.idle.cancel();
+    await entry?.plan.then(
+      (plan) => plan.close(),
+      () => {},
+    );
+  }
+
+  async closeAll(): Promise<void> {
+    await Promise.all([...this.#open.keys()].map((id) => this.close(id)));
+  }
+
+  #closeLater(id: string): Timer {
+    return this.#options.clock.after(MAX_IDLE_MS, () => void this.close(id));
+  }
+
+  #originAt(index: number): PlanOrigin {
+    const { consensus, nodeId, clock } = this.#options;
+    const { members, raftId } = consensus.status();
+    const now = clock.now();
+    const memory = { reported: new Map(this.#options.memory?.reported) };
+    return { now, index, raftId, nodeId, members, memory, hostNetworks: hostNetworks() };
+  }
+}
+
+async function openHere(origin: PlanOrigin, image: StateImage): Promise<OpenPlan> {
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    yield* image.chunks();
+  }
+  return await PlannedCluster.open(origin, chunks());
+}
+
+function openThread(origin: PlanOrigin, image: StateImage): Promise<OpenPlan> {
+  const program = packageFile("dist/manager/features/plan/plan-thread-main.js");
+  const worker = new Worker(program, { workerData: origin, name: "plan" });
+  const post = (message: ToPlan): void => worker.postMessage(message);
+  const chunks = image.chunks()[Symbol.iterator]();
+  const asked = new Map<
+    number,
+    { resolve: (answer: ApiAnswer) => void; reject: (error: Error) => void }
+  >();
+  let seq = 0;
+  let gone: Error | undefined;
+  const plan: OpenPlan = {
+    ask: (question) =>
+      new Promise((resolve, reject) => {
+        if (gone !== undefined) return reject(gone);
+        asked.set(++seq, { resolve, reject });
+        post({ kind: "ask", seq, question });
+      }),
+    close: () => void worker.terminate(),
+  };
+  return new Promise((resolve, reject) => {
+    const end = (message: string): void => {
+      gone ??= new ClusterError("UNAVAILABLE", `the plan ended: ${message}`);
+      reject(gone);
+      for (const one of asked.values()) one.reject(gone);
+      asked.clear();
+    };
+    worker.on("message", (message: FromPlan) => {
+      switch (message.kind) {
+        case "pull":
+          post({ kind: "chunk", chunk: chunks.next().value });
+          break;
+        case "open":
+          resolve(plan);
+          break;
+        case "failed":
+          end(message.message);
+          void worker.terminate();
+          break;
+        case "answer":
+          asked.get(message.seq)?.resolve(message.answer);
+          asked.delete(message.seq);
+      }
+    });
+    worker.on("error", (error) => end(messageOf(error)));
+    worker.on("exit", () => end("it was closed"));
+  });
+}

@@ -1,0 +1,137 @@
+/** Finds volumes whose backups fail, don't run or have shrunk. */
+
+import { parseFolderName } from "../../../shared/domain/folders.ts";
+import type { VolumeBackup } from "../../../shared/domain/objects.ts";
+import { acceptCommand } from "../../../shared/features/volume-backups/backup-words.ts";
+import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
+import { formatMinute } from "../../../shared/util/age.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import { reportsCopies } from "../../volumes/copies.ts";
+import { binds } from "../../volumes/home.ts";
+import { overdueMs } from "../volume-backups/due.ts";
+import type { CopiesView } from "../volume-copies/copies-loop.ts";
+import { type Finding, nodeSubject, type Scene } from "./finding.ts";
+import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence, shellWord } from "./wording.ts";
+
+const OVERDUE_MS = 3_600_000;
+
+export function backupFindings(scene: Scene, copies?: CopiesView): readonly Finding[] {
+  const records = [...scene.tx.all("volumeBackup")];
+  return [
+    ...failureFindings(scene),
+    ...records.flatMap((record) => dropFinding(scene, record) ?? []),
+    ...records.flatMap((record) => lapseFinding(scene, record, copies) ?? []),
+  ];
+}
+
+function aboutVolume(
+  { tx }: Scene,
+  key: string,
+  name: string,
+): Pick<Finding, "key" | "aliases" | "kind" | "severity" | "evidence" | "services" | "nodes"> {
+  const home = tx.get("volumeHome", name);
+  const node = home && tx.get("node", home.nodeId);
+  return {
+    key: `${key} ${name}`,
+    aliases: [`${key} ${name}`],
+    kind: "failed-backup",
+    severity: "warning",
+    evidence: {},
+    services: [],
+    nodes: node === undefined ? [] : [nodeSubject(node)],
+  };
+}
+
+function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
+  const { id, drop, schedule, lapse, last } = record;
+  if (drop === undefined || (schedule === "" && lapse === undefined)) return undefined;
+  const what = drop.dump === undefined ? dropText(drop) : `its dump ${dropText(drop)}`;
+  return {
+    ...aboutVolume(scene, "backup-drop", id),
+    title: `The backup of ${namesOf([id])} is far smaller than before`,
+    cause: sentence(what),
+    startedMs: last?.endedMs ?? scene.now,
+    consequences: [
+      { text: `The last backup before the drop is from ${formatMinute(drop.beforeMs)}` },
+      { text: "No old snapshot is removed until the size recovers, or you accept it" },
+    ],
+    next: {
+      text: `Check the data. If they are lost, run \`skep volume restore ${shellWord(id)}\`. If the smaller size is right, accept it.`,
+      command: acceptCommand("size", shellWord(id)),
+    },
+  };
+}
+
+/** True after `docker volume rm` on the home. `skep volume rm` removes the record itself. */
+function isRemoved({ tx }: Scene, name: string, copies: CopiesView | undefined): boolean {
+  const home = tx.get("volumeHome", name);
+  if (!binds(home) || parseFolderName(name) !== undefined) return false;
+  const list = reportsCopies(tx.get("node", home.nodeId)) && copies?.holdings.get(home.nodeId);
+  return !!list && !list.get(name)?.copies.some(({ role }) => role === "other");
+}
+
+function lapseFinding(
+  scene: Scene,
+  record: VolumeBackup,
+  copies: CopiesView | undefined,
+): Finding | undefined {
+  const { id, lapse, last } = record;
+  if (lapse === undefined || isRemoved(scene, id, copies)) return undefined;
+  return {
+    ...aboutVolume(scene, "backup-lapse", id),
+    title: `Volume ${namesOf([id])} is ${last === undefined ? "not" : "no longer"} backed up`,
+    cause: `No backup runs, because ${reasonText(lapse.reason)}`,
+    startedMs: lapse.sinceMs,
+    consequences: [lastBackupOf(record)],
+    next: {
+      text: "Change the service so that the volume is backed up. If it needs no backups, say so.",
+      command: acceptCommand("stop", shellWord(id)),
+    },
+  };
+}
+
+function lastBackupOf({ id, last, drop }: VolumeBackup): { readonly text: string } {
+  if (last === undefined) return { text: `${id} has no backup` };
+  const takenMs = drop?.beforeMs ?? last.takenMs;
+  return { text: `The last good backup of ${id} is from ${formatMinute(takenMs)}` };
+}
+
+function failureFindings({ tx, now }: Scene): readonly Finding[] {
+  const failing = [...tx.all("volumeBackup")].filter((record) => {
+    if (record.schedule === "") return false;
+    if ((record.outcome?.failures ?? 0) > 0) return true;
+    // The problem of a lost node says that its volumes are out of reach.
+    const home = tx.get("volumeHome", record.id);
+    const isUp = home?.used === true && tx.get("node", home.nodeId)?.status.state === "ready";
+    return isUp && record.run === undefined && overdueMs(record, now) > OVERDUE_MS;
+  });
+  const errorOf = ({ outcome }: VolumeBackup): string =>
+    (outcome?.failures ?? 0) > 0 ? outcome?.error || "no reason given" : "";
+  const gist = (record: VolumeBackup): string => gistOf(errorOf(record).replaceAll(record.id, ""));
+  return [...groupBy(failing, gist)].map(([key, records]): Finding => {
+    const first = records[0] as VolumeBackup;
+    const error = errorOf(first);
+    const names = namesOf(records.map(({ id }) => id));
+    const homes = new Set(records.flatMap(({ id }) => tx.get("volumeHome", id)?.nodeId ?? []));
+    return {
+      key: `failed-backup ${hashOf(key)}`,
+      aliases: records.map(({ id }) => `backup ${id}`),
+      kind: "failed-backup",
+      severity: "warning",
+      title: `The backup of ${names} ${error === "" ? "is overdue" : "has failed"}`,
+      cause:
+        error === ""
+          ? "No backup has run since it was due."
+          : `The last try failed: ${reasonText(error)}`,
+      startedMs: error === "" ? now - overdueMs(first, now) : (first.outcome?.endedMs ?? now),
+      evidence: printedIn(error),
+      consequences: records.map(lastBackupOf),
+      next: {
+        text: "Mend the cause, then try again.",
+        command: `skep volume backup ${shellWord(first.id)}`,
+      },
+      services: [],
+      nodes: [...homes].flatMap((id) => tx.get("node", id) ?? []).map(nodeSubject),
+    };
+  });
+}

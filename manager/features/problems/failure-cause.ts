@@ -1,0 +1,94 @@
+/** Says why a task failed, and what to do about that. */
+import type { NextStep } from "../../../shared/features/problems/problem.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
+import { cannotStart } from "./start-errors.ts";
+import type { Failure } from "./streak.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
+import { reasonText, spanOf } from "./wording.ts";
+
+type FailureCause = Omit<Trouble, "sinceMs">;
+
+/** These match the errors that agents report, which are in Swarm's words. */
+const UNHEALTHY = /unhealthy container/;
+const OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
+const EXITED = /^task: non-zero exit \(\d+\)$/;
+
+export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
+  const { taskId, nodeId, specVersion, exitCode, err, state } = failure;
+  const isOutOfMemory = OUT_OF_MEMORY.test(err);
+  const hasRun = isOutOfMemory || state === "complete" || EXITED.test(err) || UNHEALTHY.test(err);
+  if (!hasRun && failure.upMs === undefined) {
+    return { ...cannotStart(scene, failure), nodeId, specVersion };
+  }
+  // Skep stops an unhealthy task, so its exit code says nothing.
+  const hasExited = exitCode !== undefined && !UNHEALTHY.test(err);
+  return {
+    kind: "crash-loop",
+    ...(isOutOfMemory ? outOfMemory(scene) : endOfRun(scene, failure)),
+    nodeId,
+    specVersion,
+    witness: taskId,
+    evidence: {
+      task: taskId,
+      ...(hasExited && { exitCode }),
+      ...(isOutOfMemory && { outOfMemory: true }),
+    },
+  };
+}
+
+export function readLogs({ word }: ServiceScene, text: string): NextStep {
+  return { text, command: `skep service logs --tail 100 ${word}` };
+}
+
+type Explanation = Omit<FailureCause, "kind">;
+
+function outOfMemory({ service, word }: ServiceScene): Explanation {
+  const says = ["runs out of memory"] as const;
+  const limit = service.spec.TaskTemplate?.Resources?.Limits?.MemoryBytes;
+  if (!limit) {
+    const cause = "The kernel kills its process because the node is out of memory.";
+    return { says, cause, next: { text: "See what uses the memory.", command: "skep top" } };
+  }
+  const doubled = Math.ceil((2 * limit) / 2 ** 20);
+  return {
+    says,
+    cause: `The kernel kills its process: it is out of memory at its limit of ${formatBytes(limit)}.`,
+    next: {
+      text: "Raise its memory limit, or find out why it needs more.",
+      command: `skep service update --limit-memory ${doubled}M ${word}`,
+    },
+  };
+}
+
+function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure): Explanation {
+  if (UNHEALTHY.test(err)) {
+    return {
+      says: ["fails its health check"],
+      cause:
+        upMs === undefined
+          ? "Its health check never passes, so its task is stopped."
+          : `Its health check fails after about ${spanOf(upMs)}, so its task is stopped.`,
+      next: readLogs(scene, "Read the health check's output and the log."),
+    };
+  }
+  const when = (upMs ?? 0) < 1_500 ? "right after its start" : `after about ${spanOf(upMs ?? 0)}`;
+  if (state === "complete") {
+    return {
+      says: ["keeps restarting"],
+      cause: `Its process exits with code 0 ${when}, and its restart policy starts it again.`,
+      next: {
+        text: "Keep its process in the foreground. If it should run only once, change the policy.",
+        command: `skep service update --restart-condition on-failure ${scene.word}`,
+      },
+    };
+  }
+  return {
+    sharedKey: `exit ${exitCode}`,
+    needsSameOutput: true,
+    says: ["keeps crashing", "keep crashing"],
+    cause: EXITED.test(err)
+      ? `Its process exits with code ${exitCode} ${when}.`
+      : `Its task fails ${when}: ${reasonText(err || "no reason given")}`,
+    next: readLogs(scene, "Read its log."),
+  };
+}

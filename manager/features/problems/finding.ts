@@ -1,0 +1,38 @@
+/** What the checks look at, and what they find. */
+
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
+import type { Problem, ProblemKind, Subject } from "../../../shared/features/problems/problem.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { ReadTx } from "../../store/types.ts";
+
+/** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
+export interface Finding extends Omit<Problem, "id" | "endedMs"> {
+  /** Equal causes have equal keys. */
+  readonly key: string;
+  /**
+   * Names what the finding is about, if that is not its services. A finding with a new key
+   * continues the problem that had one of these.
+   */
+  readonly aliases?: readonly string[];
+  /** The failed task's output is on its way. Until then the earlier evidence stays. */
+  readonly awaitsEvidence?: boolean;
+}
+
+export interface Scene {
+  readonly tx: ReadTx;
+  readonly now: Instant;
+  /**
+   * True once a check has asked in every pass for `graceMs`, and at once while a problem of this
+   * kind is open about the subject. So a new leader does not end what the last one found.
+   */
+  hasLasted(kind: ProblemKind, subject: string, graceMs: number, detail?: string): boolean;
+}
+
+export function nodeSubject(node: Node): Subject {
+  return { id: node.id, name: hostnameOf(node) };
+}
+
+export function serviceSubject({ id, spec }: Service): Subject {
+  return { id, name: spec.Name ?? id };
+}

@@ -1,0 +1,202 @@
+/** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
+
+import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import type { RaftMember } from "../../raft/consensus.ts";
+import type { Change, ReadTx } from "../../store/types.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
+import { certificatesOf } from "../sites/certificates/status.ts";
+import { EDGE_REPORTS } from "../sites/edge-reports.ts";
+import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
+import { backupFindings } from "./backups.ts";
+import {
+  clusterCertificateFindings,
+  siteCertificateFindings,
+  type ValidityOf,
+} from "./certificates.ts";
+import { disputeFindings } from "./disputed-volumes.ts";
+import { type Finding, serviceSubject } from "./finding.ts";
+import { type Ledger, record } from "./ledger.ts";
+import { lostNodeFindings } from "./lost-nodes.ts";
+import {
+  diskFindings,
+  edgeFindings,
+  engineFindings,
+  isNearlyFull,
+  versionFindings,
+} from "./node-checks.ts";
+import { Patience } from "./patience.ts";
+import { unreachableFindings } from "./quorum.ts";
+import { receiverFindings } from "./receivers.ts";
+import { checkService, type ServiceVerdict } from "./service-check.ts";
+import {
+  type EvidenceScene,
+  isTroubled,
+  serviceFindings,
+  type TaskOutput,
+  type Troubled,
+} from "./service-findings.ts";
+import { TaskTally } from "./service-tasks.ts";
+import { shellWord } from "./wording.ts";
+
+/** What the store does not know. */
+export interface Observations {
+  readonly now: Instant;
+  readonly members: readonly RaftMember[];
+  readonly views: ViewReader;
+  readonly silentEngines: ReadonlySet<NodeId>;
+  readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
+  readonly validityOf: ValidityOf;
+}
+
+/** After an election, the nodes have connected and reported within this time. */
+const SETTLE_MS = 10_000;
+/** The checks that read all nodes, sites or backups run this seldom. */
+const SURVEY_MS = 5_000;
+const MAX_WITNESSES = 100;
+const MAX_INHERITED = 100;
+const STREAKS_A_SERVICE = 5;
+
+export class Judge {
+  readonly #tally: TaskTally;
+  readonly #patience = new Patience();
+  readonly #surveyPatience = new Patience();
+  /** Holds the nodes with a disk that is nearly full. */
+  readonly #disks: Map<NodeId, readonly NodeDisk[]>;
+  #ledger: Ledger;
+  #survey: { readonly atMs: Instant; readonly findings: readonly Finding[] } | undefined;
+  #isSettled = false;
+  #witnesses: readonly TaskId[] = [];
+
+  constructor(tx: ReadTx, inherited: Ledger) {
+    this.#ledger = inherited;
+    this.#tally = new TaskTally(tx, inherited.streaks);
+    this.#disks = new Map(Object.entries(inherited.disks) as [NodeId, readonly NodeDisk[]][]);
+  }
+
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  /** The tasks whose output the next pass wants. */
+  get witnesses(): readonly TaskId[] {
+    return this.#witnesses;
+  }
+
+  apply(tx: ReadTx, change: Change): void {
+    this.#tally.apply(tx, change);
+    if (change.table === "volumeBackup" || change.table === "volumeCopy") this.#survey = undefined;
+    if (change.table === "node" && change.kind === "remove") this.#disks.delete(change.before.id);
+  }
+
+  noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void {
+    if (disks.some(isNearlyFull)) this.#disks.set(nodeId, disks);
+    else this.#disks.delete(nodeId);
+  }
+
+  pass(tx: ReadTx, seen: Observations): Ledger {
+    const { now, members } = seen;
+    const scene = this.#sceneOf(tx, seen, this.#patience);
+    this.#isSettled ||= this.#patience.heldMs("judging") >= SETTLE_MS;
+    this.#tally.followNodes(tx);
+    const verdicts = this.#checkServices(scene);
+    const troubled = verdicts.filter(isTroubled);
+    const findings = [
+      ...serviceFindings(scene, verdicts),
+      ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
+      ...unreachableFindings(scene, members),
+      ...engineFindings(scene, seen.silentEngines),
+      ...diskFindings(scene, this.#disks),
+      ...this.#surveyed(tx, seen),
+    ];
+    const { open, ended } = record(this.#ledger, findings, now, this.#isSettled);
+    const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
+    this.#witnesses = [
+      ...troubled.filter(({ service }) => shown.has(service.id)),
+      ...troubled.filter(({ service }) => scene.keyOf(service.id) === undefined),
+    ]
+      .flatMap(({ trouble }) => trouble.witness ?? [])
+      .slice(0, MAX_WITNESSES);
+    const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
+    this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled) };
+    return this.#ledger;
+  }
+
+  #sceneOf(tx: ReadTx, { now, outputs }: Observations, patience: Patience): EvidenceScene {
+    patience.beginPass(now);
+    const open = new Set<string>();
+    const keys = new Map<string, string>();
+    for (const { key, aliases, problem } of this.#ledger.open) {
+      const subjects = [...problem.services, ...problem.nodes].map(({ id }) => id);
+      for (const subject of [...aliases, ...subjects]) open.add(`${problem.kind} ${subject}`);
+      for (const alias of aliases) keys.set(alias, key);
+    }
+    return {
+      tx,
+      now,
+      outputs,
+      keyOf: (serviceId) => keys.get(serviceId),
+      hasLasted(kind, subject, graceMs, detail = "") {
+        const heldMs = patience.heldMs(`${kind} ${subject} ${detail}`);
+        const isOpen = (one: string): boolean => open.has(`${one} ${subject}`);
+        // A node that goes down after its manager or its engine has failed stays one problem.
+        const goesOn = kind === "lost-node" && (isOpen("quorum") || isOpen("engine"));
+        return heldMs >= graceMs || isOpen(kind) || goesOn;
+      },
+    };
+  }
+
+  #checkServices(scene: EvidenceScene): readonly ServiceVerdict[] {
+    const { tx, now } = scene;
+    const tally = this.#tally;
+    const verdicts: ServiceVerdict[] = [];
+    for (const id of tally.suspects) {
+      const service = tx.get("service", id);
+      if (service === undefined) {
+        tally.forget(id);
+        continue;
+      }
+      // The stored time may lie in the future of a clock that was set back.
+      tally.heal(tx, id, ({ id: taskId, meta }) =>
+        Math.max(now - meta.updatedMs, this.#patience.heldMs(taskId)),
+      );
+      const { name } = serviceSubject(service);
+      const about = { service, name, word: shellWord(name), tasks: tally.of(id), tally };
+      const verdict = checkService({ ...scene, ...about });
+      if (verdict === undefined) tally.suspects.delete(id);
+      else verdicts.push(verdict);
+    }
+    return verdicts;
+  }
+
+  #surveyed(tx: ReadTx, seen: Observations): readonly Finding[] {
+    const { now, views, validityOf } = seen;
+    const last = this.#survey;
+    if (last !== undefined && Math.abs(now - last.atMs) < SURVEY_MS) return last.findings;
+    const scene = this.#sceneOf(tx, seen, this.#surveyPatience);
+    const nodes = [...tx.all("node")];
+    const sites = certificatesOf(tx, now, views);
+    const findings = [
+      ...edgeFindings(scene, nodes.filter(isEdge), views.read(EDGE_REPORTS)),
+      ...siteCertificateFindings(scene, sites),
+      ...clusterCertificateFindings(scene, nodes, validityOf),
+      ...disputeFindings(scene),
+      ...backupFindings(scene, views.read(COPIES_VIEW)),
+      ...receiverFindings(scene),
+      ...versionFindings(scene, nodes),
+    ];
+    this.#survey = { atMs: now, findings };
+    return findings;
+  }
+
+  #streaksOf(troubled: readonly Troubled[]): Ledger["streaks"] {
+    const streaks: Record<ServiceId, Ledger["streaks"][string]> = {};
+    for (const { service } of troubled.slice(0, MAX_INHERITED)) {
+      const all = [...this.#tally.of(service.id).streaks.values()].filter((one) => !one.isQuiet);
+      if (all.length > 0) streaks[service.id] = all.slice(0, STREAKS_A_SERVICE);
+    }
+    return streaks;
+  }
+}

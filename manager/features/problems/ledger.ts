@@ -1,0 +1,169 @@
+/**
+ * Turns each pass's findings into problems that have an id, a start and an end. The leader keeps the
+ * ledger and the other managers copy it, so the next leader goes on with the same problems.
+ */
+
+import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import {
+  type Consequence,
+  type Evidence,
+  type Problem,
+  type ProblemKind,
+  SEVERITIES,
+} from "../../../shared/features/problems/problem.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { Finding } from "./finding.ts";
+import type { Streak } from "./streak.ts";
+import { hashOf } from "./wording.ts";
+
+export interface Entry {
+  readonly key: string;
+  readonly aliases: readonly string[];
+  readonly problem: Problem;
+  /** Since when the checks don't find the problem. */
+  readonly goneMs?: Instant;
+}
+
+export interface Ledger {
+  readonly open: readonly Entry[];
+  /** The last ones, for the history of a manager that has missed their end. */
+  readonly ended: readonly Problem[];
+  /** These two let a new leader go on where neither the store nor a node tells it enough. */
+  readonly streaks: Readonly<Record<string, readonly Streak[]>>;
+  readonly disks: Readonly<Record<string, readonly NodeDisk[]>>;
+}
+
+export const EMPTY_LEDGER: Ledger = { open: [], ended: [], streaks: {}, disks: {} };
+
+/** A problem that is found again within this time has not ended. */
+const GONE_MS = 3_000;
+const MAX_OF_A_KIND = 10;
+const MAX_SUBJECTS = 100;
+const MAX_CONSEQUENCES = 12;
+const MAX_ENDED = 30;
+
+/** A cause comes before what it may have caused. */
+const ORDER: readonly ProblemKind[] = [
+  "quorum",
+  "lost-node",
+  "engine",
+  "disk",
+  "edge",
+  "crash-loop",
+  "rejected-tasks",
+  "waiting-volume",
+  "waiting-tasks",
+  "update",
+  "missing-replicas",
+  "certificate",
+  "failed-job",
+  "failed-backup",
+  "notifications",
+  "mixed-versions",
+];
+
+function compareProblems(a: Omit<Problem, "id">, b: Omit<Problem, "id">): number {
+  return (
+    SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
+    ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) ||
+    a.startedMs - b.startedMs ||
+    (a.title < b.title ? -1 : 1)
+  );
+}
+
+/** @param mayEnd false while a new leader has not yet heard from all nodes */
+export function record(
+  before: Pick<Ledger, "open" | "ended">,
+  found: readonly Finding[],
+  now: Instant,
+  mayEnd: boolean,
+): Pick<Ledger, "open" | "ended"> {
+  const findings = bounded(found, new Set(before.open.map(({ key }) => key)));
+  const keys = new Set(findings.map(({ key }) => key));
+  const byKey = new Map(before.open.map((entry) => [entry.key, entry]));
+  const left = new Set(before.open.filter(({ key }) => !keys.has(key)));
+  const open = findings.map((finding) => {
+    const aliases = (finding.aliases ?? finding.services.map(({ id }) => id)).slice(
+      0,
+      MAX_SUBJECTS,
+    );
+    const earlier =
+      byKey.get(finding.key) ??
+      [...left].find((entry) => entry.aliases.some((alias) => aliases.includes(alias)));
+    if (earlier !== undefined) left.delete(earlier);
+    const problem = problemOf(finding, earlier?.problem, before.ended, now);
+    return { key: finding.key, aliases, problem } as Entry;
+  });
+  const ended = [...before.ended];
+  for (const entry of left) {
+    const goneMs = Math.min(entry.goneMs ?? now, now);
+    if (!mayEnd || now - goneMs < GONE_MS) open.push({ ...entry, goneMs });
+    else ended.push({ ...entry.problem, endedMs: Math.max(goneMs, entry.problem.startedMs) });
+  }
+  open.sort((a, b) => compareProblems(a.problem, b.problem));
+  return {
+    open,
+    ended: ended.length === before.ended.length ? before.ended : ended.slice(-MAX_ENDED),
+  };
+}
+
+function problemOf(
+  finding: Finding,
+  earlier: Problem | undefined,
+  ended: readonly Problem[],
+  now: Instant,
+): Problem {
+  const { key, aliases: _, awaitsEvidence, ...told } = finding;
+  // The start of a problem that comes again may lie in its last time.
+  const prefix = `${hashOf(key)}-`;
+  const lastEndMs = ended.findLast(({ id }) => id.startsWith(prefix))?.endedMs ?? 0;
+  const startedMs = earlier?.startedMs ?? Math.min(now, Math.max(told.startedMs, lastEndMs + 1));
+  return {
+    id: earlier?.id ?? prefix + startedMs.toString(36),
+    ...told,
+    startedMs,
+    evidence: evidenceOf(finding, earlier),
+    consequences: fewOf(told.consequences),
+    services: told.services.slice(0, MAX_SUBJECTS),
+    nodes: told.nodes.slice(0, MAX_SUBJECTS),
+  };
+}
+
+/** Keeps what a node or the store can't tell any more. */
+function evidenceOf({ evidence, awaitsEvidence }: Finding, earlier: Problem | undefined): Evidence {
+  if (earlier === undefined) return evidence;
+  if (awaitsEvidence === true && earlier.evidence.task !== undefined) return earlier.evidence;
+  const { deploy = evidence.deploy } = earlier.evidence;
+  return { ...evidence, ...(deploy && { deploy }) };
+}
+
+function fewOf(all: readonly Consequence[]): readonly Consequence[] {
+  if (all.length <= MAX_CONSEQUENCES) return all;
+  const shown = all.slice(0, MAX_CONSEQUENCES - 1);
+  return [...shown, { text: `and ${all.length - shown.length} more` }];
+}
+
+/** Beyond the first few of a kind, the others are one finding. Open problems keep their places. */
+function bounded(found: readonly Finding[], open: ReadonlySet<string>): readonly Finding[] {
+  return [...groupBy(found, ({ kind }) => kind)].flatMap(([kind, alike]) => {
+    if (alike.length <= MAX_OF_A_KIND) return alike;
+    const all = alike.toSorted(
+      (a, b) => Number(open.has(b.key)) - Number(open.has(a.key)) || compareProblems(a, b),
+    );
+    const rest = all.slice(MAX_OF_A_KIND).sort(compareProblems);
+    const first = rest[0] as Finding;
+    if (rest.length === 1 && !open.has(`more ${kind}`)) return all;
+    const more: Finding = {
+      ...first,
+      key: `more ${kind}`,
+      aliases: rest.flatMap(({ aliases, services }) => aliases ?? services.map(({ id }) => id)),
+      title:
+        rest.length === 1 ? first.title : `${first.title}, and ${rest.length - 1} more like it`,
+      consequences: rest.slice(1).map(({ title }) => ({ text: title })),
+      services: rest.flatMap(({ services }) => services),
+      nodes: [...new Map(rest.flatMap(({ nodes }) => nodes).map((one) => [one.id, one])).values()],
+    };
+    return [...all.slice(0, MAX_OF_A_KIND), more];
+  });
+}

@@ -1,0 +1,140 @@
+/** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
+
+import { titleOf } from "../../../shared/domain/folders.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { absenceOf } from "../../../shared/domain/node-absence.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
+import type { Consequence, NextStep } from "../../../shared/features/problems/problem.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import { HEARTBEAT_FAILURE } from "../../dispatcher/liveness.ts";
+import type { RaftMember } from "../../raft/consensus.ts";
+import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
+import { copiesOf } from "../../volumes/copies.ts";
+import { recordsOf } from "../../volumes/records.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import { marginOf } from "./quorum.ts";
+import type { ServiceVerdict } from "./service-check.ts";
+import { namesOf, sentence, shellWord } from "./wording.ts";
+
+/** A short break of the network heals by itself. */
+const DOWN_MS = 6_000;
+const TOGETHER_MS = 20_000;
+const MAX_TEXT = 300;
+
+export function lostNodeFindings(
+  scene: Scene,
+  down: Iterable<NodeId>,
+  verdicts: readonly ServiceVerdict[],
+  members: readonly RaftMember[],
+): readonly Finding[] {
+  const harming = verdicts.filter(({ lostTo }) => lostTo.size > 0);
+  const isMissed = (node: Node): boolean =>
+    !isRetired(node) ||
+    node.manager !== undefined ||
+    harming.some(({ lostTo }) => lostTo.has(node.id));
+  const lost = [...down]
+    .flatMap((id) => scene.tx.get("node", id) ?? [])
+    .filter(isMissed)
+    .filter((node) => scene.hasLasted("lost-node", node.id, DOWN_MS))
+    .sort((a, b) => downMs(a) - downMs(b) || (a.id < b.id ? -1 : 1));
+  const groups: Node[][] = [];
+  for (const node of lost) {
+    const group = groups.at(-1);
+    const last = group?.at(-1);
+    if (last !== undefined && downMs(node) - downMs(last) <= TOGETHER_MS) group?.push(node);
+    else groups.push([node]);
+  }
+  const groupOf = new Map(groups.flatMap((nodes) => nodes.map(({ id }) => [id, nodes] as const)));
+  const harmed = new Map(groups.map((nodes) => [nodes, new Set<ServiceVerdict>()]));
+  for (const verdict of harming) {
+    for (const id of verdict.lostTo) {
+      harmed.get(groupOf.get(id) ?? [])?.add(verdict);
+      // Most often there is one group, and a service may have tasks on a thousand of its nodes.
+      if (groups.length === 1 && groupOf.has(id)) break;
+    }
+  }
+  return [...harmed].map(([nodes, hit]) => findingOf(scene, nodes, [...hit], members));
+}
+
+/** An operator has drained the node or taken it out, and so expects it to be down. */
+function isRetired(node: Node): boolean {
+  return node.spec.Availability === "drain" || absenceOf(node) === "gone";
+}
+
+function downMs({ downSinceMs, meta }: Node): number {
+  return downSinceMs ?? meta.updatedMs;
+}
+
+function findingOf(
+  { tx }: Scene,
+  nodes: readonly Node[],
+  harmed: readonly ServiceVerdict[],
+  members: readonly RaftMember[],
+): Finding {
+  const first = nodes[0] as Node;
+  const ids = new Set(nodes.map(({ id }) => id));
+  const isMissed = members.some(({ nodeId, reachable }) => !reachable && ids.has(nodeId));
+  const margin = isMissed ? marginOf(members) : undefined;
+  const names = namesOf(nodes.map(hostnameOf));
+  const role = nodes.every(({ manager }) => manager !== undefined) ? "manager" : "node";
+  const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
+  const ofServices = worstFirst.flatMap((verdict) => consequenceOf(verdict, ids));
+  const hasData = harmed.some((verdict) => volumesOf(verdict, ids).length > 0);
+  const records = recordsOf(tx);
+  const copied = worstFirst
+    .map(({ homes }) => homes.filter(({ nodeId }) => ids.has(nodeId)))
+    .find((homes) => homes.some(({ id }) => copiesOf(records, id).length > 0));
+  return {
+    key: `lost-node ${first.id}`,
+    aliases: [...ids],
+    kind: "lost-node",
+    severity: harmed.some(({ isOut }) => isOut) ? "critical" : "warning",
+    title: nodes.length === 1 ? `The ${role} ${names} is down` : `The ${role}s ${names} are down`,
+    cause: causeOf(first, nodes.length === 1 ? "it" : "them"),
+    startedMs: downMs(first),
+    evidence: {},
+    consequences: [...(margin === undefined ? [] : [{ text: margin }]), ...ofServices],
+    next: nextStepOf(first, hasData, copied && recoveryAdvice(records, [...new Set(copied)])),
+    services: worstFirst.map(({ service }) => serviceSubject(service)),
+    nodes: nodes.map(nodeSubject),
+  };
+}
+
+function causeOf(node: Node, them: string): string {
+  const { message } = node.status;
+  if (message !== "" && !message.startsWith(HEARTBEAT_FAILURE)) return sentence(message);
+  return `The managers hear nothing from ${them}. The machine, its network or its skepd has failed.`;
+}
+
+function volumesOf({ homes }: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly string[] {
+  const lost = homes.filter(({ nodeId }) => ids.has(nodeId));
+  return [...new Set(lost.map(({ id }) => titleOf(id)))];
+}
+
+function consequenceOf(verdict: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly Consequence[] {
+  const { service, shortage } = verdict;
+  const volumes = volumesOf(verdict, ids);
+  if (volumes.length === 0) return shortage ? [{ text: shortage, service: service.id }] : [];
+  const subject = shortage ? `${shortage} and` : serviceSubject(service).name;
+  const text = plainLine(`${subject} waits for ${namesOf(volumes)}`, MAX_TEXT);
+  return [{ text, service: service.id }];
+}
+
+/** No command here removes a node, because somebody may paste it while the machine still runs. */
+function nextStepOf(node: Node, hasData: boolean, advice: Advice | undefined): NextStep {
+  const name = hostnameOf(node);
+  const start = `Check that ${name} is on and reachable, and that skepd runs there.`;
+  if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
+  if (advice !== undefined) return { text: `${start} ${advice.text}`, command: "skep volume ls" };
+  if (hasData) {
+    const text = `${start} If it is gone for good, restore its volumes from their backups.`;
+    return { text, command: "skep volume ls" };
+  }
+  if (node.manager !== undefined) {
+    const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;
+    return { text, command: "skep raft status" };
+  }
+  const text = `${start} If it is gone for good, remove it with skep node rm.`;
+  return { text, command: `skep node ps ${shellWord(name.startsWith("-") ? node.id : name)}` };
+}

@@ -1,0 +1,195 @@
+/** Finds full disks, silent engines, broken edges and mixed versions. */
+
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
+import { type NodeDisk, percentUsed } from "../../../shared/features/problems/disks-topic.ts";
+import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
+import { sitesIn } from "../../store/sites.ts";
+import type { EdgeReports } from "../sites/edge-reports.ts";
+import { statusOfEdge } from "../sites/edges.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import { counted, gistOf, hashOf, namesOf, sentence, shellWord } from "./wording.ts";
+
+const FILLING_PERCENT = 90;
+/** A disk that has filled must get this empty, so that its problem does not come and go. */
+const RELIEVED_PERCENT = 87;
+const FULL_PERCENT = 98;
+/** A large disk has time left at any percentage. */
+const PLENTY_BYTES = 100 * 2 ** 30;
+const DISK_MS = 4_000;
+/** An engine may restart while its containers run. */
+const ENGINE_MS = 15_000;
+const EDGE_MS = 10_000;
+const VERSIONS_MS = 60_000;
+const MAX_VERSION = 40;
+const MAX_VERSIONS = 5;
+
+function fullnessOf(disk: NodeDisk): number {
+  return Math.max(disk.freeBytes > PLENTY_BYTES ? 0 : percentUsed(disk), disk.inodesUsed);
+}
+
+export function isNearlyFull(disk: NodeDisk): boolean {
+  return fullnessOf(disk) >= RELIEVED_PERCENT;
+}
+
+/** Each node has one finding, about its fullest disk. */
+export function diskFindings(
+  scene: Scene,
+  disks: ReadonlyMap<NodeId, readonly NodeDisk[]>,
+): readonly Finding[] {
+  return [...disks].flatMap(([id, all]) => {
+    const node = scene.tx.get("node", id);
+    const [disk] = all.toSorted((a, b) => fullnessOf(b) - fullnessOf(a));
+    if (node === undefined || disk === undefined) return [];
+    const isFilling = fullnessOf(disk) >= FILLING_PERCENT;
+    // An endless grace lets only a problem go on that is open already.
+    const graceMs = isFilling ? DISK_MS : Number.POSITIVE_INFINITY;
+    const hasLasted = isNearlyFull(disk) && scene.hasLasted("disk", id, graceMs, `${isFilling}`);
+    return hasLasted ? diskFinding(scene, node, disk) : [];
+  });
+}
+
+function diskFinding({ now }: Scene, node: Node, disk: NodeDisk): Finding {
+  const name = hostnameOf(node);
+  const isFull = fullnessOf(disk) >= FULL_PERCENT;
+  const owner = disk.use === "engine" ? "the engine's data" : "skepd's data";
+  const size = formatBytes(disk.usedBytes + disk.freeBytes);
+  const lacksInodes = disk.inodesUsed > percentUsed(disk);
+  const how = lacksInodes
+    ? `has used ${disk.inodesUsed}% of its inodes`
+    : `is ${percentUsed(disk)}% full: ${formatBytes(disk.freeBytes)} of ${size} are free`;
+  return {
+    key: `disk ${node.id}`,
+    kind: "disk",
+    severity: isFull ? "critical" : "warning",
+    title: `The disk of ${name} is ${isFull ? "full" : "almost full"}`,
+    cause: `The file system with ${owner} (${disk.path}) ${how}.`,
+    startedMs: now - DISK_MS,
+    evidence: {},
+    consequences: [],
+    next: {
+      text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
+      command:
+        disk.use === "engine" && !lacksInodes
+          ? "docker system df"
+          : `du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${shellWord(disk.path)}`,
+    },
+    services: [],
+    nodes: [nodeSubject(node)],
+  };
+}
+
+/** If the engine's containers have ended too, the node is down and has that problem. */
+export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): readonly Finding[] {
+  const nodes = [...silent]
+    .flatMap((id) => scene.tx.get("node", id) ?? [])
+    .filter(
+      ({ id, status }) => status.state !== "down" && scene.hasLasted("engine", id, ENGINE_MS),
+    );
+  if (nodes.length === 0) return [];
+  const names = namesOf(nodes.map(hostnameOf));
+  const finding: Finding = {
+    key: "engine",
+    aliases: nodes.map(({ id }) => id),
+    kind: "engine",
+    severity: "critical",
+    title: `The container engine of ${names} does not answer`,
+    cause: "skepd runs there, but the engine has crashed or hangs.",
+    startedMs: scene.now - ENGINE_MS,
+    evidence: {},
+    consequences: [
+      { text: "Tasks there may run on, but none starts or stops, and none is watched" },
+    ],
+    next: {
+      text: `On ${names}, see what happened to the engine, and start it again.`,
+      command: "systemctl status docker",
+    },
+    services: [],
+    nodes: nodes.map(nodeSubject),
+  };
+  return [finding];
+}
+
+/** An edge that is down belongs to that node's problem. */
+export function edgeFindings(
+  scene: Scene,
+  edges: readonly Node[],
+  reports: EdgeReports | undefined,
+): readonly Finding[] {
+  const sites = sitesIn(scene.tx);
+  const [site] = sites;
+  if (site === undefined) return [];
+  const base = { kind: "edge", startedMs: scene.now - EDGE_MS, evidence: {} } as const;
+  const services = sites.map(serviceSubject);
+  const noSite = { text: `No request reaches ${namesOf(services.map(({ name }) => name))}` };
+  if (edges.length === 0) {
+    if (!scene.hasLasted("edge", site.id, EDGE_MS)) return [];
+    const next = {
+      text: `Choose the nodes that serve HTTP: give them the label ${EDGE_LABEL}=on.`,
+      command: "skep node ls",
+    };
+    const told = { title: "No node is an edge", cause: "The sites need a node that serves them." };
+    const harm = { severity: "critical", consequences: [noSite], services, nodes: [] } as const;
+    return [{ ...base, ...told, ...harm, key: "edge", aliases: [], next }];
+  }
+  const all = edges.map((node) => ({ node, ...statusOfEdge(node, reports) }));
+  const isOut = all.every(({ State }) => State !== "running");
+  const broken = all.filter(({ node, State, Problem }) => {
+    if (node.status.state === "down") return false;
+    const isUnknown = State === "unknown";
+    const graceMs = isUnknown ? Number.POSITIVE_INFINITY : EDGE_MS;
+    return (isUnknown || Problem !== "") && scene.hasLasted("edge", node.id, graceMs, State);
+  });
+  return [...groupBy(broken, ({ Problem }) => gistOf(Problem))].map(([gist, alike]) => {
+    const names = namesOf(alike.map(({ Node }) => Node));
+    return {
+      ...base,
+      key: `edge ${hashOf(gist)}`,
+      aliases: alike.map(({ node }) => `edge ${node.id}`),
+      severity: isOut ? "critical" : "warning",
+      title: alike.length === 1 ? `The edge ${names} is broken` : `The edges ${names} are broken`,
+      cause: sentence(alike[0]?.Problem || "the edge has not reported since its failure"),
+      consequences: isOut ? [noSite] : [],
+      next: { text: `Mend that on ${names}. The edge then recovers.`, command: "skep http edges" },
+      services: isOut ? services : [],
+      nodes: alike.map(({ node }) => nodeSubject(node)),
+    };
+  });
+}
+
+export function versionFindings(scene: Scene, nodes: readonly Node[]): readonly Finding[] {
+  const versionOf = ({ description }: Node): string =>
+    plainLine(description?.skepVersion ?? "", MAX_VERSION);
+  const known = nodes.filter((node) => node.status.state !== "down" && versionOf(node) !== "");
+  const versions = [...groupBy(known, versionOf)].sort(([a], [b]) => compareNames(b, a));
+  const behind = versions.slice(1).flatMap(([, alike]) => alike);
+  if (behind.length === 0) return [];
+  if (!behind.map(({ id }) => scene.hasLasted("mixed-versions", id, VERSIONS_MS)).includes(true)) {
+    return [];
+  }
+  const counts = versions
+    .slice(0, MAX_VERSIONS)
+    .map(([version, alike]) => `${version} on ${counted(alike.length, "node")}`);
+  const finding: Finding = {
+    key: "mixed-versions",
+    kind: "mixed-versions",
+    severity: "warning",
+    title: "The nodes run different versions of Skep",
+    cause: `The cluster runs ${counts.join(", ")}.`,
+    startedMs: scene.now - VERSIONS_MS,
+    evidence: {},
+    consequences: [],
+    next: {
+      text: `Upgrade ${namesOf(behind.map(hostnameOf))}, one node at a time.`,
+      command: "skep node ls",
+    },
+    services: [],
+    nodes: behind.map(nodeSubject),
+  };
+  return [finding];
+}

@@ -1,0 +1,123 @@
+/** Fetches what failed tasks and their health checks have printed. */
+
+import type { Problem } from "../../../shared/features/problems/problem.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import { plainLine, plainText } from "../../../shared/util/plain-text.ts";
+import { theCluster } from "../../ca/issuance.ts";
+import type { LogBroker } from "../../dispatcher/log-broker/log-broker-server.ts";
+import type { Change, ReadTx } from "../../store/types.ts";
+import type { TelemetryStore } from "../../telemetry/telemetry-store.ts";
+import type { TaskOutput } from "./service-findings.ts";
+
+export interface OutputPorts {
+  readonly logs: Pick<LogBroker, "read">;
+  readonly telemetry: Pick<TelemetryStore, "health">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const LINES = 10;
+const MAX_LINE = 300;
+const MAX_HEALTH_OUTPUT = 1_000;
+const AT_ONCE = 8;
+const TIMEOUT_MS = 2_500;
+/** The escape sequences that colour a terminal's text, after their first character was replaced. */
+const COLOURS = /\ufffd\[[\d;]*m/g;
+
+export class TaskOutputs {
+  readonly known: Map<TaskId, TaskOutput> = new Map();
+  readonly #ports: OutputPorts;
+  readonly #signal: AbortSignal;
+  readonly #fetching = new Set<TaskId>();
+
+  /** @param inherited their evidence stands, because their nodes may be out of reach by now */
+  constructor(ports: OutputPorts, inherited: readonly Problem[], signal: AbortSignal) {
+    this.#ports = ports;
+    this.#signal = signal;
+    for (const { task, logLines, healthOutput } of inherited.map(({ evidence }) => evidence)) {
+      if (task === undefined) continue;
+      const output = { ...(logLines && { logLines }), ...(healthOutput && { healthOutput }) };
+      this.known.set(task as TaskId, output);
+    }
+  }
+
+  /** Forgets all other tasks. */
+  want(taskIds: readonly TaskId[]): void {
+    for (const id of this.known.keys()) if (!taskIds.includes(id)) this.known.delete(id);
+    for (const id of taskIds) this.#ask(id);
+  }
+
+  /** Without a history of tasks, a failed task and its log are gone before the next pass. */
+  hurry(tx: ReadTx, changes: readonly Change[]): void {
+    for (const { table, before, after } of changes) {
+      if (table !== "task" || after?.status.state !== "failed") continue;
+      const limit = theCluster(tx)?.spec.Orchestration?.TaskHistoryRetentionLimit;
+      if (before?.status.state !== "failed" && (limit === 0 || limit === 1)) this.#ask(after.id);
+    }
+  }
+
+  #ask(id: TaskId): void {
+    if (this.known.has(id) || this.#fetching.has(id) || this.#fetching.size >= AT_ONCE) return;
+    this.#fetching.add(id);
+    void this.#fetch(id).finally(() => this.#fetching.delete(id));
+  }
+
+  async #fetch(id: TaskId): Promise<void> {
+    const { clock, logger } = this.#ports;
+    const within = <T>(read: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> =>
+      bounded(clock, TIMEOUT_MS, this.#signal, read).catch((error: unknown) => {
+        logger.debug({ task: id, error: messageOf(error) }, "cannot read a failed task's output");
+        return undefined;
+      });
+    const [logLines = [], healthOutput] = await Promise.all([
+      within((signal) => this.#logOf(id, signal)),
+      within((signal) => this.#healthOf(id, signal)),
+    ]);
+    const output = {
+      ...(logLines.length > 0 && { logLines }),
+      ...(healthOutput && { healthOutput }),
+    };
+    this.known.set(id, output);
+  }
+
+  async #logOf(id: TaskId, signal: AbortSignal): Promise<readonly string[]> {
+    const options = {
+      stdout: true,
+      stderr: true,
+      follow: false,
+      tail: LINES,
+      sinceMs: 0,
+      untilMs: 0,
+    };
+    const decoder = new TextDecoder();
+    let texts: readonly string[] = [];
+    for await (const item of this.#ports.logs.read(
+      { serviceIds: [], taskIds: [id] },
+      options,
+      signal,
+    )) {
+      const more = item.lines.slice(-LINES).map(({ data }) => {
+        const text = decoder.decode(data.subarray(0, 4 * MAX_LINE)).trimEnd();
+        return plainLine(text, MAX_LINE).replace(COLOURS, "");
+      });
+      texts = [...texts, ...more].slice(-LINES);
+    }
+    return texts;
+  }
+
+  async #healthOf(id: TaskId, signal: AbortSignal): Promise<string | undefined> {
+    const records = await this.#ports.telemetry.health(
+      id,
+      { sinceMs: 0, untilMs: undefined },
+      signal,
+    );
+    const last = records.at(-1);
+    if (last?.status !== "unhealthy") return undefined;
+    const output = plainText(last.output.trim(), MAX_HEALTH_OUTPUT);
+    return output || `The check printed nothing, and exited with code ${last.exitCode}.`;
+  }
+}

@@ -1,0 +1,259 @@
+/**
+ * Keeps one manager's list of problems. The leader judges, a follower copies the leader's ledger,
+ * and a manager without a leader adds that to the last list that it had.
+ */
+
+import { clusterNameOf } from "../../../shared/domain/cluster-name.ts";
+import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import {
+  type Problem,
+  type ProblemList,
+  QUORUM_LOST,
+} from "../../../shared/features/problems/problem.ts";
+import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { theCluster } from "../../ca/issuance.ts";
+import type { Consensus } from "../../raft/consensus.ts";
+import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
+import { Judge } from "./judge.ts";
+import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
+import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
+import { Patience } from "./patience.ts";
+import { quorumLost } from "./quorum.ts";
+import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
+import { Validities } from "./validity-driver.ts";
+import { hashOf } from "./wording.ts";
+
+export interface ProblemsPorts extends OutputPorts {
+  readonly store: Pick<Store, "view" | "watch">;
+  readonly consensus: Pick<Consensus, "status" | "leadership">;
+  readonly views: ViewReader;
+  readonly clock: Clock;
+  /** @param known the version of this manager's ledger */
+  readonly askLeader: (known: string, signal: AbortSignal) => Promise<LedgerCopy>;
+}
+
+interface Judging {
+  readonly judge: Judge;
+  readonly outputs: TaskOutputs;
+  readonly over: AbortController;
+}
+
+const PASS_MS = 1_000;
+/** A slow pass makes the pause longer, so that the checks take at most a fiftieth of the time. */
+const PAUSE_A_WORK = 50;
+const MAX_PAUSE_MS = 5_000;
+const ASK_MS = 2_000;
+/** An election takes a second or two. */
+const LEADERLESS_MS = 8_000;
+/** A follower judges by itself if the leader does not answer for this long, as 0.2.0 never does. */
+const UNANSWERED_MS = 10_000;
+/** The live thread reads the stored ledger. The loop does not wait longer for that. */
+const RESTORE_MS = 5_000;
+
+export class ProblemsLoop implements ProblemKeeper {
+  readonly disks: Map<NodeId, readonly NodeDisk[]> = new Map();
+  readonly silentEngines: Set<NodeId> = new Set();
+  readonly #ports: ProblemsPorts;
+  readonly #signal: AbortSignal;
+  readonly #listeners = new Set<() => void>();
+  readonly #patience = new Patience();
+  readonly #validities = new Validities();
+  #ledger = EMPTY_LEDGER;
+  #version = "";
+  #judging: Judging | undefined;
+  #quorumLost: Problem | undefined;
+  #hasLedger = false;
+  #isSettled = false;
+  /** What the listeners were told last. */
+  #told = "";
+  #timer: Timer | undefined;
+  #lastError = "";
+
+  constructor(ports: ProblemsPorts, signal: AbortSignal) {
+    this.#ports = ports;
+    this.#signal = signal;
+    this.#timer = ports.clock.after(0, () => void this.#tick());
+    signal.addEventListener("abort", () => {
+      this.#timer?.cancel();
+      this.#stopJudging();
+    });
+  }
+
+  list(): ProblemList {
+    const open = this.#ledger.open.map(({ problem }) => problem);
+    return {
+      cluster: this.#clusterName(),
+      atMs: this.#ports.clock.now(),
+      problems: this.#quorumLost === undefined ? open : [this.#quorumLost, ...open],
+      ...(!this.#isSettled && { settling: true }),
+    };
+  }
+
+  isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  onChange(listener: () => void): Subscription {
+    this.#listeners.add(listener);
+    return { close: () => void this.#listeners.delete(listener) };
+  }
+
+  copy(known: string): LedgerCopy {
+    const version = this.#version;
+    const isNews = this.#hasLedger && (known !== version || known === "");
+    const isSettled = this.#judging?.judge.isSettled === true;
+    return { version, isSettled, ...(isNews && { ledger: this.#ledger }) };
+  }
+
+  /** Takes what this manager had before its restart, unless it has a newer ledger. */
+  restore(kept: KeptProblems | undefined): void {
+    if (this.#hasLedger) return;
+    this.#take(kept?.ledger ?? EMPTY_LEDGER);
+    if (this.#ports.consensus.status().leader === undefined) {
+      this.#quorumLost ??= kept?.list.problems.find(({ id }) => id.startsWith(QUORUM_LOST));
+    }
+    this.#tell();
+  }
+
+  noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void {
+    this.disks.set(nodeId, disks);
+    this.#judging?.judge.noteDisks(nodeId, disks);
+  }
+
+  #clusterName(): string {
+    return clusterNameOf(this.#ports.store.view(theCluster)?.spec);
+  }
+
+  /** An error here must not end the manager, so it costs one pass. */
+  async #tick(): Promise<void> {
+    const { clock, logger } = this.#ports;
+    let workMs = 0;
+    try {
+      workMs = await this.#step(clock.now());
+    } catch (error) {
+      const message = messageOf(error);
+      if (message !== this.#lastError) logger.error({ error: message }, "cannot list the problems");
+      this.#lastError = message;
+      this.#stopJudging();
+      this.#isSettled = false;
+      workMs = MAX_PAUSE_MS;
+    }
+    if (this.#signal.aborted) return;
+    this.#tell();
+    const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(PASS_MS, workMs * PAUSE_A_WORK));
+    this.#timer = clock.after(pauseMs, () => void this.#tick());
+  }
+
+  /** Returns how long the checks took. */
+  async #step(now: Instant): Promise<number> {
+    const { consensus } = this.#ports;
+    this.#patience.beginPass(now);
+    if (!this.#hasLedger && this.#patience.heldMs("restore") >= RESTORE_MS) this.restore(undefined);
+    const { leader, raftId } = consensus.status();
+    if (leader === undefined) {
+      this.#goLeaderless(now);
+      return 0;
+    }
+    this.#quorumLost = undefined;
+    if (consensus.leadership() !== undefined) return this.#judge();
+    const isCopied = leader.raftId !== raftId && (await this.#copyLeader());
+    if (!isCopied && this.#patience.heldMs("unanswered") >= UNANSWERED_MS) return this.#judge();
+    this.#stopJudging();
+    if (!isCopied) this.#isSettled = false;
+    return 0;
+  }
+
+  #goLeaderless(now: Instant): void {
+    const { store, consensus } = this.#ports;
+    this.#stopJudging();
+    const withoutMs = this.#patience.heldMs("leaderless");
+    this.#isSettled = withoutMs >= LEADERLESS_MS;
+    if (!this.#isSettled) return;
+    const { id, startedMs = now - withoutMs } = this.#quorumLost ?? {};
+    const problem = store.view((tx) => quorumLost(tx, consensus.status(), startedMs));
+    this.#quorumLost = { ...problem, id: id ?? problem.id };
+  }
+
+  async #copyLeader(): Promise<boolean> {
+    const { askLeader, logger } = this.#ports;
+    try {
+      const { ledger, isSettled } = await askLeader(
+        this.#version,
+        withTimeout(this.#signal, ASK_MS),
+      );
+      if (ledger !== undefined) this.#take(ledger);
+      this.#isSettled = isSettled;
+      return true;
+    } catch (error) {
+      logger.debug({ error: messageOf(error) }, "the leader did not tell the problems");
+      return false;
+    }
+  }
+
+  #judge(): number {
+    const { store, consensus, views, clock } = this.#ports;
+    this.#isSettled = false;
+    if (!this.#hasLedger || this.#signal.aborted) return 0;
+    this.#judging ??= this.#startJudging();
+    const { judge, outputs } = this.#judging;
+    const now = clock.now();
+    const { members } = consensus.status();
+    const validityOf = this.#validities.reader();
+    const { silentEngines } = this;
+    const seen = { now, members, views, silentEngines, outputs: outputs.known, validityOf };
+    this.#take(store.view((tx) => judge.pass(tx, seen)));
+    outputs.want(judge.witnesses);
+    this.#isSettled = judge.isSettled;
+    return clock.now() - now;
+  }
+
+  #startJudging(): Judging {
+    const { store, logger } = this.#ports;
+    const over = new AbortController();
+    const inherited = this.#ledger.open.map(({ problem }) => problem);
+    const outputs = new TaskOutputs(this.#ports, inherited, over.signal);
+    const apply = (tx: ReadTx, changes: readonly Change[]): void => {
+      for (const change of changes) judge.apply(tx, change);
+      outputs.hurry(tx, changes);
+    };
+    const { initial: judge, subscription } = store.watch(
+      (tx) => new Judge(tx, this.#ledger),
+      ({ reset, changes }) => {
+        try {
+          if (reset) this.#stopJudging();
+          else store.view((tx) => apply(tx, changes));
+        } catch (error) {
+          logger.error({ error: messageOf(error) }, "the list of problems missed a change");
+          this.#stopJudging();
+        }
+      },
+    );
+    over.signal.addEventListener("abort", () => subscription.close());
+    for (const [nodeId, disks] of this.disks) judge.noteDisks(nodeId, disks);
+    return { judge, over, outputs };
+  }
+
+  #stopJudging(): void {
+    this.#judging?.over.abort();
+    this.#judging = undefined;
+  }
+
+  #take(ledger: Ledger): void {
+    const { ended, ...rest } = ledger;
+    this.#ledger = ledger;
+    this.#hasLedger = true;
+    this.#version = hashOf(JSON.stringify([rest, ended.at(-1)?.id]));
+  }
+
+  #tell(): void {
+    const state = [this.#version, this.#isSettled, this.#quorumLost, this.#clusterName()];
+    const text = JSON.stringify(state);
+    if (text === this.#told) return;
+    this.#told = text;
+    for (const listener of [...this.#listeners]) listener();
+  }
+}

@@ -1,0 +1,28 @@
+/** Finds receivers of notifications that fail, because no message can tell them of that. */
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { Finding, Scene } from "./finding.ts";
+import { reasonText, shellWord } from "./wording.ts";
+
+const FAILED_ATTEMPTS = 5;
+
+export function receiverFindings({ tx, now }: Scene): readonly Finding[] {
+  const failing = [...tx.all("receiver")].filter(
+    ({ outbox }) => outbox.failures >= FAILED_ATTEMPTS,
+  );
+  return failing.map(({ id, name, outbox: { failed } }) => ({
+    key: `notifications ${id}`,
+    kind: "notifications",
+    severity: "warning",
+    title: `Notifications don't reach ${plainLine(name)}`,
+    cause: `The last attempts failed: ${reasonText(failed?.reason ?? "no reason given")}`,
+    startedMs: failed?.atMs ?? now,
+    evidence: {},
+    consequences: [],
+    next: {
+      text: "Mend the receiver, then test it.",
+      command: `skep notify test ${shellWord(name)}`,
+    },
+    services: [],
+    nodes: [],
+  }));
+}

@@ -1,0 +1,86 @@
+/** Checks one service. Of all that is wrong with it, the most telling becomes its one trouble. */
+
+import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { isJob, modeOf } from "../../orchestrator/policy.ts";
+import { homedVolumesOf } from "../../volumes/policy.ts";
+import {
+  givenUpTasks,
+  givenUpTrouble,
+  isLoop,
+  loopTrouble,
+  scheduleTrouble,
+  slowRecoveryTrouble,
+} from "./failing-tasks.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
+import { stuckHoldTrouble, updateTrouble } from "./updates.ts";
+import {
+  awaitedHomes,
+  lacksTasks,
+  lostNodeOf,
+  noTasksTrouble,
+  waitingTrouble,
+} from "./waiting-tasks.ts";
+
+export interface ServiceVerdict {
+  readonly service: Service;
+  readonly trouble: Trouble | undefined;
+  /** The lost nodes that keep its tasks from running, and the volumes that these tasks wait for. */
+  readonly lostTo: ReadonlySet<NodeId>;
+  readonly homes: readonly VolumeHome[];
+  /** Like "shop_db runs 0 of 1 replicas". Undefined if no replica is missing. */
+  readonly shortage: string | undefined;
+  /** True if the service should run, and no task does so for long. */
+  readonly isOut: boolean;
+}
+
+/** Returns undefined if nothing can go wrong with the service before its next change. */
+export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
+  const { service, tasks, tally } = scene;
+  const backlog = tally.backlogOf(service.id);
+  const lostNodes = backlog.waiting.map((task) => lostNodeOf(scene, task));
+  let waiting: Trouble | undefined;
+  for (const [at, task] of backlog.waiting.entries()) {
+    if (lostNodes[at] === undefined) waiting ??= waitingTrouble(scene, task);
+  }
+  const ofTasks =
+    service.schedule === undefined
+      ? (loopTrouble(scene) ?? givenUpTrouble(scene) ?? waiting ?? slowRecoveryTrouble(scene))
+      : (scheduleTrouble(scene) ?? loopTrouble(scene) ?? waiting);
+  const trouble =
+    updateTrouble(scene, ofTasks) ?? ofTasks ?? stuckHoldTrouble(scene) ?? noTasksTrouble(scene);
+  const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
+  if (isWell && !isWaiting(service) && !lacksTasks(scene)) return undefined;
+  const awaited = lostNodes.filter((id) => id !== undefined);
+  const lostTo =
+    awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
+  const hasHomes = lostTo.size > 0 && homedVolumesOf(service).length > 0;
+  const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
+  const homes = held.flatMap((task) => awaitedHomes(scene, task));
+  return { service, trouble, lostTo, homes, ...shortageOf(scene) };
+}
+
+/** True while the service's first start or its update waits for other services. */
+export function isWaiting({ hold, waitsFor }: Service): boolean {
+  return hold !== undefined || waitsFor !== undefined;
+}
+
+/** A task in a crash loop does not count while it runs, or the severity would change with each. */
+function shortageOf(scene: ServiceScene): Pick<ServiceVerdict, "shortage" | "isOut"> {
+  const { service, name, tasks, tally } = scene;
+  const mode = modeOf(service.spec);
+  if (isJob(mode)) return { shortage: undefined, isOut: false };
+  const loops = [...tasks.streaks.values()].filter((streak) => isLoop(scene, streak));
+  const doomed = loops.flatMap(({ slot }) => tasks.successors.get(slot) ?? []);
+  const sound = tasks.running - doomed.filter((task) => tally.runs(task)).length;
+  const wanted =
+    mode === "global"
+      ? tasks.running + tasks.absent.size + givenUpTasks(scene).length
+      : wantedReplicas(service);
+  if (sound >= wanted) return { shortage: undefined, isOut: false };
+  const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
+    ? `${name} has ${sound} of ${wanted} replicas that stay up`
+    : `${name} runs ${sound} of ${wanted} replicas`;
+  return { shortage, isOut: sound === 0 };
+}

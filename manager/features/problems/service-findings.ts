@@ -1,0 +1,148 @@
+/** Joins the troubles of services that have one cause, and adds their evidence. */
+
+import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import type {
+  Consequence,
+  Evidence,
+  ProblemKind,
+} from "../../../shared/features/problems/problem.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import { nameKey } from "../../store/schema.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import { isWaiting, type ServiceVerdict } from "./service-check.ts";
+import { portsTaken } from "./start-errors.ts";
+import type { Trouble } from "./trouble.ts";
+import { deployBefore } from "./updates.ts";
+import { gistOf, hashOf, namesOf } from "./wording.ts";
+
+/** What a task has printed. It is empty if the task's node did not tell. */
+export type TaskOutput = Pick<Evidence, "logLines" | "healthOutput">;
+
+export interface Troubled extends ServiceVerdict {
+  readonly trouble: Trouble;
+}
+
+export interface EvidenceScene extends Scene {
+  readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
+  /** Returns the key of the open problem of the service's own. */
+  keyOf(serviceId: string): string | undefined;
+}
+
+/** A new problem waits this long for its task's output, so that the first message has it. */
+const OUTPUT_MS = 3_000;
+const COMPARED_LINES = 5;
+const WAITS: readonly ProblemKind[] = ["waiting-tasks", "waiting-volume"];
+
+export function isTroubled(verdict: ServiceVerdict): verdict is Troubled {
+  return verdict.trouble !== undefined;
+}
+
+function nameOf({ service }: ServiceVerdict): string {
+  return serviceSubject(service).name;
+}
+
+export function serviceFindings(scene: EvidenceScene, all: readonly ServiceVerdict[]): Finding[] {
+  const relevant = all.filter((one) => isTroubled(one) || isWaiting(one.service));
+  const byName = new Map(relevant.map((one) => [nameKey(nameOf(one)), one]));
+  const followers = groupBy(relevant, (one) => awaitedBy(one, byName));
+  const ready = (followers.get(undefined) ?? []).filter(isTroubled).filter((one) => {
+    const { service, trouble } = one;
+    if (trouble.witness === undefined || scene.outputs.has(trouble.witness)) return true;
+    const isOpen = scene.keyOf(service.id) !== undefined;
+    return isOpen || scene.hasLasted(trouble.kind, service.id, OUTPUT_MS);
+  });
+  return [...groupBy(ready, (one) => keyOf(scene, one))].map(([key, members]) => {
+    const waiting = members.flatMap((one) => followers.get(one) ?? []);
+    return findingOf(scene, key, members, waiting);
+  });
+}
+
+/** Follows a chain of waiting services to the troubled one that they all wait for. */
+function awaitedBy(
+  one: ServiceVerdict,
+  byName: ReadonlyMap<string, ServiceVerdict>,
+): ServiceVerdict | undefined {
+  const seen = new Set([one]);
+  let last = one;
+  while (isWaiting(last.service) && (last.trouble?.kind ?? "update") === "update") {
+    const awaited = dependenciesOf(last.service.spec).flatMap(
+      ({ service }) => byName.get(nameKey(service)) ?? [],
+    );
+    const next = awaited.find(isTroubled) ?? awaited[0];
+    if (next === undefined) break;
+    if (seen.has(next)) return undefined;
+    seen.add(next);
+    last = next;
+  }
+  return last !== one && isTroubled(last) ? last : undefined;
+}
+
+function keyOf(scene: EvidenceScene, { service, trouble }: Troubled): string {
+  const { kind, sharedKey, needsSameOutput, witness } = trouble;
+  const own = `${kind} ${service.id}`;
+  if (sharedKey === undefined) return own;
+  if (needsSameOutput !== true) return `${kind} ${hashOf(sharedKey)}`;
+  // The first output decides, or the groups would change with each crash.
+  const prefix = `${kind} output `;
+  const open = scene.keyOf(service.id);
+  if (open !== undefined) return open.startsWith(prefix) ? open : own;
+  const lines = (witness && scene.outputs.get(witness)?.logLines) ?? [];
+  const output = gistOf(lines.slice(-COMPARED_LINES).join("\n")).replace(/\d+/g, "#");
+  return lines.length === 0 ? own : prefix + hashOf(`${sharedKey} ${output}`);
+}
+
+function findingOf(
+  { tx, outputs }: EvidenceScene,
+  key: string,
+  alike: readonly Troubled[],
+  followers: readonly ServiceVerdict[],
+): Finding {
+  const byName = (a: ServiceVerdict, b: ServiceVerdict): number =>
+    compareNames(nameOf(a), nameOf(b));
+  const members = alike.toSorted((a, b) => a.trouble.sinceMs - b.trouble.sinceMs || byName(a, b));
+  const { service, trouble } = members[0] as Troubled;
+  const { says, witness, sinceMs, specVersion = service.specVersion } = trouble;
+  const output = witness && outputs.get(witness);
+  const deploy = deployBefore(tx, service, specVersion, sinceMs);
+  const nodeIds = new Set(members.flatMap((one) => one.trouble.nodeId ?? []));
+  const nodes = [...nodeIds].flatMap((id) => tx.get("node", id) ?? []).map(nodeSubject);
+  const ports = [...new Set(members.flatMap((one) => one.trouble.port ?? []))];
+  const hostnames = nodes.map(({ name }) => name);
+  const { cause, next } = ports.length > 1 ? portsTaken(ports, hostnames) : trouble;
+  const all = [...members, ...followers];
+  return {
+    key,
+    aliases: members.map((one) => one.service.id),
+    kind: trouble.kind,
+    severity: all.some(({ isOut }) => isOut) ? "critical" : "warning",
+    title: `${namesOf(members.map(nameOf))} ${(members.length > 1 && says[1]) || says[0]}`,
+    cause,
+    startedMs: sinceMs,
+    evidence: { ...trouble.evidence, ...output, ...(deploy && { deploy }) },
+    awaitsEvidence: witness !== undefined && output === undefined,
+    consequences: [
+      ...members.toSorted(byName).flatMap(ownConsequences),
+      ...followers.toSorted(byName).map(waitOf),
+    ],
+    next,
+    services: all.map((one) => serviceSubject(one.service)),
+    nodes,
+  };
+}
+
+function ownConsequences(one: Troubled): readonly Consequence[] {
+  const { service, shortage, trouble } = one;
+  const isStuck =
+    service.updateStatus?.state === "updating" &&
+    !isWaiting(service) &&
+    WAITS.includes(trouble.kind);
+  const texts = [shortage, isStuck ? `The update of ${nameOf(one)} is stuck` : undefined];
+  return texts.flatMap((text) => (text === undefined ? [] : { text, service: service.id }));
+}
+
+function waitOf(one: ServiceVerdict): Consequence {
+  const what = one.service.waitsFor === undefined ? "its update" : "its start";
+  return { text: `${nameOf(one)} waits with ${what}`, service: one.service.id };
+}

@@ -1,0 +1,47 @@
+/** How the rest of a manager reads the list of problems. */
+
+import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import type { ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { Subscription } from "../../store/types.ts";
+import type { DutyView } from "../../topics/duty-views.ts";
+import type { Ledger } from "./ledger.ts";
+
+/** Every manager has one, also a follower and a manager without a quorum. */
+export interface ProblemSource {
+  list(): ProblemList;
+  /**
+   * False for some seconds after a start and around an election. The list may then lack a problem,
+   * or hold one that has healed.
+   */
+  isSettled(): boolean;
+  /** Calls the listener after each change of the list or of `isSettled`. It must not throw. */
+  onChange(listener: () => void): Subscription;
+}
+
+/** The leader's answer to a follower. */
+export interface LedgerCopy {
+  readonly version: string;
+  readonly isSettled: boolean;
+  /** Absent if the follower has this version. */
+  readonly ledger?: Ledger;
+}
+
+/** The list as this manager shows it, and the leader's ledger behind it. */
+export interface KeptProblems {
+  readonly list: ProblemList;
+  readonly ledger: Ledger;
+}
+
+/** The rest of the loop, for this folder's feature. */
+export interface ProblemKeeper extends ProblemSource {
+  /** The nodes' last reports to this manager as a leader. */
+  readonly disks: Map<NodeId, readonly NodeDisk[]>;
+  /** The nodes that have told this manager, as a leader, that their engine does not answer. */
+  readonly silentEngines: Set<NodeId>;
+  noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
+  copy(known: string): LedgerCopy;
+}
+
+/** Unlike a duty's view, a follower has this one too. */
+export const PROBLEMS_VIEW: DutyView<ProblemKeeper> = { name: "problems" };

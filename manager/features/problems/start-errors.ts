@@ -1,0 +1,80 @@
+/** Explains the errors of tasks that never began to run. */
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { foundPortTaken } from "../../../shared/domain/taken-port.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { Failure } from "./streak.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
+import { gistOf, namesOf, printedIn, reasonText, shellWord } from "./wording.ts";
+
+type Advice = Pick<Trouble, "cause" | "next">;
+
+/** The agent adds the engine's own words in brackets. */
+const NO_IMAGE = /^No such image: ([^\s@]+)\S*(?: \((.*)\))?$/s;
+const REFUSED = /denied|unauthorized|authentication required|forbidden|no basic auth/i;
+const UNKNOWN = /manifest unknown|not found|name unknown/i;
+const UNREACHABLE = /dial tcp|timeout|timed out|deadline exceeded|no such host|connection re/i;
+const PORT = /(?:[\d\]]:|port |\s:)(\d{1,5})(?![\d.])/;
+const MAX_IMAGE = 200;
+
+export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble, "sinceMs"> {
+  const { err, nodeId, taskId } = failure;
+  const node = scene.tx.get("node", nodeId);
+  const where = node === undefined ? "its node" : hostnameOf(node);
+  const base = { kind: "rejected-tasks", says: ["cannot start", "cannot start"] } as const;
+  const withError = { task: taskId, logLines: [plainLine(err)] };
+  const [, image, words = ""] = NO_IMAGE.exec(err) ?? [];
+  if (image !== undefined) {
+    const advice = noImage(scene, plainLine(image, MAX_IMAGE), words);
+    return { ...base, ...advice, sharedKey: `image ${image}`, evidence: withError };
+  }
+  const port = foundPortTaken({ err }) ? PORT.exec(err)?.[1] : undefined;
+  if (port !== undefined) {
+    const advice = portsTaken([port], [where]);
+    return { ...base, ...advice, sharedKey: "port", port, evidence: { task: taskId } };
+  }
+  return {
+    ...base,
+    sharedKey: `start ${gistOf(err)}`,
+    cause: `Its task does not start on ${where}: ${reasonText(err || "no reason given")}`,
+    next: { text: "Mend what the error names.", command: showTasks(scene) },
+    evidence: { task: taskId, ...printedIn(err) },
+  };
+}
+
+function showTasks({ word }: ServiceScene): string {
+  return `skep service ps --no-trunc ${word}`;
+}
+
+function noImage(scene: ServiceScene, image: string, words: string): Advice {
+  const lacks = `The node does not have the image ${image}`;
+  const check = "Check the image's name and tag";
+  const command = showTasks(scene);
+  if (REFUSED.test(words)) {
+    return {
+      cause: `${lacks}, and its registry refuses the pull: it wants a login, or has no such image.`,
+      next: {
+        text: `${check}. If they are right, log in with docker login, and pass the login on.`,
+        command: `docker service update --with-registry-auth --force ${scene.word}`,
+      },
+    };
+  }
+  if (UNREACHABLE.test(words)) {
+    const text = `${check}, and try to pull it on the node.`;
+    const next = { text, command: `docker pull ${shellWord(image)}` };
+    return { cause: `${lacks}, and cannot reach its registry.`, next };
+  }
+  const why = UNKNOWN.test(words) ? "its registry has no such name or tag" : "cannot pull it";
+  return { cause: `${lacks}, and ${why}.`, next: { text: `${check}.`, command } };
+}
+
+export function portsTaken(ports: readonly string[], hostnames: readonly string[]): Advice {
+  const where = namesOf(hostnames) || "its node";
+  const isOne = ports.length === 1;
+  return {
+    cause: `${isOne ? "Port" : "Ports"} ${namesOf(ports)} ${isOne ? "is" : "are"} already in use on ${where}.`,
+    next: {
+      text: `On ${where}, find the program that listens there and stop it, or publish another port.`,
+      command: isOne ? `ss -lntup 'sport = :${ports[0]}'` : "ss -lntup",
+    },
+  };
+}

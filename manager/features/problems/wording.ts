@@ -1,0 +1,86 @@
+/** Builds the parts of sentences and commands that all kinds of problems share. */
+
+import type { Evidence } from "../../../shared/features/problems/problem.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+
+const MAX_NAMED = 3;
+const MAX_NAME = 100;
+const MAX_REASON = 400;
+
+/** Like "a", "a and b", or "a, b and 5 more". */
+export function namesOf(names: readonly string[]): string {
+  const sorted = names.toSorted(compareNames);
+  const shown = sorted
+    .slice(0, sorted.length > MAX_NAMED ? MAX_NAMED - 1 : MAX_NAMED)
+    .map((name) => plainLine(name, MAX_NAME));
+  const last = sorted.length > MAX_NAMED ? `${sorted.length - shown.length} more` : shown.pop();
+  return shown.length === 0 ? (last ?? "") : `${shown.join(", ")} and ${last}`;
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function spanOf(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  if (seconds < 120) return `${seconds} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+}
+
+/** The errors of a post_start hook and of skep.backup.command end in what the command printed. */
+const PRINTED = /(?<=exited with -?\d+): (.*)$/s;
+const MAX_PRINTED_LINES = 10;
+
+/** Returns what a user's command printed, as evidence. */
+export function printedIn(error: string): Pick<Evidence, "logLines"> {
+  const lines = PRINTED.exec(error)?.[1]?.split("\n").slice(-MAX_PRINTED_LINES);
+  return lines === undefined ? {} : { logLines: lines.map((line) => plainLine(line, MAX_REASON)) };
+}
+
+/** Makes the end of a sentence from an error, without what a user's command printed. */
+export function reasonText(text: string): string {
+  const line = plainLine(text.replace(PRINTED, "").trim(), MAX_REASON);
+  return /[.!?…]$/.test(line) ? line : `${line}.`;
+}
+
+export function sentence(text: string): string {
+  const line = reasonText(text);
+  return line.charAt(0).toUpperCase() + line.slice(1);
+}
+
+/** Quotes a word for a POSIX shell, if it needs that. */
+export function shellWord(word: string): string {
+  const line = plainLine(word);
+  return /^[\w@%+=:,./-]+$/.test(line) ? line : `'${line.replaceAll("'", "'\\''")}'`;
+}
+
+const VARYING = new RegExp(
+  [
+    // Ids of containers, and of the cluster's objects with the name of their task.
+    "\\b[0-9a-f]{12,64}\\b",
+    "(?:[\\w-]+\\.\\w+\\.)?\\b[0-9a-z]{25}\\b",
+    // Addresses and ports.
+    "(?:\\b\\d{1,3}(?:\\.\\d{1,3}){3}|\\[[0-9a-f:]*\\])(?::\\d+)?",
+    "(?<=\\bport )\\d+",
+    "\\b\\d+(?=/(?:tcp|udp|sctp)\\b)",
+    "(?<![\\w.-]):\\d+",
+    "\\b\\d+ nodes?\\b",
+  ].join("|"),
+  "g",
+);
+
+/** Errors that differ only in a port, an id, an address or a count of nodes have one gist. */
+export function gistOf(error: string): string {
+  return error
+    .slice(0, 2 * MAX_REASON)
+    .replace(PRINTED, "")
+    .replace(VARYING, "#");
+}
+
+/** FNV-1a. It makes short keys and ids of long texts, and protects nothing. */
+export function hashOf(text: string): string {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return (hash >>> 0).toString(36);
+}

@@ -1,0 +1,73 @@
+/** Answers which tasks a rebalance would move, and how far the last rebalances got. */
+import type { Service } from "../../../shared/domain/objects.ts";
+import { slotName } from "../../../shared/domain/task-name.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { timestamp } from "../../api/json.ts";
+import { lookUp } from "../../api/lookup.ts";
+import { type Handler, json, type Route, read } from "../../api/route.ts";
+import { modeOf } from "../../orchestrator/policy.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { isAutomatic, keepsData, obstacleOf, planRebalance } from "./rebalance-plan.ts";
+
+/** Bounds the size of an answer. The next request shows the remaining moves. */
+const MAX_MOVES = 10_000;
+
+/** `service=NAME` may repeat. Without it, the answer covers all replicated services. */
+const planMoves: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const names = request.query.getAll("service");
+    const named = names.map((name) => lookUp(tx, "service", name));
+    const replicated = (): readonly Service[] =>
+      [...tx.all("service")].filter(({ spec }) => modeOf(spec) === "replicated");
+    const services = named.length > 0 ? named : replicated();
+    const reasons = new Map(services.map((one) => [one, whyNot(tx, one, named.length > 0)]));
+    const free = services.filter((service) => reasons.get(service) === undefined);
+    const moves = planRebalance(tx, free, MAX_MOVES, request.now);
+    return json({
+      Moves: moves.map(({ service, task, to }) => ({
+        Task: slotName(task),
+        TaskID: task.id,
+        ServiceID: service.id,
+        From: nodeName(tx, task.nodeId),
+        To: nodeName(tx, to.id),
+        ToID: to.id,
+      })),
+      Services: services.map((service) => renderService(service, reasons.get(service))),
+    });
+  });
+
+function whyNot(tx: ReadTx, service: Service, isNamed: boolean): string | undefined {
+  const obstacle = obstacleOf(tx, service);
+  if (obstacle !== undefined || isNamed || isAutomatic(service)) return obstacle;
+  return keepsData(service) ? "it keeps data in a volume: name it to move it too" : undefined;
+}
+
+function renderService({ id, spec, rebalance }: Service, reason: string | undefined): object {
+  return {
+    ID: id,
+    Name: spec.Name ?? "",
+    ...(reason !== undefined && { StaysBecause: reason }),
+    ...(rebalance !== undefined && {
+      Rebalance: {
+        State: rebalance.state,
+        StartedAt: timestamp(rebalance.startedMs),
+        Moved: rebalance.moved,
+        Message: rebalance.message,
+      },
+    }),
+  };
+}
+
+function nodeName(tx: ReadTx, id: NodeId): string {
+  return tx.get("node", id)?.description?.hostname ?? id;
+}
+
+export const REBALANCE_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/rebalance",
+    handler: planMoves,
+    plan: true,
+    about: "Lists the tasks that a rebalance would move (`skep rebalance --dry-run`).",
+  },
+];

@@ -1,0 +1,24 @@
+/** Words a service's spec for people. README.md has the picture. */
+
+import type { ManagerFeature } from "../../api/feature.ts";
+import { lookUp } from "../../api/lookup.ts";
+import { type Handler, idOf, json, read } from "../../api/route.ts";
+import { namesIn } from "./names.ts";
+import { settingsOf } from "./settings.ts";
+
+const listSettings: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) =>
+    json(settingsOf(lookUp(tx, "service", idOf(request)).spec, namesIn(tx))),
+  );
+
+export const SETTINGS: ManagerFeature = {
+  routes: [
+    {
+      method: "GET",
+      path: "/skep/v1/services/:id/settings",
+      handler: listSettings,
+      page: "read-only",
+      about: "Lists a service's whole spec in ordinary words, with the names of its networks.",
+    },
+  ],
+};

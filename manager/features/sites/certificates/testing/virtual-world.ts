@@ -1,0 +1,55 @@
+/** The world of world.ts on virtual time, with model CAs. */
+import { generateKeyPairSync, sign } from "node:crypto";
+import { promisify } from "node:util";
+import { cached } from "../../../../../shared/util/cached.ts";
+import { HandClock, settle } from "../../../../../test/lib/hand-clock.ts";
+import { START_MS } from "./bundles.ts";
+import { ModelCa } from "./model-ca.ts";
+import { worldForTest } from "./world.ts";
+
+export const DIRECTORY = "https://ca.invalid/directory";
+export const ACCOUNT = { Email: "ops@example.com", Directory: DIRECTORY };
+
+/** A duty looks at the clock this often. */
+const LOOK_MS = 2_000;
+const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+
+export async function virtualWorld() {
+  const clock = new HandClock(START_MS);
+  const cas = new Map<string, ModelCa>();
+  const caAt = (directory: string): ModelCa => cached(cas, directory, () => new ModelCa(clock));
+  const ca = caAt(DIRECTORY);
+  const checked: string[] = [];
+  const world = await worldForTest(clock, {
+    connect: ({ directory, keyPem }, signal) => caAt(directory).connect(keyPem, signal),
+    selfCheck: async (host) => {
+      checked.push(host);
+      return ca.astray.has(host) ? `${host} leads astray` : undefined;
+    },
+  });
+  const step = async (ms: number): Promise<void> => {
+    clock.freeze(Math.max(0, ms - LOOK_MS));
+    await clock.advance(Math.min(ms, LOOK_MS));
+    // Signatures are made on other threads, which get a turn here.
+    await promisify(sign)("sha256", Buffer.of(), privateKey);
+    await settle();
+  };
+  return {
+    ...world,
+    clock,
+    ca,
+    caAt,
+    checked,
+    /** Lets `ms` pass in steps, and calls `between` after each. */
+    async pass(ms: number, stepMs: number, between: () => unknown = () => {}): Promise<void> {
+      for (const end = clock.now() + ms; clock.now() < end; await between()) await step(stepMs);
+    },
+    /** Lets time pass in short steps, and after 20 s in steps of 10 s. */
+    async until(check: () => unknown): Promise<void> {
+      for (let steps = 0; !check(); steps++) {
+        if (steps === 2_000) throw new Error(`never: ${check}`);
+        await step(steps < 80 ? 250 : 10_000);
+      }
+    },
+  };
+}

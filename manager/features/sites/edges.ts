@@ -1,0 +1,55 @@
+/** Says which edges serve, and what keeps the others from it. */
+
+import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
+import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";
+import type { EdgeStatus } from "../../../shared/features/sites/http-report.ts";
+import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { EdgeReports } from "./edge-reports.ts";
+
+const EDGE_LEVEL = HTTP_LABEL.level ?? 0;
+const MAX_NAMED_NODES = 3;
+
+/** These words stand in for a report without a problem. */
+const PROBLEMS: Readonly<Record<EdgeStatus["State"], string>> = {
+  starting: "",
+  running: "",
+  missing: "HAProxy is missing. Install the package haproxy",
+  "port-taken": "another program has port 80 or 443",
+  failed: "HAProxy does not start. See skepd's log",
+  unknown: "",
+  "too-old": "",
+};
+
+export function statusOfEdge(node: Node, reports: EdgeReports | undefined): EdgeStatus {
+  const named = { Node: hostnameOf(node), NodeID: node.id, Addr: node.status.addr, Version: "" };
+  if (node.description !== undefined && levelOf(node) < EDGE_LEVEL) {
+    const runs = runsVersion(node.description.skepVersion);
+    const Problem = `it ${runs}, and an edge needs ${releasesWith(EDGE_LEVEL)}`;
+    return { ...named, State: "too-old", Problem };
+  }
+  const report = reports?.stateOf(node.id);
+  if (report === undefined) {
+    const { state } = node.status;
+    return { ...named, State: "unknown", Problem: state === "ready" ? "" : `the node is ${state}` };
+  }
+  const { state: State, version: Version, problem } = report;
+  return { ...named, State, Version, Problem: problem || PROBLEMS[State] };
+}
+
+/** Returns one sentence for all edges with the same problem. */
+export function edgeWarnings(edges: readonly EdgeStatus[]): readonly string[] {
+  if (edges.length === 0) {
+    return [`no node is an edge. Choose one: docker node update --label-add ${EDGE_LABEL}=on NODE`];
+  }
+  const troubled = edges.filter(({ Problem }) => Problem !== "");
+  return [...groupBy(troubled, ({ Problem }) => Problem)].map(([problem, alike]) => {
+    const names = alike.map(({ Node }) => Node).sort();
+    const more = names.length - MAX_NAMED_NODES;
+    const shown =
+      names.slice(0, MAX_NAMED_NODES).join(", ") + (more > 0 ? ` and ${more} more` : "");
+    return `on the edge${names.length > 1 ? "s" : ""} ${shown}: ${problem}`;
+  });
+}

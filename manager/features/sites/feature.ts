@@ -1,0 +1,23 @@
+/** Serves services over HTTPS by label. README.md has the picture. */
+import type { Service } from "../../../shared/domain/objects.ts";
+import { HTTP_LABELS, placesOf } from "../../../shared/features/sites/labels.ts";
+import { changeOf } from "../../api/event.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
+import { listRoutes, setAccessLog } from "./actions.ts";
+import { grantPlaces } from "./claims.ts";
+import { HTTP_ROUTES } from "./routes.ts";
+import { checkFirstSite, checkSite } from "./site-check.ts";
+import { startSites } from "./sites-loop.ts";
+
+const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
+
+export const HTTP: ManagerFeature = {
+  labels: HTTP_LABELS,
+  check: checkSite,
+  admit: grantPlaces,
+  checkWritten: checkFirstSite,
+  actingDuty: startSites,
+  routes: HTTP_ROUTES,
+  clusterActions: { "list-http-routes": listRoutes, "set-access-log": setAccessLog },
+  serviceEvent: (before, after) => changeOf("http", placesText(before), placesText(after)),
+};

@@ -1,0 +1,119 @@
+/** Lists the routes and the edges, and says why a route does not answer. */
+
+import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { wakes } from "../../../shared/domain/replica-range.ts";
+import { servedSpec } from "../../../shared/domain/served-spec.ts";
+import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
+import type { HostName } from "../../../shared/features/sites/host-name.ts";
+import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
+import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sites/labels.ts";
+import { ROOT_PATH } from "../../../shared/features/sites/route.ts";
+import { placeOf } from "../../../shared/features/sites/route-text.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { theCluster } from "../../ca/issuance.ts";
+import { edgesIn, sitesIn } from "../../store/sites.ts";
+import type { ReadTx } from "../../store/types.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
+import { certificatesOf } from "./certificates/status.ts";
+import { ownerOf } from "./claims.ts";
+import { portConflicts } from "./edge-ports.ts";
+import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
+import { edgeWarnings, statusOfEdge } from "./edges.ts";
+import { planSite } from "./site-order.ts";
+
+export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpReport {
+  const reports = views.read(EDGE_REPORTS);
+  const AccessLog = theCluster(tx)?.httpAccessLog === true;
+  const sites = sitesIn(tx);
+  if (sites.length === 0) return { Routes: [], Edges: [], AccessLog, Warnings: [] };
+  const Edges = edgesIn(tx)
+    .map((node) => statusOfEdge(node, reports))
+    .sort((a, b) => compareNames(a.Node, b.Node));
+  const isServed = Edges.some(({ State }) => State === "running");
+  const certificates = certificatesOf(tx, now, views);
+  const Routes = sites
+    .flatMap((service) => reportSite(tx, service, { reports, certificates, isServed, now }))
+    .sort((a, b) => compareNames(a.Host, b.Host) || compareNames(a.Path, b.Path));
+  return { Routes, Edges, AccessLog, Warnings: [...edgeWarnings(Edges), ...portConflicts(tx)] };
+}
+
+interface Around {
+  readonly reports: EdgeReports | undefined;
+  readonly certificates: ReadonlyMap<HostName, CertificateStatus>;
+  /** True if HAProxy runs on at least one edge. */
+  readonly isServed: boolean;
+  readonly now: Instant;
+}
+
+function reportSite(tx: ReadTx, service: Service, around: Around): readonly RouteReport[] {
+  const spec = servedSpec(service);
+  const tasks = tx.by("task", "service", service.id);
+  const wanted = tasks.filter(isWanted);
+  const reported = new Set([...(around.reports?.readyTasksOf(service.id).values() ?? [])].flat());
+  const ready = wanted.filter(({ id }) => reported.has(id));
+  const slotsOf = (some: readonly Task[]): number =>
+    new Set(some.map(({ slot, nodeId }) => slot || nodeId)).size;
+  const canary = planSite(tx, service, around.now).order?.canary;
+  const ofService = {
+    Service: spec.Name ?? "",
+    ServiceID: service.id,
+    ReadyTasks: slotsOf(ready),
+    WantedTasks: slotsOf(wanted),
+    ...(canary && { CanaryPercent: canary.percent }),
+  };
+  const problemOf = (place: string): string | undefined => {
+    const owner = ownerOf(tx, place);
+    if (owner?.id !== service.id) return `it belongs to the service ${owner?.spec.Name}`;
+    return around.isServed ? undefined : "no edge runs HAProxy";
+  };
+  const ofHost = (Host: HostName): Pick<RouteReport, "Host" | "Certificate"> => {
+    const Certificate = around.certificates.get(Host);
+    return { Host, ...(Certificate && { Certificate }) };
+  };
+  const ofTasks = ready.length > 0 ? "" : whyNoTask(tx, service, tasks);
+  return [
+    ...routesOf(spec).map((route) => ({
+      ...ofHost(route.host),
+      Path: route.path,
+      ...ofService,
+      Port: route.port,
+      Protocol: route.protocol,
+      Problem: problemOf(placeOf(route)) ?? ofTasks,
+    })),
+    ...redirectsOf(spec).map(({ host, to }) => ({
+      ...ofHost(host),
+      Path: ROOT_PATH,
+      ...ofService,
+      RedirectTo: to,
+      Problem: problemOf(host) ?? "",
+    })),
+  ];
+}
+
+function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string {
+  const { spec, waitsFor } = service;
+  if (waitsFor !== undefined) return waitsFor;
+  const newest = tasks.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
+  const wanted = newest.filter(isWanted);
+  if (service.scale?.isPinned && service.scale.replicas === 0) {
+    return `the service is pinned at 0 replicas. To end that: skep scale unpin ${spec.Name}`;
+  }
+  if (wanted.length === 0 && wakes(spec)) return "";
+  const running = wanted.filter(({ status }) => status.state === "running");
+  if (running.length > 0) {
+    const isOnIngress = ({ networks }: Task): boolean =>
+      networks.some(({ networkId }) => tx.get("network", networkId)?.spec.Ingress === true);
+    return running.some(isOnIngress)
+      ? `its tasks run, but no edge reaches their port ${taskPortsOf(spec).join(" or ")}`
+      : `its tasks are older than its routes. Replace them: docker service update --force ${spec.Name}`;
+  }
+  const [next] = wanted;
+  if (next === undefined) return "the service has no tasks";
+  const ended = newest.find(({ status }) => isTerminal(status.state));
+  if (next.status.err === undefined && ended?.status.err !== undefined) {
+    return `its last task failed: ${ended.status.err}`;
+  }
+  return `its task is ${next.status.state}${next.status.err ? `: ${next.status.err}` : ""}`;
+}

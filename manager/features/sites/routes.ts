@@ -1,0 +1,19 @@
+/** The API's routes that list the sites, and that switch the edges' access logs. */
+import { acting, asking } from "../../api/ask-leader.ts";
+import type { Route } from "../../api/route.ts";
+
+export const HTTP_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/http",
+    handler: asking("list-http-routes"),
+    page: "read-only",
+    about: "Lists the sites' routes, their certificates and the edges (`skep http ls`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/http/access-log",
+    handler: acting("set-access-log"),
+    about: "Turns the edges' access logs on or off (`skep http access-log`).",
+  },
+];

@@ -1,0 +1,171 @@
+/** Gives a stack the networks, secrets, configs and services of one request. */
+
+import { keepsImageVolumes } from "../../../shared/domain/image-volumes.ts";
+import type { Service, StackFile } from "../../../shared/domain/objects.ts";
+import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { asUpdateOf, filesOf, networksOf, withFileIds } from "../../../shared/domain/spec-parts.ts";
+import type { StackResult } from "../../../shared/domain/stack.ts";
+import { withMounts } from "../../../shared/features/migration/kept-mounts.ts";
+import { conform, refuse } from "../../../shared/util/document.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import type { ClusterAct } from "../../api/action.ts";
+import { completeSpec, labelsOf, overruleSpec } from "../../api/feature.ts";
+import { parseFile } from "../../control/file-writes.ts";
+import { parseNetworkSpec } from "../../control/network-rules.ts";
+import { resolveNetworks } from "../../control/service-references.ts";
+import { parseServiceSpec } from "../../control/service-spec.ts";
+import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
+import { checkManagersKnow, managersLevel } from "../../store/managers-level.ts";
+import { KINDS, nameKey } from "../../store/schema.ts";
+import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
+import { FILE_KINDS } from "../secret-rollouts/versions.ts";
+import { ensureFile } from "./file-writes.ts";
+import { adoptVolumes } from "./found-volumes.ts";
+import { membersOf, nameOf, ownObject } from "./members.ts";
+import { ensureNetwork } from "./network-writes.ts";
+import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
+import { retried } from "./retries.ts";
+import {
+  isUnchanged,
+  put,
+  removeServices,
+  type WantedService,
+  writeServices,
+} from "./service-writes.ts";
+import { finishWrite } from "./version-writes.ts";
+import { historyOfStack } from "./versions.ts";
+
+const RENEWAL_LENGTH = 8;
+
+export function deployStack(document: unknown): ClusterAct {
+  const deploy = parseDeploy(document);
+  return (tx, _now, context) => {
+    checkStackName(context.subject);
+    const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
+    return { answer: { ...result, IsCheck: deploy.isCheck } };
+  };
+}
+
+function apply(write: StackWrite, deploy: Deploy): StackResult {
+  const { tx, stack, outcome } = write;
+  const history = historyOfStack(tx, stack);
+  const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
+  const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
+  if (deploy.prunes) removeServices(write, isUnlisted);
+  forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
+  const files = FILE_KINDS.flatMap((kind) =>
+    forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
+  );
+  if (deploy.anonymousVolumes === "renew") {
+    checkManagersKnow(tx, { name: "--renew-anon-volumes", level: KINDS.lastingVolume.level });
+  }
+  const given = forEachObject(write, deploy, "service", (document, name) =>
+    wantedService(write, deploy, document, name),
+  ).flat();
+  const specs = given.map(({ spec }) => spec);
+  const wanted = given.map((one) => ({ ...one, spec: withBorrowedVolumes(one.spec, specs) }));
+  const followers = membersOf(tx, "service", stack)
+    .filter(isUnlisted)
+    .flatMap((service) => follower(write, service, files));
+  const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
+  writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
+  adoptVolumes(tx, stack, deploy.found);
+  const renewed = afterDeploy(write);
+  const retries = wanted
+    .filter(isUnchanged)
+    .flatMap((one) => keepService(write, one, renewed, deploy));
+  const version = finishWrite(write, history, files, "deploy");
+  for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
+  return outcome.result(version);
+}
+
+/** Returns nothing for a service that names a refused object: that refusal says it all. */
+function wantedService(
+  write: StackWrite,
+  deploy: Deploy,
+  document: object,
+  name: string,
+): readonly WantedService[] {
+  const { tx, stack, outcome, features } = write;
+  const stored = ownObject(tx, "service", stack, name);
+  // The name stands in for the id of a missing file, so that the usual check refuses it by name.
+  const named = withFileIds(
+    conform(document, SERVICE_SPEC, ""),
+    (file) => tx.by(file.kind, "name", file.name)[0]?.id ?? file.name,
+  );
+  const given = parseServiceSpec(named, labelsOf(features), stored?.spec);
+  const lacksObject =
+    filesOf(given).some((file) => outcome.isRefused(file.kind, file.name)) ||
+    networksOf(given).some((network) => outcome.isRefused("network", network));
+  if (lacksObject) return [];
+  const overruled = overruleSpec(features, given, stored);
+  // A file that repeats what its first deploy said needs no warning each time.
+  if (overruled.spec !== given) outcome.warn("service", name, overruled.warnings);
+  const renews = deploy.anonymousVolumes === "renew";
+  // The features would carry the volumes over that a renewal leaves.
+  const before = stored && (renews ? withMounts(stored.spec, []) : stored.spec);
+  const complete = resolveNetworks(tx, completeSpec(features, overruled.spec, before));
+  if (stored !== undefined) checkUpdate(stored.spec, complete);
+  const spec = stored === undefined ? complete : asUpdateOf(stored.spec, complete);
+  const login = deploy.logins.get(name) ?? stored?.registryAuth;
+  if (deploy.anonymousVolumes === undefined || !keepsImageVolumes(managersLevel(tx)))
+    return [{ spec, stored, login }];
+  const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
+  const kept = keepVolumes(tx, { spec, stored, seen: deploy.seen.get(name) ?? {}, renewal });
+  outcome.warn("service", name, kept.notices);
+  return [{ spec: kept.spec, stored: kept.stored, login, isAdopted: kept.stored !== stored }];
+}
+
+function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {
+  if (spec.Name !== stored.Name) refuse("", "renaming services is not supported", "UNIMPLEMENTED");
+  if (modeOf(spec) !== modeOf(stored)) {
+    const message =
+      `service mode change is not allowed, from ${modeOf(stored)} to ${modeOf(spec)}. ` +
+      `Remove the service first: skep service rm ${stored.Name}`;
+    refuse("", message, "UNIMPLEMENTED");
+  }
+}
+
+/** A service of the stack that the request lacks takes the new files with the others. */
+function follower(
+  { outcome }: StackWrite,
+  stored: Service,
+  files: readonly StackFile[],
+): readonly WantedService[] {
+  const renewed = files.filter(({ id }) =>
+    outcome.changes.some(({ ID, Action }) => ID === id && Action === "update"),
+  );
+  const spec = withFileIds(
+    stored.spec,
+    (old) => renewed.find(({ kind, name }) => kind === old.kind && name === old.name)?.id ?? old.id,
+  );
+  const wanted = { spec, stored, login: stored.registryAuth };
+  return isOneOffJob(spec) || isUnchanged(wanted) ? [] : [wanted];
+}
+
+/** Returns the services to which the features have given another run. */
+function afterDeploy({ tx, stack, outcome, features, now }: StackWrite): readonly ServiceId[] {
+  if (outcome.refusals.length > 0) return [];
+  const ids = membersOf(tx, "service", stack).map(({ id }) => id);
+  return features.flatMap((feature) => feature.afterDeploy?.(tx, ids, now) ?? []);
+}
+
+/** Stores a new login without a new spec. Returns the service if it gets another try. */
+function keepService(
+  { tx, outcome, now }: StackWrite,
+  { stored: before, login }: WantedService,
+  renewed: readonly ServiceId[],
+  { rerunsJobs }: Deploy,
+): readonly Service[] {
+  const stored = before && tx.get("service", before.id);
+  if (stored === undefined) return [];
+  const retry = renewed.includes(stored.id) ? stored : retried(tx, stored, now, rerunsJobs);
+  const hasNewLogin = login && Buffer.compare(login, stored.registryAuth ?? Buffer.of()) !== 0;
+  if (retry !== undefined || hasNewLogin) {
+    put(tx, { ...(retry ?? stored), ...(login && { registryAuth: login }) });
+  }
+  if (retry !== undefined) return [retry];
+  outcome.note("none", "service", nameOf(stored), stored.id);
+  return [];
+}

@@ -1,0 +1,54 @@
+/** Says how two versions of a stack differ, service by service and setting by setting. */
+
+import type { StackVersion } from "../../../shared/domain/objects.ts";
+import type { ServiceDifference, Setting } from "../../../shared/domain/settings-report.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { compareSettings } from "../settings/compare.ts";
+import { namesIn } from "../settings/names.ts";
+import { settingsOf } from "../settings/settings.ts";
+import { nameOf } from "./members.ts";
+
+type Contents = Pick<StackVersion, "services" | "networks">;
+
+export function differenceOf(
+  tx: ReadTx,
+  from: Contents,
+  to: Contents,
+): readonly ServiceDifference[] {
+  const names = namesIn(tx, [...from.networks, ...to.networks]);
+  const settingsIn = ({ services }: Contents): ReadonlyMap<string, readonly Setting[]> =>
+    new Map(
+      services.map((service) => [
+        nameOf(service),
+        settingsOf(service.spec, names).filter(isTelling),
+      ]),
+    );
+  const [before, after] = [settingsIn(from), settingsIn(to)];
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .sort(compareNames)
+    .map((Service): ServiceDifference => {
+      const [old, next] = [before.get(Service), after.get(Service)];
+      if (old && next) return { Service, Action: "change", Changes: compareSettings(old, next) };
+      const Changes = compareSettings(imageIn(old), imageIn(next));
+      return { Service, Action: next ? "add" : "remove", Changes };
+    })
+    .filter(({ Action, Changes }) => Action !== "change" || Changes.length > 0);
+}
+
+/** A deploy keeps the image's name in this label, so it would repeat each change of the image. */
+function isTelling({ Group, Name }: Setting): boolean {
+  return Group !== "Labels" || Name !== "com.docker.stack.image";
+}
+
+function imageIn(settings: readonly Setting[] = []): readonly Setting[] {
+  return settings.filter(({ Group, Name }) => Group === "Container" && Name === "Image");
+}
+
+export function withoutPrivateValues(difference: ServiceDifference): ServiceDifference {
+  const Changes = difference.Changes.map((change) => {
+    const { From, To, ...rest } = change;
+    return change.IsPrivate ? rest : change;
+  });
+  return { ...difference, Changes };
+}

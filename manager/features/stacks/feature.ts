@@ -1,0 +1,16 @@
+/** Deploys a whole stack in one Raft entry, and keeps the versions that it can go back to. */
+import type { ManagerFeature } from "../../api/feature.ts";
+import { deployStack } from "./deploy.ts";
+import { forgetRemovedStacks } from "./forget-loop.ts";
+import { checkStackRollback, rollBackStack } from "./rollback.ts";
+import { STACK_ROUTES } from "./routes.ts";
+
+export const STACKS: ManagerFeature = {
+  duty: forgetRemovedStacks,
+  routes: STACK_ROUTES,
+  clusterActions: {
+    "deploy-stack": deployStack,
+    "roll-back-stack": rollBackStack,
+    "check-stack-rollback": checkStackRollback,
+  },
+};

@@ -1,0 +1,74 @@
+/** Collects what a deploy or a rollback does to each object, and what it refuses. */
+import type {
+  StackChange,
+  StackObjectKind,
+  StackRemark,
+  StackResult,
+} from "../../../shared/domain/stack.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { ClusterActionContext } from "../../api/action.ts";
+import { WriteTooLarge } from "../../store/overlay.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { WriteTx } from "../../store/types.ts";
+
+/** One deploy or rollback, as each of its steps gets it. */
+export interface StackWrite extends ClusterActionContext {
+  readonly tx: WriteTx;
+  readonly stack: string;
+  readonly outcome: Outcome;
+}
+
+class Outcome {
+  readonly changes: StackChange[] = [];
+  readonly warnings: StackRemark[] = [];
+  readonly refusals: StackRemark[] = [];
+
+  /** Records a refusal of `step` and returns undefined, so that the other objects get their turn. */
+  attempt<R>(Kind: StackObjectKind, Name: string, step: () => R): R | undefined {
+    try {
+      return step();
+    } catch (error) {
+      // The store runs the whole closure again in an entry of its own.
+      if (!(error instanceof ClusterError) || error instanceof WriteTooLarge) throw error;
+      this.refusals.push({ Kind, Name, Message: error.message });
+      return undefined;
+    }
+  }
+
+  isRefused(kind: StackObjectKind, name: string): boolean {
+    return this.refusals.some(({ Kind, Name }) => Kind === kind && nameKey(Name) === nameKey(name));
+  }
+
+  note(Action: StackChange["Action"], Kind: StackObjectKind, Name: string, ID: string): void {
+    this.changes.push({ Kind, ID, Name, Action });
+  }
+
+  warn(Kind: StackObjectKind, Name: string, messages: readonly string[]): void {
+    for (const Message of messages) this.warnings.push({ Kind, Name, Message });
+  }
+
+  result(version: number | undefined): StackResult {
+    return {
+      ...(version !== undefined && { Version: version }),
+      Changes: this.changes,
+      Warnings: this.warnings,
+      Refusals: this.refusals,
+    };
+  }
+}
+
+/**
+ * Runs the steps, and undoes them if they have refused anything.
+ * @param isCheck true to undo them in any case
+ */
+export function allOrNothing<Result extends StackResult>(
+  tx: WriteTx,
+  context: ClusterActionContext,
+  isCheck: boolean,
+  steps: (write: StackWrite) => Result,
+): Result {
+  return tx.rehearse(
+    () => steps({ ...context, tx, stack: context.subject, outcome: new Outcome() }),
+    ({ Refusals }) => !isCheck && Refusals.length === 0,
+  );
+}

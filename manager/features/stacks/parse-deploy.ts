@@ -1,0 +1,137 @@
+/** Parses the frame of a deploy. Each object in it gets the checks of its own route later. */
+
+import { parseVolumePaths } from "../../../shared/domain/image-volumes.ts";
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type { FoundVolumes, SeenVolumes, StackObjectKind } from "../../../shared/domain/stack.ts";
+import {
+  boolean,
+  choice,
+  conform,
+  list,
+  map,
+  object,
+  refuse,
+  show,
+  string,
+  type TypeOf,
+} from "../../../shared/util/document.ts";
+import { NO_BYTES } from "../../api/requests.ts";
+import { parseDocument } from "../../control/parse-document.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { StackWrite } from "./outcome.ts";
+
+/** The leader checks a stack in one go, and answers nobody else meanwhile. */
+const MAX_OBJECTS = 500;
+const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,62}$/;
+
+const NAMED = object({ Name: string });
+const LABELLED = object({ Labels: map(string) });
+const OBJECTS = list(NAMED);
+const SEEN = object({
+  Paths: list(string),
+  Container: object({ TaskID: string, Volumes: map(string) }),
+});
+const DEPLOY = object({
+  Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
+  Prune: boolean,
+  RegistryAuth: map(string),
+  Check: boolean,
+  RerunJobs: boolean,
+  FoundVolumes: object({ NodeID: string, Names: list(string) }),
+  AnonymousVolumes: choice("keep", "renew"),
+  SeenVolumes: map(SEEN),
+});
+
+export interface Deploy {
+  readonly documents: Readonly<Record<StackObjectKind, readonly { readonly Name?: string }[]>>;
+  readonly prunes: boolean;
+  readonly isCheck: boolean;
+  readonly rerunsJobs: boolean;
+  readonly found: FoundVolumes;
+  readonly anonymousVolumes: "keep" | "renew" | undefined;
+  /** By the service's name. */
+  readonly seen: ReadonlyMap<string, SeenVolumes>;
+  /** The decoded logins, by the service's name. */
+  readonly logins: ReadonlyMap<string, Uint8Array>;
+}
+
+export function checkStackName(name: string): void {
+  if (STACK_NAME.test(name)) return;
+  refuse("stack", `${show(name)}: expected a letter or digit, then up to 62 of those, _, . and -`);
+}
+
+export function parseDeploy(document: unknown): Deploy {
+  const given = conform(document, DEPLOY, "");
+  const { Spec, Prune = false, Check = false, RerunJobs = false, RegistryAuth = {} } = given;
+  if (Spec?.Services === undefined) refuse("Spec.Services", "nothing: expected a list");
+  const { Networks = [], Secrets = [], Configs = [], Services } = Spec;
+  for (const [field, { length }] of Object.entries({ Networks, Secrets, Configs, Services })) {
+    if (length > MAX_OBJECTS) refuse(`Spec.${field}`, `${length}: expected at most ${MAX_OBJECTS}`);
+  }
+  const logins = new Map<string, Uint8Array>();
+  for (const [name, text] of Object.entries(RegistryAuth)) {
+    const field = `RegistryAuth[${show(name)}]`;
+    if (!Services.some(({ Name }) => Name === name)) refuse(field, "expected a service's name");
+    if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(text)) {
+      refuse(field, "expected base64url of a JSON document");
+    }
+    if (text !== "") logins.set(name, new Uint8Array(Buffer.from(text, "base64")));
+  }
+  const documents = { network: Networks, secret: Secrets, config: Configs, service: Services };
+  const found = { NodeID: "", Names: [], ...given.FoundVolumes };
+  const seen = Object.entries(given.SeenVolumes ?? {});
+  return {
+    documents,
+    prunes: Prune,
+    isCheck: Check,
+    rerunsJobs: RerunJobs,
+    found,
+    logins,
+    anonymousVolumes: given.AnonymousVolumes || undefined,
+    seen: new Map(seen.map(([name, one]) => [name, parseSeen(name, one)])),
+  };
+}
+
+function parseSeen(service: string, { Paths, Container }: TypeOf<typeof SEEN>): SeenVolumes {
+  const { TaskID = "", Volumes = {} } = Container ?? {};
+  const wrong = [...(Paths ?? []), ...Object.keys(Volumes)].find(
+    (path) => parseVolumePaths([path])[0] !== path,
+  );
+  if (wrong !== undefined) {
+    refuse(`SeenVolumes[${show(service)}]`, `${show(wrong)}: expected a plain absolute path`);
+  }
+  return { ...(Paths && { Paths }), ...(Container && { Container: { TaskID, Volumes } }) };
+}
+
+/**
+ * Calls `step` for each object of a kind, in the order of their names. The document has passed the
+ * size limit of its own route, and has the stack's label.
+ * @returns the results for the objects that were not refused
+ */
+export function forEachObject<R>(
+  { stack, outcome }: StackWrite,
+  { documents }: Deploy,
+  kind: StackObjectKind,
+  step: (document: object, name: string) => R,
+): readonly R[] {
+  const seen = new Set<string>();
+  const sorted = documents[kind].toSorted((a, b) => ((a.Name ?? "") < (b.Name ?? "") ? -1 : 1));
+  return sorted.flatMap((given) => {
+    const { Name: name = "" } = given;
+    const result = outcome.attempt(kind, name, () => {
+      if (seen.has(nameKey(name))) refuse("Name", `${show(name)}: expected each name once`);
+      seen.add(nameKey(name));
+      const sized = parseDocument({ kind, specJson: jsonBytes(given), registryAuth: NO_BYTES });
+      return step(withStackLabel(sized, stack), name);
+    });
+    return result === undefined ? [] : [result];
+  });
+}
+
+function withStackLabel(document: unknown, stack: string): object {
+  const spec = conform(document, LABELLED, "");
+  const given = spec.Labels?.[STACK_LABEL] ?? stack;
+  if (given !== stack) refuse(`Labels[${show(STACK_LABEL)}]`, `${show(given)}: expected ${stack}`);
+  return { ...spec, Labels: { ...spec.Labels, [STACK_LABEL]: stack } };
+}

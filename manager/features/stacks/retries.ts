@@ -1,0 +1,41 @@
+/**
+ * Decides what a deploy does for a service whose spec stays. Such a service gets no new version,
+ * but a user who deploys the same file again expects another try of what has failed. The jobs that
+ * other services await are up to ../start-order.
+ */
+
+import type { Service } from "../../../shared/domain/objects.ts";
+import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { isOneOffJob } from "../../orchestrator/policy.ts";
+import { withStatus } from "../../orchestrator/update-status.ts";
+import type { ReadTx } from "../../store/types.ts";
+
+/** Returns the service with another run or a resumed update, or undefined if it needs neither. */
+export function retried(
+  tx: ReadTx,
+  service: Service,
+  now: Instant,
+  rerunsJobs: boolean,
+): Service | undefined {
+  if (isOneOffJob(service.spec)) {
+    const jobIteration = (service.jobIteration ?? 0) + 1;
+    return rerunsJobs || hasFailed(tx, service)
+      ? { ...service, jobIteration, jobLastExecutionMs: now }
+      : undefined;
+  }
+  const { updateStatus, ...rest } = service;
+  if (updateStatus?.state !== "paused" || service.canary?.phase === "waiting") return undefined;
+  // A hold that is stuck ends its pause by itself.
+  if (service.hold?.isStuck) return undefined;
+  return withStatus(rest, "updating", service.hold?.reason ?? "resumed by a deploy", now);
+}
+
+function hasFailed(tx: ReadTx, { id, spec, jobIteration }: Service): boolean {
+  const tasks = tx.by("task", "service", id).filter((task) => task.jobIteration === jobIteration);
+  const goesOn = tasks.some((task) => isWanted(task) && !isTerminal(task.status.state));
+  if (goesOn) return false;
+  const places = new Set(tasks.map(({ slot, nodeId }) => (spec.Mode?.GlobalJob ? nodeId : slot)));
+  const completed = tasks.filter(({ status }) => status.state === "complete").length;
+  return completed < places.size;
+}

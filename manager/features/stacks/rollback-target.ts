@@ -1,0 +1,62 @@
+/** Chooses the version that a rollback brings back. */
+
+import type { StackVersion } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { withReplicasOf } from "../../../shared/domain/spec-parts.ts";
+import { refuse } from "../../../shared/util/document.ts";
+import { nameOf } from "./members.ts";
+import { runsAsIn, type StackHistory, specIn } from "./versions.ts";
+
+export interface Target {
+  readonly version: StackVersion;
+  /** These services were scaled since the last deploy, and keep their number of replicas. */
+  readonly scaled: ReadonlySet<string>;
+}
+
+/** @param wanted the version that the user has named, if any */
+export function chooseTarget(stack: string, history: StackHistory, wanted?: number): Target {
+  const { versions, stored } = history;
+  const running = versions.at(-1);
+  if (running === undefined) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+  const deployed = versions[stored - 1];
+  const version =
+    wanted === undefined ? versionBefore(history) : versions.find((one) => one.version === wanted);
+  if (version === undefined && wanted !== undefined) {
+    const message = `${stack} has no version ${wanted}. \`skep stack history ${stack}\` lists its versions`;
+    refuse("", message);
+  }
+  if (version === undefined) {
+    const message =
+      `${stack} has no earlier version. ` +
+      "`skep service rollback` takes a single service back to its previous spec";
+    refuse("", message, "FAILED_PRECONDITION");
+  }
+  const scaled = running.services.filter(
+    ({ spec }) => version !== deployed && !runsAsIn(deployed, spec) && isScaledFrom(deployed, spec),
+  );
+  return { version, scaled: new Set(scaled.map(nameOf)) };
+}
+
+/**
+ * A rollback undoes the last change, whichever command made it. Scaling is no such change. Neither
+ * is a service that has gone back by itself: undoing that would repeat the update that failed.
+ */
+export function versionBefore({ versions, stored }: StackHistory): StackVersion | undefined {
+  const [running, deployed] = [versions.at(-1), versions[stored - 1]];
+  if (running === undefined || deployed === undefined) return versions.at(-2);
+  const earlier =
+    versions.find(({ version }) => version === deployed.goesBackTo) ?? versions[stored - 2];
+  if (running === deployed) return earlier;
+  const isStillThatDeploy =
+    running.services.length === deployed.services.length &&
+    running.services.every(
+      ({ spec }) => isScaledFrom(deployed, spec) || isScaledFrom(earlier, spec),
+    );
+  return isStillThatDeploy ? (earlier ?? deployed) : deployed;
+}
+
+/** True if the spec differs from the version's by its replicas at most. */
+function isScaledFrom(version: StackVersion | undefined, spec: ServiceSpec): boolean {
+  const then = specIn(version, spec.Name ?? "");
+  return then !== undefined && runsAsIn(version, withReplicasOf(then, spec));
+}

@@ -1,0 +1,136 @@
+/** Brings back the services, secrets and configs of an earlier version, as a new version. */
+
+import { isHostImage } from "../../../shared/domain/host-image.ts";
+import type { Service, StackService, StackVersion } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  filesOf,
+  imageOf,
+  withFileIds,
+  withForceUpdateOf,
+  withNetworks,
+  withReplicasOf,
+} from "../../../shared/domain/spec-parts.ts";
+import type { StackRollback } from "../../../shared/domain/stack.ts";
+import { conform, object, uint64 } from "../../../shared/util/document.ts";
+import type { ClusterAct, ClusterAction } from "../../api/action.ts";
+import { resolveNetworks } from "../../control/service-references.ts";
+import { modeOf } from "../../orchestrator/policy.ts";
+import { checkManagersKnow } from "../../store/managers-level.ts";
+import { KINDS } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
+import { differenceOf } from "./difference.ts";
+import { reviveFile } from "./file-writes.ts";
+import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
+import { ensureNetwork } from "./network-writes.ts";
+import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { chooseTarget, type Target } from "./rollback-target.ts";
+import {
+  isUnchanged,
+  removeServices,
+  type WantedService,
+  writeServices,
+} from "./service-writes.ts";
+import { finishWrite, storesVersions } from "./version-writes.ts";
+import { historyOfStack, isOwnFile, specIn } from "./versions.ts";
+
+const ARGUMENTS = object({ To: uint64 });
+
+export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
+export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
+
+function rollingBack(document: unknown, isCheck: boolean): ClusterAct {
+  const { To } = conform(document, ARGUMENTS, "");
+  const steps = isCheck ? check : apply;
+  return (tx, _now, context) => {
+    checkStoresVersions(tx);
+    return { answer: allOrNothing(tx, context, isCheck, (write) => steps(write, To)) };
+  };
+}
+
+/** Compares what runs before and after, because a scaled service may keep its replicas. */
+function check(write: StackWrite, to: number | undefined): StackRollback {
+  const { tx, stack } = write;
+  const running = () => ({ services: membersOf(tx, "service", stack), networks: [] });
+  const before = running();
+  const result = apply(write, to);
+  return { ...result, Difference: differenceOf(tx, before, running()) };
+}
+
+/** Throws FAILED_PRECONDITION, naming each manager that is too old. */
+export function checkStoresVersions(tx: ReadTx): void {
+  if (storesVersions(tx)) return;
+  checkManagersKnow(tx, { name: "the history of a stack", level: KINDS.stackVersion.level });
+}
+
+function apply(write: StackWrite, to: number | undefined): StackRollback {
+  const { tx, stack, outcome } = write;
+  const history = historyOfStack(tx, stack);
+  const target = chooseTarget(stack, history, to);
+  const { version } = target;
+  // No update changes a service's mode, so such a service is made anew.
+  removeServices(write, (service) => {
+    const spec = specIn(version, nameOf(service));
+    return spec === undefined || modeOf(spec) !== modeOf(service.spec);
+  });
+  for (const network of version.networks.filter((one) => stackOf(one) === stack)) {
+    outcome.attempt("network", nameOf(network), () => ensureNetwork(write, network.spec));
+  }
+  const files = version.files.flatMap(
+    (file) => outcome.attempt(file.kind, file.name, () => reviveFile(write, file)) ?? [],
+  );
+  const wanted = version.services
+    .filter(({ spec }) => !filesOf(spec).some(({ kind, name }) => outcome.isRefused(kind, name)))
+    .flatMap(
+      (one) =>
+        outcome.attempt("service", nameOf(one), () => wantedService(write, target, one)) ?? [],
+    );
+  for (const { stored } of wanted.filter(isUnchanged)) {
+    if (stored !== undefined) outcome.note("none", "service", nameOf(stored), stored.id);
+  }
+  const changed = wanted.filter((one) => !isUnchanged(one));
+  for (const one of changed) outcome.warn("service", nameOf(one), imageWarnings(one));
+  const cause = `rollback of the stack ${stack} to its version ${version.version}`;
+  writeServices(write, changed, { kind: "rollback", cause });
+  const next = finishWrite(write, history, files, `rollback to version ${version.version}`);
+  return { ...outcome.result(next), To: version.version };
+}
+
+function wantedService(write: StackWrite, target: Target, then: StackService): WantedService {
+  const { tx, stack } = write;
+  const stored = ownObject(tx, "service", stack, nameOf(then));
+  const spec = withPresentObjects(tx, target.version, then.spec);
+  if (stored === undefined) return { spec, stored, login: then.registryAuth };
+  const scaled = target.scaled.has(nameOf(stored)) ? withReplicasOf(stored.spec, spec) : spec;
+  const withData = withPresentVolumes(scaled, stored.spec);
+  return { spec: withForceUpdateOf(stored.spec, withData), stored, login: loginOf(stored, then) };
+}
+
+/**
+ * Finds networks by their names, because they may have been made anew. A file from outside the
+ * stack keeps its newest data: somebody else has renewed that certificate or that password.
+ */
+function withPresentObjects(tx: ReadTx, version: StackVersion, spec: ServiceSpec): ServiceSpec {
+  const named = withNetworks(
+    spec,
+    (target) => version.networks.find(({ id }) => id === target)?.spec.Name ?? target,
+  );
+  return withFileIds(resolveNetworks(tx, named), (file) =>
+    isOwnFile(version, file) ? file.id : (tx.by(file.kind, "name", file.name)[0]?.id ?? file.id),
+  );
+}
+
+/** The service's login is the newer one, but it may go only to the repository that it is for. */
+function loginOf(stored: Service, then: StackService): Uint8Array | undefined {
+  const repositoryOf = (spec: ServiceSpec): string =>
+    imageOf(spec).replace(/(:[^/@]*)?(@.*)?$/, "");
+  const isSame = repositoryOf(stored.spec) === repositoryOf(then.spec);
+  return (isSame ? stored.registryAuth : undefined) ?? then.registryAuth;
+}
+
+function imageWarnings({ spec }: WantedService): readonly string[] {
+  const image = imageOf(spec);
+  if (image.includes("sha256:") || isHostImage(image)) return [];
+  return [`${image} had no digest in that version, so each node runs what this name means today`];
+}

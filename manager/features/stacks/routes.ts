@@ -1,0 +1,141 @@
+/** The routes that deploy and roll back a stack, and list stacks and their versions. */
+import { CLIENT_HEADER } from "../../../shared/domain/docker-api.ts";
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import type { StackVersion } from "../../../shared/domain/objects.ts";
+import type { ServiceDifference } from "../../../shared/domain/settings-report.ts";
+import {
+  refusalText,
+  type StackResult,
+  type StackSummary,
+  type StackVersionReport,
+} from "../../../shared/domain/stack.ts";
+import { parseJson, refuse, show } from "../../../shared/util/document.ts";
+import { askLeader } from "../../api/ask-leader.ts";
+import { timestamp } from "../../api/json.ts";
+import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import { differenceOf, withoutPrivateValues } from "./difference.ts";
+import { stackOf } from "./members.ts";
+import { checkStoresVersions } from "./rollback.ts";
+import { storesVersions } from "./version-writes.ts";
+import { historyOfStack } from "./versions.ts";
+
+/** The leader answers with its refusals as data, because gRPC has little room for an error's text. */
+function acting(action: string): Handler {
+  return async (request, { control }) => {
+    const subject = idOf(request);
+    const client = request.header(CLIENT_HEADER) ?? "";
+    const asked = { action, subject, client, argumentsJson: request.body };
+    const { answerJson } = await control.actOnCluster(asked, request.signal);
+    const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
+    if (result.Refusals.length > 0 && !IsCheck) refuse("", refusalText(subject, result.Refusals));
+    return json(result);
+  };
+}
+
+const checkRollback: Handler = async (request, ports) => {
+  const to = request.query.get("to");
+  if (to !== null && !/^\d{1,15}$/.test(to)) refuse("to", `${show(to)}: expected a version`);
+  const argumentsJson = jsonBytes(to === null ? {} : { To: Number(to) });
+  const asked = { action: "check-stack-rollback", subject: idOf(request), argumentsJson };
+  return json(await askLeader(ports, asked, request.signal));
+};
+
+const listStacks: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const names = new Set([...tx.all("service")].flatMap((service) => stackOf(service) ?? []));
+    const stacks = [...names].sort().map((Name): StackSummary => {
+      const last = storesVersions(tx) ? historyOfStack(tx, Name).versions.at(-1) : undefined;
+      return { Name, ...(last && { Version: last.version, UpdatedAt: timestamp(last.sinceMs) }) };
+    });
+    return json(stacks);
+  });
+
+const listVersions: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const stack = idOf(request);
+    const { versions } = historyOfStack(tx, stack);
+    if (versions.length === 0) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+    checkStoresVersions(tx);
+    const rows = versions.map(
+      ({ version, sinceMs, cause, client, changes }): StackVersionReport => ({
+        Version: version,
+        CreatedAt: timestamp(sinceMs),
+        Cause: cause,
+        Client: client,
+        Changes: changes,
+      }),
+    );
+    return json(rows.reverse());
+  });
+
+/** An earlier version may have a password that is a secret today, so read-only logins get less. */
+function comparing(shown: (difference: ServiceDifference) => ServiceDifference): Handler {
+  return (request, ports) =>
+    read(ports, request.signal, (tx) => {
+      const stack = idOf(request);
+      const { versions } = historyOfStack(tx, stack);
+      if (versions.length === 0) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+      const versionIn = (name: string): StackVersion => {
+        const text = request.query.get(name) ?? refuse(name, "missing: expected a version");
+        const found = versions.find(({ version }) => String(version) === text);
+        return found ?? refuse(name, `${stack} has no version ${show(text)}`, "NOT_FOUND");
+      };
+      return json(differenceOf(tx, versionIn("from"), versionIn("to")).map(shown));
+    });
+}
+
+export const STACK_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/stacks",
+    handler: listStacks,
+    page: "read-only",
+    plan: true,
+    about: "Lists the stacks and the versions that they run (`skep stack ls`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/history",
+    handler: listVersions,
+    page: "read-only",
+    plan: true,
+    about: "Lists the versions of a stack (`skep stack history`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/difference",
+    handler: comparing(withoutPrivateValues),
+    page: "read-only",
+    about:
+      "Compares the stack's versions `from` and `to`, without the values of variables and commands.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/difference/whole",
+    handler: comparing((difference) => difference),
+    page: "operator",
+    about: "Compares the stack's versions `from` and `to`, with all values.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/stacks/:id/deploy",
+    handler: acting("deploy-stack"),
+    plan: true,
+    about: "Checks a whole stack and commits it at once (`skep up`, `skep stack deploy`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/rollback",
+    handler: checkRollback,
+    page: "operator",
+    about: "Says what a rollback would change, or why it would be refused. `to` names the version.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/stacks/:id/rollback",
+    handler: acting("roll-back-stack"),
+    page: "operator",
+    plan: true,
+    about: "Brings back an earlier version of a stack (`skep stack rollback`).",
+  },
+];

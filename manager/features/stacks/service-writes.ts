@@ -1,0 +1,142 @@
+/**
+ * Writes a stack's services. Each service is checked against the state in which all the others have
+ * their new specs, so their order does not matter: two of them may swap a port.
+ */
+
+import type { Service, SpecRevision } from "../../../shared/domain/objects.ts";
+import { keepUnchanged } from "../../../shared/domain/same-spec.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import { checkService } from "../../control/service-checks.ts";
+import { admitted, askedBy, removeService } from "../../control/service-writes.ts";
+import { keepRevision, withRoomInHistory } from "../../orchestrator/history.ts";
+import { yieldPorts } from "../../orchestrator/hold.ts";
+import {
+  changedService,
+  newService,
+  type ServiceWithRevision,
+} from "../../orchestrator/next-spec.ts";
+import { withStatus } from "../../orchestrator/update-status.ts";
+import type { WriteTx } from "../../store/types.ts";
+import { withinTaskLimit } from "../../task-limit/limit-writes.ts";
+import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
+import { membersOf, nameOf } from "./members.ts";
+import type { StackWrite } from "./outcome.ts";
+
+export interface WantedService {
+  /** It names networks and files by id. */
+  readonly spec: ServiceSpec;
+  readonly stored: Service | undefined;
+  readonly login: Uint8Array | undefined;
+  /** This deploy has given `stored` the anonymous volumes of its task, which is a change too. */
+  readonly isAdopted?: boolean;
+}
+
+export interface Reason {
+  readonly kind: "deploy" | "rollback";
+  /** What the services' own histories say. */
+  readonly cause: string;
+}
+
+interface Planned {
+  readonly service: Service;
+  readonly revision: SpecRevision;
+  readonly stored: Service | undefined;
+}
+
+export function removeServices(write: StackWrite, isUnwanted: (service: Service) => boolean): void {
+  const { tx, stack, outcome } = write;
+  for (const service of membersOf(tx, "service", stack).filter(isUnwanted)) {
+    removeService(tx, service.id);
+    outcome.note("remove", "service", nameOf(service), service.id);
+  }
+}
+
+export function isUnchanged({ spec, stored, isAdopted }: WantedService): boolean {
+  return stored !== undefined && !isAdopted && keepUnchanged(stored.spec, spec) === stored.spec;
+}
+
+/** Writes the services that differ. The caller reports on those that do not. */
+export function writeServices(
+  write: StackWrite,
+  wanted: readonly WantedService[],
+  reason: Reason,
+): void {
+  const { tx, outcome, client } = write;
+  const specs = wanted.map(({ spec }) => spec);
+  const planned = wanted.map((one) => {
+    const { service, revision } = plan(write, one, reason);
+    return { service: yieldPorts(service, specs), revision, stored: one.stored };
+  });
+  const accepted = tx.rehearse(() => {
+    const staged = planned.filter(({ service, revision }) =>
+      outcome.attempt("service", nameOf(service), () => {
+        put(tx, service);
+        keepRevision(tx, revision);
+        return true;
+      }),
+    );
+    return staged.flatMap(
+      (one) =>
+        outcome.attempt("service", nameOf(one.service), () =>
+          tx.rehearse(() => admit(write, one, reason)),
+        ) ?? [],
+    );
+  });
+  for (const { service, revision, stored } of accepted) {
+    put(tx, { ...service, specSince: tx.index });
+    keepRevision(tx, askedBy(revision, client));
+    outcome.note(
+      stored === undefined ? "create" : "update",
+      "service",
+      nameOf(service),
+      service.id,
+    );
+  }
+}
+
+function plan(write: StackWrite, wanted: WantedService, reason: Reason): ServiceWithRevision {
+  const { stored, login } = wanted;
+  const { now } = write;
+  if (stored === undefined) return newService(write.newId() as ServiceId, wanted.spec, login, now);
+  const spec = keepUnchanged(stored.spec, wanted.spec);
+  const changed = changedService(stored, spec, login, now, reason.cause);
+  const next = withRoomInHistory(write.tx, withoutUndeployed(write.tx, changed));
+  if (reason.kind === "deploy") return next;
+  // A version that has run needs no canary. Without rules for a rollback those of an update hold,
+  // so that a service that starts its new tasks first also goes back without a gap.
+  const { canary, ...service } = next.service;
+  const hasRules = spec.RollbackConfig !== undefined;
+  return {
+    ...next,
+    service: hasRules ? withStatus(service, "rollback_started", reason.cause, now) : service,
+  };
+}
+
+/** Takes the service's own change back, because checks expect the state before their service's write. */
+function admit(write: StackWrite, planned: Planned, { kind }: Reason): Planned {
+  const { tx, outcome, features, memory, now, views } = write;
+  const { stored } = planned;
+  const { id, spec } = planned.service;
+  if (stored === undefined) tx.remove("service", id);
+  else put(tx, stored);
+  const warnings = checkService(tx, spec, stored, features, now, views);
+  const asked = {
+    service: planned.service,
+    stored,
+    isRollback: kind === "rollback",
+    stack: kind,
+    now,
+  };
+  const service = admitted(tx, asked, features);
+  withinTaskLimit(id, memory, () => put(tx, service))(tx);
+  outcome.warn("service", nameOf(service), warnings);
+  return { ...planned, service };
+}
+
+/** The transaction has read the service itself, so the write cannot be out of sequence. */
+export function put(tx: WriteTx, service: Service): void {
+  const present = tx.get("service", service.id);
+  if (present === undefined) tx.create("service", service);
+  else tx.update("service", { ...service, meta: present.meta });
+}

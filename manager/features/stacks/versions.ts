@@ -1,0 +1,210 @@
+/**
+ * Reads a stack's history. Other commands change a stack too, and store no version. So the history
+ * ends with a version that is made from what runs, if that differs from the last stored one.
+ */
+
+import type {
+  Service,
+  StackFile,
+  StackService,
+  StackVersion,
+} from "../../../shared/domain/objects.ts";
+import { isSameSpec, keepUnchanged } from "../../../shared/domain/same-spec.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  filesOf,
+  networksOf,
+  withFileIds,
+  withForceUpdateOf,
+} from "../../../shared/domain/spec-parts.ts";
+import { type NetworkId, specRevisionId } from "../../../shared/util/ids.ts";
+import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
+import { changedFields } from "../../orchestrator/spec-changes.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { isUndeployed } from "../secret-rollouts/undeployed.ts";
+import { dataVersionOf, type FileId } from "../secret-rollouts/versions.ts";
+import { hasMembers, membersOf, nameOf, stackOf } from "./members.ts";
+
+const FOUND = "found running";
+const CHANGED = "changed by other commands";
+
+export interface StackHistory {
+  /** These are all versions, oldest first. The last one is what runs. */
+  readonly versions: readonly StackVersion[];
+  /** The store has this many of them, from the first on. */
+  readonly stored: number;
+  /** True if the last version pairs old specs with new files. Nobody may go back to it. */
+  readonly endsUndeployed: boolean;
+  /** True if the update to the last version waits or has failed. */
+  readonly endsUnfinished: boolean;
+}
+
+type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs">;
+
+export function historyOfStack(tx: ReadTx, stack: string): StackHistory {
+  // The versions of a removed stack are about to be forgotten.
+  const kept = hasMembers(tx, stack) ? tx.by("stackVersion", "stack", stack) : [];
+  const versions = kept.toSorted((a, b) => a.version - b.version);
+  const services = membersOf(tx, "service", stack);
+  const add = (contents: readonly StackService[], sinceMs: number): void => {
+    const last = versions.at(-1);
+    if (isSameStack(last, contents)) return;
+    const origin = { cause: last === undefined ? FOUND : CHANGED, client: "", sinceMs };
+    versions.push(versionAfter(tx, stack, last, { services: contents, declared: [], origin }));
+  };
+  const sinceMs = (version: (service: Service) => number | undefined): number =>
+    Math.max(0, ...services.map((service) => writtenMs(tx, service, version(service))));
+  if (kept.length === 0 && services.every((service) => isFromStackFile(tx, service))) {
+    add(
+      services.map(previousOf),
+      sinceMs(({ previousSpecVersion }) => previousSpecVersion),
+    );
+  }
+  const presentMs = sinceMs(({ specVersion }) => specVersion) || (versions.at(-1)?.sinceMs ?? 0);
+  add(
+    services.map((one) => (isUndeployed(tx, one) ? previousOf(one) : one)),
+    presentMs,
+  );
+  const deployed = versions.length;
+  add(services, presentMs);
+  return {
+    versions,
+    stored: kept.length,
+    endsUndeployed: versions.length > deployed,
+    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2]),
+  };
+}
+
+/** Counts only what has changed since `before`: an old fault says nothing about later versions. */
+function isUnfinished(services: readonly Service[], before: StackVersion | undefined): boolean {
+  const hasHolds = services.some(({ hold }) => hold !== undefined);
+  return services.some(({ spec, hold, updateStatus }) => {
+    const isAwaitedJob = hasHolds && runsToAnEnd(spec);
+    const waits = hold !== undefined || updateStatus?.state === "paused" || isAwaitedJob;
+    return waits && !runsAsIn(before, spec);
+  });
+}
+
+/**
+ * `docker stack deploy` updates every service, so their previous specs are its deploy before. That
+ * ends when another command changes one service. Such a command names its cause, or sends back the
+ * spec that it has read, in which the API has filled in `Runtime`.
+ */
+function isFromStackFile(tx: ReadTx, { id, spec, specVersion }: Service): boolean {
+  const revision = tx.get("specRevision", specRevisionId(id, specVersion));
+  return spec.TaskTemplate?.Runtime === undefined && revision?.cause === undefined;
+}
+
+function previousOf(service: Service): StackService {
+  const { spec, previousSpec = spec, previousRegistryAuth = service.registryAuth } = service;
+  return {
+    spec: previousSpec,
+    ...(previousRegistryAuth && { registryAuth: previousRegistryAuth }),
+  };
+}
+
+function writtenMs(tx: ReadTx, { id, meta }: Service, specVersion = 0): number {
+  return (tx.get("specRevision", specRevisionId(id, specVersion))?.meta ?? meta).createdMs;
+}
+
+/** @param declared files that belong to the version even if no service names them */
+export function versionAfter(
+  tx: ReadTx,
+  stack: string,
+  last: StackVersion | undefined,
+  contents: {
+    readonly services: readonly StackService[];
+    readonly declared: readonly StackFile[];
+    readonly origin: Origin;
+  },
+): StackVersion {
+  const services = contents.services.map(({ spec, registryAuth }) => ({
+    spec,
+    ...(registryAuth && { registryAuth }),
+  }));
+  const version = (last?.version ?? 0) + 1;
+  const files = ownFiles(tx, stack, services, contents.declared);
+  const networks = [...new Set(services.flatMap(({ spec }) => networksOf(spec)))]
+    .flatMap((id) => tx.get("network", id as NetworkId) ?? [])
+    .map(({ id, spec }) => ({ id, spec }));
+  return {
+    ...contents.origin,
+    id: `${stack}@${version}`,
+    meta: newMeta(),
+    stack,
+    version,
+    changes: describeChanges(last, { services, files }),
+    services,
+    files,
+    networks,
+  };
+}
+
+/** Returns one version of each file: the declared one, or else the newest that a service names. */
+function ownFiles(
+  tx: ReadTx,
+  stack: string,
+  services: readonly StackService[],
+  declared: readonly StackFile[],
+): readonly StackFile[] {
+  const named = services
+    .flatMap(({ spec }) => filesOf(spec))
+    .flatMap((file) => {
+      const found = tx.get(file.kind, file.id as FileId);
+      return found && stackOf(found) === stack ? [{ file, age: dataVersionOf(found) }] : [];
+    })
+    .sort((a, b) => a.age - b.age);
+  const all = [...named.map(({ file }) => file), ...declared];
+  return [...new Map(all.map((file) => [`${file.kind} ${file.name}`, file])).values()];
+}
+
+export function isOwnFile({ files }: Pick<StackVersion, "files">, file: StackFile): boolean {
+  return files.some(({ kind, name }) => kind === file.kind && name === file.name);
+}
+
+export function specIn(version: StackVersion | undefined, name: string): ServiceSpec | undefined {
+  return version?.services.find((service) => nameOf(service) === name)?.spec;
+}
+
+/** A restart changes no version, and neither does new data in a file from outside the stack. */
+export function runsAsIn(version: StackVersion | undefined, spec: ServiceSpec): boolean {
+  const then = specIn(version, spec.Name ?? "");
+  if (version === undefined || then === undefined) return false;
+  const plain = (one: ServiceSpec): ServiceSpec =>
+    withFileIds(withForceUpdateOf({}, one), (file) => (isOwnFile(version, file) ? file.id : ""));
+  return isSameSpec(plain(then), plain(spec));
+}
+
+function isSameStack(
+  version: StackVersion | undefined,
+  services: readonly StackService[],
+): boolean {
+  const hasAll = services.length === (version?.services.length ?? 0);
+  return hasAll && services.every(({ spec }) => runsAsIn(version, spec));
+}
+
+/** Names fields without their values, because the environment may have passwords. */
+function describeChanges(
+  last: StackVersion | undefined,
+  { services, files }: Pick<StackVersion, "services" | "files">,
+): readonly string[] {
+  const names = new Set(services.map(nameOf));
+  const ofServices = services.flatMap((service) => {
+    const before = specIn(last, nameOf(service));
+    if (before === undefined) return [`new service ${nameOf(service)}`];
+    if (runsAsIn(last, service.spec)) return [];
+    const after = keepUnchanged(before, withForceUpdateOf(before, service.spec));
+    const fields = changedFields(before, after).join(", ");
+    return [fields === "" ? nameOf(service) : `${nameOf(service)}: ${fields}`];
+  });
+  const removed = (last?.services ?? []).map(nameOf).filter((name) => !names.has(name));
+  const renewed = files.filter(
+    (file) => last && isOwnFile(last, file) && !last.files.some(({ id }) => id === file.id),
+  );
+  return [
+    ...ofServices,
+    ...removed.map((name) => `removed service ${name}`),
+    ...renewed.map(({ kind, name }) => `new data in ${kind} ${name}`),
+  ];
+}

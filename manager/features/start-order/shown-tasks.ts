@@ -1,0 +1,52 @@
+/** Shows a held update where Docker's clients look for a reason: in the errors of tasks. */
+
+import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { isHeld } from "../../../shared/domain/served-spec.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { isUpToDate } from "../../orchestrator/up-to-date.ts";
+import type { FrozenTx, ReadTx } from "../../store/types.ts";
+import { placeOf } from "./start-order.ts";
+
+/** For `docker service ps`: a task that serves during a hold says what its successor waits for. */
+export function holdExplainer(tx: FrozenTx): (task: Task) => Task {
+  const reasons = new Map<ServiceId, string>();
+  const reasonOf = (service: Service | undefined): string =>
+    service !== undefined && isHeld(service) ? `update ${service.hold?.reason}` : "";
+  return (task) => {
+    const { serviceId, status } = task;
+    const err = cached(reasons, serviceId, () => reasonOf(tx.get("service", serviceId)));
+    if (err === "" || !isWanted(task) || status.state !== "running" || status.err) return task;
+    return { ...task, status: { ...status, err } };
+  };
+}
+
+/**
+ * For the filter `_up-to-date`, which only progress bars use: a pending stand-in for each task that
+ * a held update will make. Without one, a waiting `docker service update` would print no reason.
+ */
+export function comingTasks(tx: ReadTx, service: Service): readonly Task[] {
+  const { id, meta, spec, specVersion, jobIteration, hold } = service;
+  if (hold === undefined || !isHeld(service)) return [];
+  const outdated = tx
+    .by("task", "service", id)
+    .filter((task) => isWanted(task) && !isUpToDate(tx, service, task));
+  const places = new Map(outdated.map((task) => [placeOf(task), task]));
+  const first = { slot: jobIteration === undefined ? 1 : 0, nodeId: "" as NodeId };
+  return (places.size > 0 ? [...places.values()] : [first]).map(({ slot, nodeId }, at) => ({
+    id: `next${at}${id}` as TaskId,
+    meta,
+    serviceId: id,
+    serviceName: spec.Name ?? "",
+    slot,
+    nodeId: slot === 0 ? nodeId : first.nodeId,
+    specVersion,
+    desiredState: "running",
+    status: { state: "pending", timestampMs: hold.sinceMs, message: "held", err: hold.reason },
+    networks: [],
+    endpointPorts: [],
+    assignedGeneric: [],
+    ...(jobIteration !== undefined && { jobIteration }),
+  }));
+}

@@ -1,0 +1,73 @@
+/** On the leader: keeps each waiting service's reason up to date, and releases the service. */
+
+import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
+import { type DutyOptions, runDuty } from "../../store/duty.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { updateInParts } from "../../store/update-in-parts.ts";
+import { reasonToWait } from "./start-order.ts";
+import { chainOf, type Judgement, judgeHold } from "./update-order.ts";
+
+export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal): void {
+  const { store, clock } = options;
+  const waiting = new Map<ServiceId, Service>();
+  /** The names of the services that the waiting ones wait for. */
+  let awaited: ReadonlySet<string> = new Set();
+  const put = (service: Service): void => {
+    if (service.waitsFor === undefined && service.hold === undefined) waiting.delete(service.id);
+    else waiting.set(service.id, service);
+  };
+  runDuty(options, signal, {
+    load: (tx) => {
+      waiting.clear();
+      for (const service of tx.all("service")) put(service);
+    },
+    apply: ({ table, before, after }) => {
+      if (table === "task") return awaited.has(nameKey((after ?? before).serviceName));
+      if (table !== "service") return false;
+      if (after === undefined) waiting.delete(before.id);
+      else put(after);
+      return true;
+    },
+    plan: (tx) => {
+      awaited = new Set([...waiting.values()].flatMap((service) => namesOf(tx, service)));
+      const outdated: ServiceId[] = [];
+      let next: Instant | null = null;
+      for (const before of waiting.values()) {
+        const { service, wakeAt } = judge(tx, before, clock.now());
+        if (differs(before, service)) outdated.push(before.id);
+        if (wakeAt !== null) next = Math.min(next ?? wakeAt, wakeAt);
+      }
+      return { outdated, next };
+    },
+    execute: async ({ outdated, next }) => {
+      await updateInParts(store, outdated, signal, (tx, id) => {
+        const before = tx.get("service", id);
+        const after = before && judge(tx, before, clock.now()).service;
+        if (before && after && differs(before, after)) tx.update("service", after);
+      });
+      return next;
+    },
+    failure: "cannot release waiting services yet",
+  });
+}
+
+function namesOf(tx: ReadTx, { spec }: Service): readonly string[] {
+  return [...dependenciesOf(spec), ...chainOf(tx, spec)].map(({ service }) => nameKey(service));
+}
+
+/** Returns the service with its present reason to wait. */
+function judge(tx: ReadTx, service: Service, now: Instant): Judgement {
+  if (service.hold !== undefined) return judgeHold(tx, service, service.hold, now);
+  const { waitsFor, ...released } = service;
+  const reason = waitsFor && reasonToWait(tx, service.spec);
+  return { service: reason ? { ...service, waitsFor: reason } : released, wakeAt: null };
+}
+
+function differs(before: Service, after: Service): boolean {
+  return before.waitsFor !== after.waitsFor || !isSame(before.hold, after.hold);
+}

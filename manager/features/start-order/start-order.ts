@@ -1,0 +1,93 @@
+/**
+ * Orders first starts: a service with the label `skep.after` waits for others. Its tasks exist
+ * while it waits, but the scheduler gives them no node.
+ */
+
+import { dependenciesOf, describeDependencies } from "../../../shared/domain/after-labels.ts";
+import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { rangeOf, wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Dependency, StartCondition } from "../../../shared/domain/start-condition.ts";
+import { isWanted, type TaskState } from "../../../shared/domain/task-state.ts";
+import { isSkipped } from "../../orchestrator/one-shot.ts";
+import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+
+/** A task with a health check is running only once it is healthy. */
+const MET_BY: Readonly<Record<StartCondition, ReadonlySet<TaskState>>> = {
+  started: new Set(["starting", "running", "complete"]),
+  healthy: new Set(["running"]),
+  completed: new Set(["complete"]),
+};
+
+/** Returns undefined if nothing keeps the service from starting. */
+export function reasonToWait(tx: ReadTx, spec: ServiceSpec): string | undefined {
+  const unmet = dependenciesOf(spec).filter((one) => !isMet(tx, one));
+  if (unmet.length === 0) return undefined;
+  return describeDependencies(unmet);
+}
+
+function isMet(tx: ReadTx, { service: name, condition }: Dependency): boolean {
+  const [service] = tx.by("service", "name", name);
+  return service !== undefined && isMetBy(tx, service, condition, () => true);
+}
+
+/** @param counts says which of the service's tasks may meet the condition */
+export function isMetBy(
+  tx: ReadTx,
+  service: Service,
+  condition: StartCondition,
+  counts: (task: Task) => boolean,
+): boolean {
+  if (isSkipped(service) || (isAsleep(service) && condition !== "completed")) return true;
+  const tasks = tx
+    .by("task", "service", service.id)
+    .filter((task) => task.jobIteration === service.jobIteration);
+  const meeting = tasks.filter((task) => meets(task, service, condition) && counts(task));
+  const places = new Set(meeting.map(placeOf));
+  const current = new Set(tasks.filter(isWanted).map(placeOf));
+  return places.size >= Math.max(1, neededOf(service, condition, current.size));
+}
+
+/** Nothing may wait for such a service's tasks, because only a client's work starts them. */
+function isAsleep(service: Service): boolean {
+  const isPinned = service.scale?.isPinned === true;
+  return wantedReplicas(service) === 0 && rangeOf(service.spec) !== undefined && !isPinned;
+}
+
+function meets({ status }: Task, { spec }: Service, condition: StartCondition): boolean {
+  // A short job may be over before anyone looks.
+  const isOver = isJob(modeOf(spec)) && status.state === "complete";
+  return isOver || MET_BY[condition].has(status.state);
+}
+
+/** A job runs its tasks one after the other, so its first one shows that it has started. */
+function neededOf(service: Service, condition: StartCondition, tasks: number): number {
+  if (isJob(modeOf(service.spec)) && condition !== "completed") return 1;
+  // Tasks that the load has added may still start, or find no room.
+  return Math.min(replicasOf(service, tasks), rangeOf(service.spec)?.min ?? Infinity);
+}
+
+export function placeOf(task: Task): string {
+  return task.slot === 0 ? task.nodeId : String(task.slot);
+}
+
+/** Names the services that would wait for each other if this spec were stored: `a → b → a`. */
+export function findCircle(tx: ReadTx, spec: ServiceSpec): string | undefined {
+  const start = nameKey(spec.Name);
+  const seen = new Set<string>();
+  const search = (path: readonly string[], from: ServiceSpec): string | undefined => {
+    for (const { service: name } of dependenciesOf(from)) {
+      const key = nameKey(name);
+      if (key === start) return [...path, name].join(" → ");
+      if (seen.has(key)) continue;
+      seen.add(key);
+      const [next] = tx.by("service", "name", name);
+      const found = next && search([...path, name], next.spec);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  };
+  return search([spec.Name ?? ""], spec);
+}

@@ -1,0 +1,150 @@
+/** Decides what a service with the label `skep.after.updates` still waits for. */
+
+import { describeDependencies, updateDependenciesOf } from "../../../shared/domain/after-labels.ts";
+import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import { isHeld } from "../../../shared/domain/served-spec.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Dependency } from "../../../shared/domain/start-condition.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { specRevisionId } from "../../../shared/util/ids.ts";
+import { released, withHold } from "../../orchestrator/hold.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { failedForGood, lastFailure, meetsNow, rollbackTo } from "./present-spec.ts";
+import { findCircle } from "./start-order.ts";
+
+/** A client that sends a stack's services one by one has finished after a pause of this length. */
+const PAUSE_MS = 30_000;
+/** Calls that never pause extend the wait no further than this. */
+const MAX_EXPECTING_MS = 300_000;
+const AFTER_LAST_CALL = `until ${PAUSE_MS / 1000} s after the deploy's last call`;
+
+export interface Judgement {
+  /** The service to store. */
+  readonly service: Service;
+  readonly wakeAt: Instant | null;
+}
+
+interface Obstacle {
+  readonly dependency: Dependency;
+  readonly remark?: string | undefined;
+  readonly isStuck?: boolean;
+}
+
+/**
+ * Returns what the spec's updates wait for, and what those services' updates wait for in turn: a
+ * proxy waits for the migration of its app, also if the app does not change.
+ */
+export function chainOf(tx: ReadTx, spec: ServiceSpec): readonly Dependency[] {
+  const keyOf = (one: Dependency): string => `${nameKey(one.service)} ${one.condition}`;
+  const chain = new Map(updateDependenciesOf(spec).map((one) => [keyOf(one), one]));
+  for (const { service: name } of chain.values()) {
+    const [next] = tx.by("service", "name", name);
+    for (const one of next === undefined ? [] : updateDependenciesOf(next.spec)) {
+      if (tx.by("service", "name", one.service).length > 0) chain.set(keyOf(one), one);
+    }
+  }
+  return [...chain.values()];
+}
+
+export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant): Judgement {
+  // Rollbacks can close a circle, in which nobody would ever be released.
+  const isFree = service.waitsFor === undefined && findCircle(tx, service.spec) !== undefined;
+  const chain = isFree ? [] : chainOf(tx, service.spec);
+  const until = hold.expectsUpdates ? expectedUntil(tx, service, hold.sinceMs, now) : now;
+  const expected = chain.filter((one) => now < until && mayBeUpdated(tx, service, one));
+  const obstacles = chain.flatMap((dependency): Obstacle | readonly Obstacle[] => {
+    if (!expected.includes(dependency)) return obstacleOf(tx, hold, dependency) ?? [];
+    return { dependency, remark: `an update of ${dependency.service} may come ${AFTER_LAST_CALL}` };
+  });
+  const ownUntil = obstacles.length > 0 ? now : ownUpdateUntil(tx, service, chain, now);
+  if (ownUntil > now) {
+    const remark = `a later deploy may update ${service.spec.Name} too, ${AFTER_LAST_CALL}`;
+    obstacles.push(...chain.map((dependency) => ({ dependency, remark })));
+  }
+  if (obstacles.length === 0) return { service: released(service), wakeAt: null };
+  const isStuck = obstacles.some((one) => one.isStuck) && expected.length === 0;
+  const unmet = describeDependencies(obstacles.map(({ dependency }) => dependency));
+  const remarks = new Set(obstacles.flatMap(({ remark }) => remark ?? []));
+  const reason = [unmet, ...remarks].join("; ");
+  const expectsUpdates = expected.length > 0;
+  const waiting = service.waitsFor === undefined ? service : { ...service, waitsFor: reason };
+  const settled = !expectsUpdates && { settledIndex: hold.settledIndex ?? tx.index };
+  return {
+    service: withHold(waiting, { ...hold, reason, isStuck, expectsUpdates, ...settled }),
+    wakeAt: expectsUpdates ? until : ownUntil > now ? ownUntil : null,
+  };
+}
+
+/**
+ * A later deploy may send the mended job first. Its success must not release the held spec while
+ * that spec's successor is on its way.
+ */
+function ownUpdateUntil(
+  tx: ReadTx,
+  service: Service,
+  chain: readonly Dependency[],
+  now: Instant,
+): Instant {
+  const { hold, specSince = 0 } = service;
+  if (hold?.settledIndex === undefined || !isHeld(service)) return now;
+  const from = Math.max(hold.settledIndex, specSince + 1);
+  const others = chain.flatMap((one) => tx.by("service", "name", one.service));
+  const calls = others.filter((other) => (other.specSince ?? 0) >= from);
+  if (calls.length === 0) return now;
+  return expectedUntil(tx, service, Math.max(...calls.map((one) => writtenMs(tx, one))), now);
+}
+
+function writtenMs(tx: ReadTx, { id, specVersion }: Service): Instant {
+  return tx.get("specRevision", specRevisionId(id, specVersion))?.meta.createdMs ?? 0;
+}
+
+/** Returns when a deploy that was under way at `sinceMs` counts as finished. */
+function expectedUntil(tx: ReadTx, { spec }: Service, sinceMs: Instant, now: Instant): Instant {
+  // An earlier leader's clock was far ahead.
+  if (sinceMs > now + PAUSE_MS) return now;
+  const stack = spec.Labels?.[STACK_LABEL];
+  let lastCall = sinceMs;
+  tx.each("service", (other) => {
+    if (stack === undefined || other.spec.Labels?.[STACK_LABEL] !== stack) return;
+    lastCall = Math.max(lastCall, writtenMs(tx, other));
+  });
+  return Math.min(lastCall + PAUSE_MS, sinceMs + MAX_EXPECTING_MS);
+}
+
+/**
+ * Only a call that comes after the service's own is sure to be of the same deploy. An earlier one
+ * may be the last call of the deploy before.
+ */
+function mayBeUpdated(tx: ReadTx, service: Service, { service: name }: Dependency): boolean {
+  const [other] = tx.by("service", "name", name);
+  return other === undefined || (other.specSince ?? 0) < (service.specSince ?? 0);
+}
+
+function obstacleOf(tx: ReadTx, hold: Hold, dependency: Dependency): Obstacle | undefined {
+  const { service: name, condition } = dependency;
+  const stuck = (remark: string): Obstacle => ({ dependency, remark, isStuck: true });
+  const [other] = tx.by("service", "name", name);
+  if (other === undefined) return stuck(`${name} does not exist: create it, or change skep.after`);
+  const back = rollbackTo(tx, other);
+  const hasFailed = back?.isAutomatic === true && condition === "completed";
+  if (hasFailed || (back !== undefined && back.atMs > hold.sinceMs)) {
+    return stuck(`${name} was rolled back: deploy again, or roll back`);
+  }
+  if (meetsNow(tx, other, condition) || wantedReplicas(other) === 0) return undefined;
+  if (other.hold !== undefined) return { dependency };
+  const failed = failedForGood(tx, other);
+  if (failed !== undefined) {
+    return stuck(`${name} failed (${errorOf(failed)}): deploy again, or roll back`);
+  }
+  const isPaused = other.updateStatus?.state === "paused" && other.canary?.phase !== "waiting";
+  if (isPaused && condition !== "completed") return stuck(`the update of ${name} is paused`);
+  const failure = condition === "completed" ? lastFailure(tx, other) : undefined;
+  return { dependency, remark: failure && `${name} failed (${errorOf(failure)}) and tries again` };
+}
+
+function errorOf({ status }: Task): string {
+  return status.err || status.message;
+}

@@ -1,0 +1,94 @@
+/** Applies the order to a client's writes: refuses circles, and says how long a service must wait. */
+
+import {
+  AFTER_LABEL,
+  dependenciesOf,
+  updateDependenciesOf,
+} from "../../../shared/domain/after-labels.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
+import { isHeld } from "../../../shared/domain/served-spec.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { refuse, show } from "../../../shared/util/document.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
+import type { ServiceWrite } from "../../api/feature.ts";
+import { keepRevision } from "../../orchestrator/history.ts";
+import { released } from "../../orchestrator/hold.ts";
+import { restartedService } from "../../orchestrator/next-spec.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { meetsNow } from "./present-spec.ts";
+import { jobsToRunAgain, withCompletions } from "./runs.ts";
+import { findCircle, reasonToWait } from "./start-order.ts";
+import { chainOf } from "./update-order.ts";
+
+export function admit(tx: ReadTx, write: ServiceWrite): Service {
+  if (mayCloseCircle(write)) refuseCircle(tx, write.service.spec);
+  if (write.stored === undefined) return admitNew(tx, write);
+  const service = withCompletions(tx, write.stack === "rollback" ? unheld(write) : write);
+  const { hold } = service;
+  if (hold === undefined || hold === write.stored.hold || write.stack !== undefined) return service;
+  return { ...service, hold: { ...hold, expectsUpdates: true } };
+}
+
+function admitNew(tx: ReadTx, { service, stack }: ServiceWrite): Service {
+  const { hold, spec } = service;
+  if (hold === undefined) {
+    const waitsFor = reasonToWait(tx, spec);
+    return waitsFor === undefined ? service : { ...service, waitsFor };
+  }
+  // A job that has completed already is from an earlier deploy, and this deploy may update it.
+  const hasOldRun = chainOf(tx, spec).some(
+    ({ service: name, condition }) =>
+      condition === "completed" &&
+      tx.by("service", "name", name).some((job) => meetsNow(tx, job, condition)),
+  );
+  const expectsUpdates = stack === undefined && hasOldRun;
+  return { ...service, waitsFor: hold.reason, hold: { ...hold, expectsUpdates } };
+}
+
+/** A rollback waits for nothing, but it does not start a service that has never been released. */
+function unheld(write: ServiceWrite): ServiceWrite {
+  const { hold, ...service } = write.service;
+  return { ...write, service: isHeld(write.service) ? released(write.service) : service };
+}
+
+/** A service that has started waits for no other, so the order that it keeps blocks nothing. */
+function mayCloseCircle({ service, stored, isRollback }: ServiceWrite): boolean {
+  if (stored === undefined || stored.waitsFor !== undefined) return true;
+  const changes = (of: typeof dependenciesOf): boolean =>
+    !isSame(of(service.spec), of(stored.spec));
+  const beginsToWait =
+    updateDependenciesOf(service.spec).length > 0 && changes(updateDependenciesOf);
+  return !isRollback && (changes(dependenciesOf) || beginsToWait);
+}
+
+function refuseCircle(tx: ReadTx, spec: ServiceSpec): void {
+  const circle = findCircle(tx, spec);
+  if (circle === undefined) return;
+  const field = `Labels[${show(AFTER_LABEL.name)}]`;
+  refuse(field, `these services would wait for each other: ${circle}`);
+}
+
+/** Returns the jobs that run again. */
+export function afterDeploy(
+  tx: WriteTx,
+  ids: readonly ServiceId[],
+  now: Instant,
+): readonly ServiceId[] {
+  const read = (): readonly Service[] => ids.flatMap((id) => tx.get("service", id) ?? []);
+  const jobs = jobsToRunAgain(tx, read(), now);
+  for (const job of jobs) {
+    const next = restartedService(job, now, "another run for a deploy");
+    const write = { service: next.service, stored: job, isRollback: false, now };
+    tx.update("service", { ...admit(tx, { ...write, stack: "deploy" }), specSince: tx.index });
+    keepRevision(tx, next.revision);
+  }
+  // This deploy overrules the rollbacks before it, and no later call belongs to it.
+  for (const service of read()) {
+    if (service.hold === undefined) continue;
+    const { settledIndex, ...hold } = service.hold;
+    tx.update("service", { ...service, hold: { ...hold, sinceMs: now, expectsUpdates: false } });
+  }
+  return jobs.map(({ id }) => id);
+}

@@ -1,0 +1,119 @@
+/** The leader's duty: it starts the backups that are due, gives the orders and stores the outcomes. */
+
+import type { Service } from "../../../shared/domain/objects.ts";
+import {
+  BACKUPS,
+  type BackupOrder,
+  type ListOrder,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import { type NodeId, newId, type ServiceId } from "../../../shared/util/ids.ts";
+import type { Logger } from "../../../shared/util/logger.ts";
+import type { ActingPorts } from "../../api/feature.ts";
+import { runDuty } from "../../store/duty.ts";
+import type { Change } from "../../store/types.ts";
+import { updateInParts } from "../../store/update-in-parts.ts";
+import { storesHomes } from "../../volumes/claim.ts";
+import { newOutcome, warningOf } from "./event.ts";
+import { settingsOf } from "./labels.ts";
+import { BACKUPS_VIEW, type BackupsView, Listings } from "./listings.ts";
+import { type BackupsPlan, planBackups, type ReportOf, writeBackup } from "./plan-backups.ts";
+
+const NO_PLAN: BackupsPlan = { writes: [], orders: [], wakeAt: Infinity };
+/** A timer does not follow a clock that is set, so the duty looks at least this often. */
+const LONGEST_SLEEP_MS = 3_600_000;
+
+export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
+  const { store, clock, rng, logger, topics, views } = ports;
+  /** Only the services that have backups. */
+  const services = new Map<ServiceId, Service>();
+  const put = (id: ServiceId, service: Service | undefined): boolean => {
+    const had = services.delete(id);
+    if (service !== undefined && settingsOf(service.spec) !== undefined) services.set(id, service);
+    return had || services.has(id);
+  };
+  const listings = new Listings();
+  const topic = topics.open(BACKUPS, (nodeId) => {
+    const reports = [...(topic.reportsOf(nodeId)?.values() ?? [])];
+    if (reports.some(({ state }) => state === "done" || state === "failed")) wake();
+  });
+  const view: BackupsView = {
+    reportOf: (nodeId, key) => topic.reportsOf(nodeId)?.get(key),
+    list(id, listing) {
+      const report = view.reportOf(listing.nodeId, id);
+      const isOver = report?.state === "done" || report?.state === "failed";
+      if (isOver) listings.end(id);
+      if (isOver || listings.keep(id, listing, clock.now())) wake();
+      return isOver ? report : undefined;
+    },
+  };
+  const wake = runDuty(ports, signal, {
+    load: (tx) => {
+      services.clear();
+      tx.each("service", (service) => put(service.id, service));
+    },
+    apply: (change) => {
+      logOutcome(change, logger);
+      if (change.table !== "service") return concerns(change, services);
+      // The removal of a service without the label may end a lapse.
+      return put((change.after ?? change.before).id, change.after) || change.after === undefined;
+    },
+    plan: (tx) => {
+      if (!storesHomes(tx)) return NO_PLAN;
+      const reportOf: ReportOf = ({ nodeId, id }) => view.reportOf(nodeId, id);
+      return planBackups(tx, [...services.values()], reportOf, clock.now());
+    },
+    execute: async ({ writes, orders, wakeAt }) => {
+      // A node drops its report with the order, so the order stands until the outcome is stored.
+      if (writes.length > 0) {
+        await updateInParts(store, writes, signal, (tx, write) =>
+          writeBackup(tx, write, newId(rng), clock.now()),
+        );
+        return clock.now();
+      }
+      const byNode = new Map<NodeId, Map<string, BackupOrder | ListOrder>>();
+      const rowsOf = (nodeId: NodeId): Map<string, BackupOrder | ListOrder> =>
+        cached(byNode, nodeId, () => new Map());
+      for (const { run, order } of orders) rowsOf(run.nodeId).set(run.id, order);
+      const lists = listings.present(clock.now());
+      for (const [id, { nodeId, order }] of lists.open) rowsOf(nodeId).set(id, order);
+      topic.order(byNode);
+      const next = Math.min(wakeAt, lists.wakeAt);
+      return Number.isFinite(next) ? Math.min(next, clock.now() + LONGEST_SLEEP_MS) : null;
+    },
+    failure: "cannot store the state of backups yet",
+  });
+  views.publish(BACKUPS_VIEW, view, signal);
+}
+
+function concerns(
+  { table, before, after }: Change,
+  services: ReadonlyMap<ServiceId, Service>,
+): boolean {
+  switch (table) {
+    case "volumeBackup":
+      return true;
+    case "volumeHome":
+      return services.size > 0 || before?.series !== after?.series;
+    case "volumeMove":
+      return services.size > 0 && before?.step !== after?.step;
+    case "volumeCopy":
+      return services.size > 0 && after?.isDisputed === true;
+    case "node":
+      return services.size > 0 && before?.status.state !== after?.status.state;
+    case "task":
+      return (
+        services.has((after ?? before).serviceId) && before?.status.state !== after?.status.state
+      );
+    default:
+      return false;
+  }
+}
+
+function logOutcome(change: Change, logger: Logger): void {
+  const ended = newOutcome(change);
+  const trouble = ended && (ended.outcome.error ?? warningOf(ended.record));
+  if (ended === undefined || trouble === undefined) return;
+  const what = ended.outcome.error === undefined ? "a backup has a warning" : "a backup has failed";
+  logger.warn({ volume: ended.record.id, reason: trouble }, what);
+}

@@ -1,0 +1,144 @@
+/** Refuses the changes after which no backup could succeed, and warns of what a backup leaves out. */
+
+import { titleOf } from "../../../shared/domain/folders.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
+import { mostReplicas } from "../../../shared/domain/replica-range.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import { stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { refuse, show } from "../../../shared/util/document.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
+import type { SecretWrite } from "../../api/feature.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
+import { parseCron } from "../cron/cron-times.ts";
+import { refuseInUse } from "../secret-rollouts/in-use.ts";
+import { scheduleOf } from "./due.ts";
+import { type BackupJob, jobsOf, volumesToBackUp } from "./jobs.ts";
+import { MANUAL, settingsOf } from "./labels.ts";
+import { isNotLocal, whyNotBackedUp } from "./lapse.ts";
+import { leftOutMounts } from "./left-out.ts";
+import { hasUncheckedPipe } from "./pipefail.ts";
+
+const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
+const WITH_HOME =
+  "a volume with a home that it may write: a local named volume of one replica, or one with {{.Task.Slot}} in its name";
+const NOW_MANUAL = "its backups now run only when you ask for one with `skep volume backup`";
+const UNCHECKED_PIPE =
+  "skep.backup.command starts another shell for a pipeline, and a failure of its first parts would go unnoticed. Begin that shell's line with `set -o pipefail;`";
+
+export function checkBackups(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+  now: Instant,
+): readonly string[] {
+  const stopped = stored === undefined ? [] : stopWarnings(tx, spec, stored);
+  const settings = settingsOf(spec);
+  if (settings === undefined) return stopped;
+  const before = stored && settingsOf(stored.spec);
+  const { expression, timezone } = settings;
+  const isNewSchedule = before === undefined || scheduleOf(before) !== scheduleOf(settings);
+  if (isNewSchedule && expression !== MANUAL && !parseCron(expression, timezone)?.next(now)) {
+    refuse(FIELD, `${show(expression)}: expected a time in the future`);
+  }
+  // A new service's id is in no volume's name yet.
+  const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
+  const names = volumesToBackUp(service).filter((name) => !isNotLocal(tx, name));
+  const leftOut = leftOutMounts(tx, service);
+  const [first] = names;
+  if (first === undefined) {
+    const named = leftOut.map((mount) => `. A backup would leave out ${mount}`).join("");
+    if (before === undefined) refuse(FIELD, `expected a service with ${WITH_HOME}${named}`);
+    if (stopped.length > 0) return stopped;
+    return [`${spec.Name}: nothing is backed up, because the service lacks ${WITH_HOME}${named}`];
+  }
+  const known = stored && before ? leftOutMounts(tx, stored) : [];
+  const { command = [] } = settings;
+  const isNewPipe = hasUncheckedPipe(command) && !isSame(command, before?.command ?? []);
+  return [
+    ...stopped,
+    ...leftOut
+      .filter((mount) => !known.includes(mount))
+      .map((mount) => `${spec.Name}: its backups leave out ${mount}`),
+    ...(before && isNewSchedule && expression === MANUAL ? [`${spec.Name}: ${NOW_MANUAL}`] : []),
+    ...(isNewPipe ? [`${spec.Name}: ${UNCHECKED_PIPE}`] : []),
+    ...repositoryWarnings(tx, spec, stored, names),
+  ];
+}
+
+/** Names each volume that has a job now, and will have none with this spec. */
+function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly string[] {
+  const jobs = jobsOf(tx, [stored]);
+  if (jobs.length === 0) return [];
+  const next = { ...stored, spec };
+  const others = [...tx.all("service")].filter(({ id }) => id !== stored.id);
+  // The tasks of the slots that a scaling removes are still there.
+  const isScaledAway = ({ service, slot }: BackupJob): boolean =>
+    service === next &&
+    slot > Math.max(1, mostReplicas(spec)) &&
+    mostReplicas(spec) < mostReplicas(stored.spec);
+  const kept = jobsOf(tx, [...others, next]).filter((job) => !isScaledAway(job));
+  const keptNames = new Set([
+    ...kept.flatMap(({ homes }) => homes.map(({ id }) => id)),
+    ...(settingsOf(spec) === undefined ? [] : volumesToBackUp(next)),
+  ]);
+  return jobs
+    .flatMap(({ homes }) => homes.filter(({ id }) => !keptNames.has(id)))
+    .map(({ id: name }) => {
+      const reason = whyNotBackedUp(tx, next, name);
+      const hasBackup = tx.get("volumeBackup", name)?.last !== undefined;
+      const withoutBackup = `${titleOf(name)} will get no backup, because ${reason}`;
+      return `${spec.Name}: ${hasBackup ? stopWarning(name, reason, true) : withoutBackup}`;
+    });
+}
+
+function repositoryWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+  names: readonly string[],
+): readonly string[] {
+  const [first = ""] = names;
+  const before = stored && settingsOf(stored.spec);
+  const secrets = secretsOfService(tx, spec);
+  const isKnown = stored && before && isSame(secrets, secretsOfService(tx, stored.spec));
+  if (isKnown) return [];
+  const { location } = accessOf(tx, secrets, first);
+  const inFolder =
+    `${spec.Name}: its backups go to a folder of the volume's own node. ` +
+    "Unless that folder is on another machine's disk, they are lost with the node";
+  return [
+    ...(location.startsWith("/") ? [inFolder] : []),
+    ...sharedWarnings(tx, spec, stored, names),
+  ];
+}
+
+function sharedWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+  names: readonly string[],
+): readonly string[] {
+  return [...tx.all("service")].flatMap((other) => {
+    if (other.id === stored?.id || settingsOf(other.spec) === undefined) return [];
+    const name = volumesToBackUp(other).find((one) => names.includes(one));
+    if (name === undefined) return [];
+    const both = `${spec.Name} and ${other.spec.Name} both back up ${titleOf(name)}`;
+    return [`${both}. Only the labels of the older service count for it`];
+  });
+}
+
+/** New data are not checked, because a change of the storage changes several secrets, one by one. */
+export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
+  if (kind !== "remove") return;
+  const { Name = "" } = stored.spec;
+  const isNamedBy = ({ spec }: Service): boolean =>
+    settingsOf(spec) !== undefined &&
+    Object.values(secretsOfService(tx, spec)).some((name) => nameKey(name) === nameKey(Name));
+  const users = [...tx.all("service")].filter(isNamedBy).map(({ spec }) => spec.Name ?? "");
+  if (users.length > 0) refuseInUse("secret", Name, users.sort());
+}

@@ -1,0 +1,28 @@
+/** Backs up volumes with restic on their homes, and restores them (README.md). */
+
+import type { ManagerFeature } from "../../api/feature.ts";
+import { acceptChange, backUpVolume, followBackup, listSnapshots } from "./actions.ts";
+import { startBackups } from "./backups-loop.ts";
+import { checkBackups, checkSecret } from "./check.ts";
+import { backupEvent } from "./event.ts";
+import { BACKUP_LABELS } from "./labels.ts";
+import { backupMetrics } from "./metrics.ts";
+import { restoreVolumes } from "./restore.ts";
+import { BACKUP_ROUTES } from "./routes.ts";
+
+export const VOLUME_BACKUPS: ManagerFeature = {
+  labels: BACKUP_LABELS,
+  check: checkBackups,
+  checkSecret,
+  actingDuty: startBackups,
+  routes: BACKUP_ROUTES,
+  clusterActions: {
+    "back-up-volume": backUpVolume,
+    "accept-backup-change": acceptChange,
+    "follow-backup": followBackup,
+    "list-snapshots": listSnapshots,
+    "restore-volumes": restoreVolumes,
+  },
+  event: backupEvent,
+  metrics: () => ({ families: (tx, _isLeader, now) => backupMetrics(tx, now) }),
+};

@@ -1,0 +1,222 @@
+/** Finds what the services' labels want backed up, and what a backup of it needs from a node. */
+
+import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
+import { titleOf } from "../../../shared/domain/folders.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { type LocalVolume, localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { succeeds } from "../../../shared/domain/successor.ts";
+import { slotName } from "../../../shared/domain/task-name.ts";
+import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
+import type {
+  BackupOrder,
+  KeepRule,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { dumpsOf } from "../../../shared/features/volume-backups/dumps.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { refuse } from "../../../shared/util/document.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import { KINDS } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { isLive } from "../../volumes/current-home.ts";
+import { binds, hasRun, isAt, isOnEveryNode, isReachable } from "../../volumes/home.ts";
+import { lastBackupOf } from "../../volumes/last-backup.ts";
+import { isUnderWay } from "../../volumes/moving.ts";
+import { needsHome } from "../../volumes/policy.ts";
+import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
+import { type BackupSettings, settingsOf } from "./labels.ts";
+import { withPipefail } from "./pipefail.ts";
+import { GUARDS_LEVEL, heldBackupOf, storesGuards } from "./place.ts";
+
+const ALL_SNAPSHOTS = 999_999;
+
+/** The volumes of one slot that lie on one node. They are backed up together. */
+export interface BackupJob {
+  readonly service: Service;
+  readonly settings: BackupSettings;
+  readonly slot: number;
+  /** The slot's task, if one is on a node. */
+  readonly task: Task | undefined;
+  readonly homes: readonly VolumeHome[];
+}
+
+/** Returns the names of a slot's volumes and folders that have a home and that the task may write. */
+export function volumesToBackUp(
+  { id, spec }: Pick<Service, "id" | "spec">,
+  slot = 1,
+): readonly string[] {
+  const volumes = localVolumesOf(spec, id, slot);
+  return volumes.filter((one) => one.writes && needsHome(spec, one)).map(({ name }) => name);
+}
+
+/** Returns undefined unless the mount's data are local. */
+export function volumeOfMount(
+  { id, spec }: Pick<Service, "id" | "spec">,
+  mount: Mount,
+  slot: number,
+): LocalVolume | undefined {
+  const alone: ServiceSpec = { ...spec, TaskTemplate: { ContainerSpec: { Mounts: [mount] } } };
+  return localVolumesOf(alone, id, slot)[0];
+}
+
+/**
+ * Skep can't pause the Swarm's tasks, and they may go on with another node's volume. While a manager
+ * is older, no lapse could say that the backups have stopped.
+ */
+export function isLeftToSwarm(tx: ReadTx, service: Pick<Service, "migration">): boolean {
+  return isHeldForMigration(service) && storesGuards(tx);
+}
+
+/** A volume that several services want backed up belongs to the oldest of them. */
+export function jobsOf(
+  tx: ReadTx,
+  services: Iterable<Service> = tx.all("service"),
+): readonly BackupJob[] {
+  const wanting = [...services]
+    .flatMap((service) => {
+      const settings = settingsOf(service.spec);
+      return settings === undefined || isLeftToSwarm(tx, service) ? [] : [{ service, settings }];
+    })
+    .sort(
+      ({ service: a }, { service: b }) =>
+        a.meta.createdMs - b.meta.createdMs || (a.id < b.id ? -1 : 1),
+    );
+  const taken = new Set<string>();
+  return wanting.flatMap(({ service, settings }) => {
+    const tasks = groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
+    // The only replica of a service that was scaled down may have any slot.
+    const slots = [...tasks].map(([slot, some]) => ({
+      slot,
+      task: some.find((one) => isLive(one) && !some.some((old) => succeeds(one, old))),
+    }));
+    if (!tasks.has(1)) slots.push({ slot: 1, task: undefined });
+    slots.sort((a, b) => Number(!a.task) - Number(!b.task) || a.slot - b.slot);
+    return slots.flatMap(({ slot, task }) => {
+      const names = volumesToBackUp(service, slot).filter((name) => !taken.has(name));
+      for (const name of names) taken.add(name);
+      const homes = names.map((name) => tx.get("volumeHome", name)).filter(binds);
+      const byNode = groupBy(
+        homes.filter(({ used }) => used),
+        ({ nodeId }) => nodeId,
+      );
+      return [...byNode.values()].map((some) => ({ service, settings, slot, task, homes: some }));
+    });
+  });
+}
+
+export function findJob(tx: ReadTx, name: string): BackupJob | undefined {
+  return jobsOf(tx).find(({ homes }) => homes.some(({ id }) => id === name));
+}
+
+/** Nodes that share an engine share its volumes, but only the task's own node can pause it. */
+export function nodeOf(tx: ReadTx, { task, homes: [home] }: BackupJob): Node | undefined {
+  if (home === undefined) return undefined;
+  const isThere = task !== undefined && isAt(home, task.nodeId, (id) => tx.get("node", id));
+  return tx.get("node", isThere ? task.nodeId : home.nodeId);
+}
+
+/** Says why no backup can begin at present. The schedule waits for the end of such a reason. */
+export function obstacleOf(tx: ReadTx, job: BackupJob): string | undefined {
+  for (const { id } of job.homes) {
+    if (tx.by("volumeMove", "volume", id).some(isUnderWay)) {
+      return `${titleOf(id)} is being moved or restored`;
+    }
+  }
+  return homeObstacle(tx, job);
+}
+
+/** Says why no backup can go on. A move is no such reason, because it waits for the backup. */
+export function homeObstacle(tx: ReadTx, job: BackupJob): string | undefined {
+  const node = nodeOf(tx, job);
+  if (node === undefined) return `its home ${job.homes[0]?.hostname} was removed`;
+  return node.status.state === "down" ? `its home ${hostnameOf(node)} is down` : undefined;
+}
+
+/** A node with an older version would never answer an order. */
+export function requireLevel(node: Node): void {
+  const { level } = KINDS.volumeBackup;
+  if (levelOf(node) >= level) return;
+  const runs = `${hostnameOf(node)} ${runsVersion(node.description?.skepVersion)}`;
+  refuse("", `${runs}. Backups need ${releasesWith(level)}`, "FAILED_PRECONDITION");
+}
+
+/** The snapshot of an outdated copy would count as the newest one, and push out those with newer data. */
+function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
+  const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
+  for (const home of homes) {
+    const title = titleOf(home.id);
+    const rival = tx.by("volumeCopy", "volume", home.id).find(({ isDisputed }) => isDisputed);
+    if (rival !== undefined) {
+      const remedy = "Choose one first; `skep volume ls` says how";
+      deny(`${rival.hostname} has a copy of ${title} that may be newer. ${remedy}`);
+    }
+    const node = task && hasRun(task) ? tx.get("node", task.nodeId) : undefined;
+    if (task === undefined || node === undefined || isOnEveryNode(home)) continue;
+    if (isAt(home, node.id, (id) => tx.get("node", id))) continue;
+    const away = `${slotName(task)} runs on ${hostnameOf(node)} with other data than ${title} has at its home`;
+    deny(`${away}, ${home.hostname}. Run all services of the volume on one node`);
+  }
+}
+
+/** Throws a ClusterError if a secret is missing or faulty, or a home may lack the newest data. */
+export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
+  refuseOutdated(tx, job);
+  const { service, settings, slot, homes } = job;
+  const { pauseMs, command: argv } = settings;
+  const secrets = secretsOfService(tx, service.spec);
+  return {
+    action: "back-up",
+    volumes: homes.map((home) => {
+      const { id: name, identity, series = "" } = home;
+      const record = tx.get("volumeBackup", name);
+      const last = lastBackupOf(home, record);
+      const held = heldBackupOf(tx, record, secrets);
+      return {
+        name,
+        identity,
+        series,
+        access: accessOf(tx, secrets, name),
+        hasBackup: held !== undefined && last !== undefined,
+        // Until then no run can store the operator's word for a new repository.
+        ...(held && storesGuards(tx) && { heldSeries: held.series }),
+        ...(record?.acceptedSnapshot && { acceptedSnapshot: record.acceptedSnapshot }),
+        ...(argv !== undefined && { dumps: dumpsOf(argv, targetsOf(job, name)) }),
+        deadHosts: homesLostSince(tx, name, last?.endedMs ?? 0),
+      };
+    }),
+    keep: keepOf(tx, job),
+    ...(job.task && { taskId: job.task.id }),
+    pauseMs,
+    ...(argv !== undefined && { command: { ...withPipefail(argv), serviceId: service.id, slot } }),
+  };
+}
+
+function targetsOf({ service, slot }: BackupJob, name: string): Parameters<typeof dumpsOf>[1] {
+  return (service.spec.TaskTemplate?.ContainerSpec?.Mounts ?? [])
+    .filter((mount) => volumeOfMount(service, mount, slot)?.name === name)
+    .map(({ Target = "", VolumeOptions }) => [Target, VolumeOptions?.Subpath ?? ""]);
+}
+
+/**
+ * An older node applies the rule whatever its snapshot holds. So it keeps the snapshot before that
+ * one too, and all of them once the leader has seen a drop.
+ */
+function keepOf(tx: ReadTx, job: BackupJob): KeepRule {
+  const { keep } = job.settings;
+  const node = nodeOf(tx, job);
+  if (node === undefined || levelOf(node) >= GUARDS_LEVEL) return keep;
+  const hasDrop = job.homes.some(({ id }) => tx.get("volumeBackup", id)?.drop !== undefined);
+  return { ...keep, last: Math.max(keep.last ?? 0, hasDrop ? ALL_SNAPSHOTS : 2) };
+}
+
+/** Returns the names of the homes that restores have replaced, and that have not come back. */
+function homesLostSince(tx: ReadTx, name: string, sinceMs: Instant): readonly string[] {
+  return tx
+    .by("volumeMove", "volume", name)
+    .filter(({ isSourceLost, isDryRun }) => isSourceLost && !isDryRun)
+    .filter(
+      ({ meta, sourceId }) => meta.createdMs > sinceMs && !isReachable(tx.get("node", sourceId)),
+    )
+    .map(({ sourceHostname }) => sourceHostname);
+}

@@ -1,0 +1,150 @@
+/** The labels that give a service's volumes backups, and the settings that follow from them. */
+import { labelOf } from "../../../shared/domain/label-values.ts";
+import {
+  DURATION,
+  HOOK_LABEL_NAMES,
+  type Label,
+  lacks,
+} from "../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  BACKUP_LABEL_NAME,
+  SECRET_LABELS,
+} from "../../../shared/features/volume-backups/backup-secrets.ts";
+import {
+  KEEP_UNITS,
+  type KeepRule,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { parseSwitch } from "../../../shared/util/typed-text.ts";
+import { parseCron } from "../cron/cron-times.ts";
+import { TIMEZONE_LABEL } from "../cron/labels.ts";
+import { respellCron, zoneIn } from "../cron/respell-cron.ts";
+
+export const MANUAL = "manual";
+const DEFAULT_KEEP = "last=3,daily=7,weekly=4,monthly=6";
+const DEFAULT_PAUSE_MS = 60_000;
+const MAX_PAUSE_MS = 24 * 3_600_000;
+
+const ofBackups = {
+  level: 3,
+  misplaced: (spec: ServiceSpec): string | undefined => lacks(spec, BACKUP_LABEL_NAME),
+};
+
+export const BACKUP_LABEL: Label<string> = {
+  name: BACKUP_LABEL_NAME,
+  level: 3,
+  otherWords: ["backups", "backupschedule", "backupcron"],
+  expected: `a cron expression, like 0 3 * * *, or ${MANUAL}`,
+  examples: ["0 3 * * *", "@daily", MANUAL],
+  parse: (text) => (text === MANUAL || parseCron(text) !== undefined ? text : undefined),
+  respell: (text) => (text.toLowerCase() === MANUAL ? MANUAL : respellCron(text)),
+  implies: (text) => {
+    const zone = zoneIn(text);
+    return zone === undefined ? {} : { [ZONE_LABEL.name]: zone };
+  },
+  about: "The service's volumes are [backed up](../guides/volume-backups.md) at these times.",
+};
+
+const ZONE_LABEL: Label<string> = {
+  ...TIMEZONE_LABEL,
+  ...ofBackups,
+  name: `${BACKUP_LABEL_NAME}.timezone`,
+  otherWords: ["backuptz"],
+  about: "The times of the backups are in this time zone. The default is UTC.",
+};
+
+const KEEP_LABEL: Label<KeepRule> = {
+  ...ofBackups,
+  name: `${BACKUP_LABEL_NAME}.keep`,
+  otherWords: ["backupretention"],
+  expected: `a number of at least 1, or such numbers for ${KEEP_UNITS.join(", ")}, like daily=7,weekly=4`,
+  examples: ["14", "daily=7,weekly=4"],
+  parse: parseKeep,
+  about: `[These snapshots stay](../guides/volume-backups.md#old-snapshots). The default is \`${DEFAULT_KEEP}\`.`,
+};
+
+const COMMAND_LABEL: Label<readonly string[]> = {
+  ...ofBackups,
+  name: HOOK_LABEL_NAMES.backup,
+  expected: 'a line for the shell, or a JSON list like ["redis-cli","save"]',
+  examples: ["pg_dumpall -U postgres -f /data/dump.sql"],
+  parse: parseCommand,
+  about: "[This command](../guides/volume-backups.md#a-pause-or-a-command) runs in the task first.",
+};
+
+const PAUSE_LABEL: Label<number> = {
+  ...ofBackups,
+  name: `${BACKUP_LABEL_NAME}.pause`,
+  expected: "off, or a duration from 1s to 24h, like 2m",
+  examples: ["2m", "off"],
+  parse: (text) => {
+    const ms = text === "off" ? 0 : DURATION.parse(text);
+    return ms !== undefined && ms <= MAX_PAUSE_MS ? ms : undefined;
+  },
+  respell: (text) => {
+    const isOn = /^\d/.test(text) && text !== "0" ? undefined : parseSwitch(text);
+    if (isOn === undefined) return DURATION.respell?.(text) ?? text;
+    return isOn ? `${DEFAULT_PAUSE_MS / 1000}s` : "off";
+  },
+  about:
+    "A backup [pauses the tasks](../guides/volume-backups.md#a-pause-or-a-command) for at most that long. " +
+    "The default is `1m`, and `off` beside a command.",
+};
+
+export const BACKUP_LABELS: readonly Label[] = [
+  BACKUP_LABEL,
+  ZONE_LABEL,
+  ...Object.values(SECRET_LABELS),
+  KEEP_LABEL,
+  COMMAND_LABEL,
+  PAUSE_LABEL,
+];
+
+function parseKeep(text: string): KeepRule | undefined {
+  const rule: Record<string, number> = {};
+  for (const part of text.split(",")) {
+    const [, unit = "last", count] = /^\s*(?:([a-z]+)\s*=\s*)?([1-9]\d{0,5})\s*$/.exec(part) ?? [];
+    const isNew = KEEP_UNITS.some((one) => one === unit) && rule[unit] === undefined;
+    if (count === undefined || !isNew) return undefined;
+    rule[unit] = Number(count);
+  }
+  return rule;
+}
+
+function parseCommand(text: string): readonly string[] | undefined {
+  if (text.trim() === "" || text.includes("\0")) return undefined;
+  // A line for the shell may begin with its test, as in `[ -d /data ] && …`.
+  if (!/^\s*\[(\s*["'\]]|\S)/.test(text) || /^\s*\[\[?\s+["']?\$/.test(text)) {
+    return ["/bin/sh", "-c", text];
+  }
+  try {
+    const words: readonly unknown[] = JSON.parse(text);
+    const isText = (word: unknown): word is string => typeof word === "string";
+    return words[0] && words.every(isText) ? words : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export interface BackupSettings {
+  /** A cron expression, or `MANUAL`. */
+  readonly expression: string;
+  readonly timezone: string;
+  readonly keep: KeepRule;
+  readonly command: readonly string[] | undefined;
+  readonly pauseMs: number;
+}
+
+/** Returns undefined for a service without backups. */
+export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
+  const expression = labelOf(spec, BACKUP_LABEL);
+  if (expression === undefined) return undefined;
+  const command = labelOf(spec, COMMAND_LABEL);
+  return {
+    expression,
+    timezone: labelOf(spec, ZONE_LABEL) ?? "UTC",
+    keep: labelOf(spec, KEEP_LABEL) ?? parseKeep(DEFAULT_KEEP) ?? {},
+    command,
+    pauseMs: labelOf(spec, PAUSE_LABEL) ?? (command === undefined ? DEFAULT_PAUSE_MS : 0),
+  };
+}

@@ -1,0 +1,83 @@
+/**
+ * Finds the volumes whose backups have stopped although nobody said that they should.
+ *
+ * The rule asks only whether a volume that had a schedule still has a job. The causes below only
+ * choose the words, so a cause that is missing there is noticed all the same.
+ */
+import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
+import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { needsHome } from "../../volumes/policy.ts";
+import { isLeftToSwarm, volumesToBackUp } from "./jobs.ts";
+import { settingsOf } from "./labels.ts";
+
+type Described = Pick<Service, "id" | "spec" | "migration">;
+
+export const NOT_LOCAL =
+  "it was made with a plugin or with mount options, and Skep backs up only plain local volumes";
+
+export function isNotLocal(tx: ReadTx, name: string): boolean {
+  return tx.get("volumeHome", name)?.identity === EXTERNAL;
+}
+
+/** Returns the volumes that a service asks backups of, each with that service. */
+export function askedFor(tx: ReadTx, services: Iterable<Service>): ReadonlyMap<string, Service> {
+  const rows = [...services].flatMap((service) => {
+    if (settingsOf(service.spec) === undefined) return [];
+    const slots = new Set([1, ...tx.by("task", "service", service.id).map(({ slot }) => slot)]);
+    const names = [...slots].flatMap((slot) => volumesToBackUp(service, slot));
+    return names.map((name) => [name, service] as const);
+  });
+  return new Map(rows);
+}
+
+/** Returns the service that backed the volume up, unless it was removed. */
+function ownerOf(tx: ReadTx, { id: name, serviceId }: VolumeBackup): Service | undefined {
+  if (serviceId !== undefined) return tx.get("service", serviceId);
+  // A record of 0.3.0 names no service.
+  return [...tx.all("service")].find(({ id, spec, previousSpec = {} }) =>
+    [spec, previousSpec].some(
+      (one) => settingsOf(one) !== undefined && volumesToBackUp({ id, spec: one }).includes(name),
+    ),
+  );
+}
+
+export function isAccepted(record: VolumeBackup | undefined): boolean {
+  return record?.schedule === "" && record.lapse === undefined;
+}
+
+/**
+ * For a volume without a job. Returns undefined if the end of its backups is intended.
+ *
+ * @param asker the service that asks for the volume's backups in vain
+ */
+export function lapseOf(
+  tx: ReadTx,
+  record: VolumeBackup | undefined,
+  asker: Service | undefined,
+): { readonly owner: Service; readonly reason: string } | undefined {
+  if (isAccepted(record)) return undefined;
+  if (asker !== undefined) return { owner: asker, reason: NOT_LOCAL };
+  const owner = record?.last && ownerOf(tx, record);
+  return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };
+}
+
+export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): string {
+  const { id, spec } = service;
+  const { Name } = spec;
+  if (settingsOf(spec) === undefined) return `${Name} has no label ${BACKUP_LABEL_NAME}`;
+  const volume = localVolumesOf(spec, id, 1).find((one) => one.name === name);
+  if (volume === undefined) return `no replica of ${Name} mounts it as a local volume or folder`;
+  if (!volume.writes) return `${Name} mounts it read-only`;
+  if (!needsHome(spec, volume)) return severalTasks(spec);
+  if (isLeftToSwarm(tx, service))
+    return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
+  return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
+}
+
+export function severalTasks({ Name }: ServiceSpec): string {
+  return `${Name} may run several tasks, and each node then has data of its own under that name`;
+}

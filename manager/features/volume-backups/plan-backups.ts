@@ -1,0 +1,197 @@
+/** Decides which backups start and end, and which node has which order. No I/O, no clock. */
+
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { BackupRun, Service, VolumeBackup } from "../../../shared/domain/objects.ts";
+import type {
+  BackupOrder,
+  BackupReport,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { isAt } from "../../volumes/home.ts";
+import { dueMs, scheduleOf } from "./due.ts";
+import {
+  type BackupJob,
+  homeObstacle,
+  jobsOf,
+  nodeOf,
+  obstacleOf,
+  orderOf,
+  requireLevel,
+} from "./jobs.ts";
+import { askedFor, isAccepted, isNotLocal, lapseOf } from "./lapse.ts";
+import { storesGuards } from "./place.ts";
+import { type Ending, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
+
+export type BackupWrite =
+  | ({ readonly kind: "schedule"; readonly before: VolumeBackup | undefined } & Scheduled)
+  | { readonly kind: "remove"; readonly name: string; readonly before: VolumeBackup }
+  | { readonly kind: "start"; readonly job: BackupJob; readonly nodeId: NodeId }
+  | {
+      readonly kind: "end";
+      readonly runId: string;
+      readonly names: readonly string[];
+      readonly ending: Ending;
+    };
+
+export interface BackupsPlan {
+  readonly writes: readonly BackupWrite[];
+  readonly orders: readonly { readonly run: BackupRun; readonly order: BackupOrder }[];
+  readonly wakeAt: Instant;
+}
+
+export type ReportOf = (run: BackupRun) => BackupReport | undefined;
+
+/** Managers' clocks may differ by this much before a record counts as written in the future. */
+const CLOCK_SLACK_MS = 60_000;
+
+/** @param services at least those that have backups */
+export function planBackups(
+  tx: ReadTx,
+  services: readonly Service[],
+  reportOf: ReportOf,
+  now: Instant,
+): BackupsPlan {
+  const jobs = jobsOf(tx, services);
+  const jobOf = new Map(jobs.flatMap((job) => job.homes.map(({ id }) => [id, job])));
+  const records = [...tx.all("volumeBackup")];
+  const writes: BackupWrite[] = [];
+  const orders: BackupsPlan["orders"][number][] = [];
+  let wakeAt = Infinity;
+  for (const [runId, ofRun] of groupBy(records, ({ run }) => run?.id ?? "")) {
+    const [{ run, id } = { id: "" }] = ofRun;
+    if (run === undefined) continue;
+    const names = ofRun.map((record) => record.id);
+    const next = followRun(tx, run, names, jobOf.get(id), reportOf(run));
+    if ("action" in next) orders.push({ run, order: next });
+    else writes.push({ kind: "end", runId, names, ending: next });
+  }
+  const askers = askedFor(tx, storesGuards(tx) ? services : []);
+  for (const name of new Set([...records.map(({ id }) => id), ...askers.keys()])) {
+    const write = jobOf.has(name) ? undefined : planWithoutJob(tx, name, askers.get(name));
+    if (write !== undefined) writes.push(write);
+  }
+  for (const job of jobs) {
+    const schedule = scheduleOf(job.settings);
+    const own = job.homes.flatMap(({ id }) => tx.get("volumeBackup", id) ?? []);
+    const serviceId = job.service.id;
+    const stale = job.homes
+      .map(({ id: name }) => ({ name, before: tx.get("volumeBackup", name) }))
+      .filter(({ before }) => !hasSchedule(before, { schedule, serviceId }, now));
+    for (const one of stale) writes.push({ kind: "schedule", ...one, schedule, serviceId });
+    if (stale.length > 0 || own.some(({ run }) => run !== undefined)) continue;
+    const due = Math.min(...own.map(dueMs));
+    const nodeId = nodeOf(tx, job)?.id;
+    if (due > now) wakeAt = Math.min(wakeAt, due);
+    else if (nodeId !== undefined && obstacleOf(tx, job) === undefined && !isStarting(job)) {
+      writes.push({ kind: "start", job, nodeId });
+    }
+  }
+  return { writes, orders, wakeAt };
+}
+
+function planWithoutJob(
+  tx: ReadTx,
+  name: string,
+  wanting: Service | undefined,
+): BackupWrite | undefined {
+  const asker = isNotLocal(tx, name) ? wanting : undefined;
+  const before = tx.get("volumeBackup", name);
+  const { run, schedule, last, lapse: known } = before ?? {};
+  if (run !== undefined) return undefined;
+  const ended = { kind: "schedule", name, before, schedule: "" } as const;
+  const lapse = storesGuards(tx) ? lapseOf(tx, before, asker) : undefined;
+  if (lapse !== undefined) {
+    const { owner, reason } = lapse;
+    return known?.reason === reason ? undefined : { ...ended, serviceId: owner.id, lapse: reason };
+  }
+  // The last backup of a removed stack's volume stays known as long as the volume does.
+  const isOfUse = last !== undefined && tx.get("volumeHome", name)?.series === last.series;
+  // Without its record, a volume that is asked for in vain would be a problem again. Each new task
+  // finds out again what kind of volume it is.
+  const holdsAcceptance = wanting !== undefined && last === undefined && isAccepted(before);
+  if (!isOfUse && !holdsAcceptance && asker === undefined)
+    return before && { kind: "remove", name, before };
+  return schedule === "" && known === undefined ? undefined : ended;
+}
+
+function hasSchedule(
+  record: VolumeBackup | undefined,
+  { schedule, serviceId }: Omit<Scheduled, "name">,
+  now: Instant,
+): boolean {
+  if (record?.schedule !== schedule || (record.serviceId ?? serviceId) !== serviceId) return false;
+  return Math.max(record.sinceMs, record.outcome?.endedMs ?? 0) <= now + CLOCK_SLACK_MS;
+}
+
+/** A backup that was missed is due as soon as the node is back, but its command needs the task. */
+function isStarting({ settings, task }: BackupJob): boolean {
+  return settings.command !== undefined && task !== undefined && task.status.state !== "running";
+}
+
+/** Returns the order of a run that goes on, or how the run ends. */
+function followRun(
+  tx: ReadTx,
+  run: BackupRun,
+  names: readonly string[],
+  whole: BackupJob | undefined,
+  report: BackupReport | undefined,
+): BackupOrder | Ending {
+  const homes = names.flatMap((name) => whole?.homes.find(({ id }) => id === name) ?? []);
+  const isThere = homes.every(
+    (home) => home.series !== undefined && isAt(home, run.nodeId, (id) => tx.get("node", id)),
+  );
+  if (whole === undefined || homes.length < names.length || !isThere) {
+    return { kind: "cancelled", error: "the volume's service or home has changed" };
+  }
+  const node = tx.get("node", run.nodeId);
+  if (node === undefined) return { kind: "failed", error: "its node was removed" };
+  if (report?.state === "failed") {
+    return { kind: "failed", error: `${hostnameOf(node)}: ${report.message ?? "no reason"}` };
+  }
+  if (report?.state === "done") {
+    const isWhole = homes.every(
+      ({ series }, index) => report.snapshots?.[index]?.series === series,
+    );
+    const error = `${hostnameOf(node)} reported no snapshot of the volume`;
+    return isWhole ? { kind: "good", report } : { kind: "failed", error };
+  }
+  const job = { ...whole, homes };
+  const obstacle = homeObstacle(tx, job);
+  if (obstacle !== undefined) return { kind: "failed", error: obstacle };
+  try {
+    requireLevel(node);
+    return orderOf(tx, job);
+  } catch (error) {
+    if (error instanceof ClusterError) return { kind: "failed", error: error.message };
+    throw error;
+  }
+}
+
+/** Leaves out a write whose reason has gone since the plan. */
+export function writeBackup(tx: WriteTx, write: BackupWrite, runId: string, now: Instant): void {
+  switch (write.kind) {
+    case "schedule":
+      if (tx.get("volumeBackup", write.name) === write.before) setSchedule(tx, write, now);
+      break;
+    case "remove":
+      if (tx.get("volumeBackup", write.name) === write.before)
+        tx.remove("volumeBackup", write.name);
+      break;
+    case "end":
+      endRun(tx, write.runId, write.names, write.ending, now);
+      break;
+    case "start": {
+      const { job, nodeId } = write;
+      const isIdle = job.homes.every(
+        (home) => tx.get("volumeHome", home.id) === home && !tx.get("volumeBackup", home.id)?.run,
+      );
+      if (!isIdle || obstacleOf(tx, job) !== undefined) break;
+      startRun(tx, job, { id: runId, nodeId, startedMs: now, isManual: false });
+      break;
+    }
+  }
+}

@@ -1,0 +1,99 @@
+/** Begins a restore, which is a move whose data come from snapshots (../volume-moves). */
+
+import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { MoveSnapshot } from "../../../shared/domain/objects.ts";
+import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
+import {
+  boolean,
+  conform,
+  integer,
+  list,
+  object,
+  refuse,
+  show,
+  string,
+} from "../../../shared/util/document.ts";
+import type { ClusterAction } from "../../api/action.ts";
+import { lookUpNode } from "../../api/lookup.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { accessOf } from "../../volumes/repository-access.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
+import { beginMove } from "../volume-moves/begin.ts";
+import { reportMove } from "../volume-moves/report.ts";
+import { homeNamed, SECRETS, secretsOf } from "./request.ts";
+
+const RESTORE = object({
+  /** The fields beside `Name` are those of a row of the list of snapshots. */
+  Volumes: list(
+    object({ Name: string, ID: string, Time: string, Bytes: integer(0, Number.MAX_SAFE_INTEGER) }),
+  ),
+  Node: string,
+  Secrets: SECRETS,
+  HomeIsOff: boolean,
+  DryRun: boolean,
+});
+const MAX_VOLUMES = 100;
+
+export const restoreVolumes: ClusterAction = (document) => {
+  const { Volumes = [], Node, Secrets, HomeIsOff, DryRun = false } = conform(document, RESTORE, "");
+  if (Volumes.length === 0 || Volumes.length > MAX_VOLUMES) {
+    refuse("Volumes", `expected 1 to ${MAX_VOLUMES} volumes, each with a snapshot`);
+  }
+  return (tx, now, context) => {
+    const snapshots = new Map<string, { readonly snapshot: MoveSnapshot }>();
+    for (const [index, volume] of Volumes.entries()) {
+      const { Name, ID: id = "", Time = "", Bytes: bytes = 0 } = volume ?? {};
+      const name = homeNamed(tx, Name);
+      if (snapshots.has(name))
+        refuse(`Volumes[${index}]`, `${show(name)}: expected each name once`);
+      if (!isSnapshotId(id))
+        refuse(`Volumes[${index}].ID`, `${show(id)}: expected a snapshot's whole id`);
+      refuseFolder(name, id);
+      if (HomeIsOff !== true) refuseSilentHome(tx, name);
+      const secrets = secretsOf(tx, name, Secrets);
+      // A faulty secret refuses the request instead of failing the move.
+      accessOf(tx, secrets, name);
+      const takenMs = Math.max(0, Date.parse(Time) || now);
+      snapshots.set(name, { snapshot: { id, takenMs, bytes, secrets } });
+    }
+    const names = [...snapshots.keys()];
+    if (new Set(names.map((one) => tx.get("volumeHome", one)?.nodeId ?? "")).size > 1) {
+      refuse(
+        "",
+        `${names.join(", ")} have different homes. Restore the volumes of each home together`,
+      );
+    }
+    const [name = ""] = names;
+    const target = Node === undefined ? undefined : lookUpNode(tx, Node);
+    const move = beginMove(
+      tx,
+      { name, target, cause: "restore", given: snapshots, isDryRun: DryRun },
+      context,
+    );
+    return { answer: reportMove(VolumeView.of(tx), move) };
+  };
+};
+
+function refuseFolder(name: string, id: string): void {
+  const folder = parseFolderName(name);
+  if (folder === undefined) return;
+  const command = `restic -r REPOSITORY/${repositoryName(name)} restore ${id.slice(0, 8)} --target FOLDER`;
+  const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;
+  refuse("", `${folder.path} is a folder, and Skep restores only volumes. ${remedy}`);
+}
+
+/** Nothing can stop a task on a node that is cut off, so only a person can rule out a second server. */
+function refuseSilentHome(tx: ReadTx, name: string): void {
+  const home = tx.get("volumeHome", name);
+  const node = home && tx.get("node", home.nodeId);
+  if (node?.status.state !== "down") return;
+  const hostname = hostnameOf(node);
+  refuse(
+    "",
+    `the home of volume ${name}, ${hostname}, is down. If it is only cut off, its task still runs, ` +
+      `and a restore would start a second one. Make sure that ${hostname} is off, and add --home-is-off`,
+    "FAILED_PRECONDITION",
+  );
+}

@@ -1,0 +1,42 @@
+/** The routes that back up a volume, list its snapshots and restore one. */
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { asking, askLeader } from "../../api/ask-leader.ts";
+import { type Handler, json, type Route } from "../../api/route.ts";
+
+const followBackup: Handler = async ({ query, signal }, ports) => {
+  const argumentsJson = jsonBytes({ Name: query.get("name"), Run: query.get("run") });
+  return json(await askLeader(ports, { action: "follow-backup", argumentsJson }, signal));
+};
+
+export const BACKUP_ROUTES: readonly Route[] = [
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/backup",
+    handler: asking("back-up-volume"),
+    about: "Starts or cancels a backup of a volume (`skep volume backup`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volumes/backup",
+    handler: followBackup,
+    about: "Shows the progress or the outcome of a backup.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/backup/accept",
+    handler: asking("accept-backup-change"),
+    about: "Accepts a drop in a backup's size, or the end of a volume's backups.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/snapshots",
+    handler: asking("list-snapshots"),
+    about: "Has a node list the snapshots of a volume (`skep volume snapshots`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/restore",
+    handler: asking("restore-volumes"),
+    about: "Begins to restore volumes, and answers with the move (`skep volume restore`).",
+  },
+];

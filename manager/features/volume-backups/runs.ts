@@ -1,0 +1,145 @@
+/** The writes that start and end a run, and that keep each volume's record up to date. */
+
+import type { BackupRun, SizeDrop, VolumeBackup } from "../../../shared/domain/objects.ts";
+import type {
+  BackupReport,
+  Snapshot,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { dropOf, dropText } from "../../../shared/features/volume-backups/size-drop.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import type { WriteTx } from "../../store/types.ts";
+import { secretsOfService } from "../../volumes/repository-access.ts";
+import { retryAt, scheduleOf } from "./due.ts";
+import type { BackupJob } from "./jobs.ts";
+import { placeOf, storesGuards } from "./place.ts";
+
+export type Ending =
+  /** The report has a snapshot for each of the names. */
+  | { readonly kind: "good"; readonly report: BackupReport }
+  | { readonly kind: "failed"; readonly error: string }
+  /** A run that was cancelled counts as no failure, and is not tried again. */
+  | { readonly kind: "cancelled"; readonly error: string };
+
+export interface Scheduled {
+  readonly name: string;
+  /** Empty if the volume has no job. */
+  readonly schedule: string;
+  readonly serviceId?: ServiceId;
+  /** Why the volume has no job, unless that is intended. */
+  readonly lapse?: string;
+}
+
+/** The schedule counts from now. Times of a clock that was ahead would delay it, so they go. */
+export function setSchedule(tx: WriteTx, scheduled: Scheduled, now: Instant): void {
+  const { name: id, schedule, serviceId, lapse: reason } = scheduled;
+  const stored = tx.get("volumeBackup", id);
+  const guards = storesGuards(tx) && {
+    ...(serviceId !== undefined && { serviceId }),
+    ...(reason !== undefined && { lapse: { reason, sinceMs: stored?.lapse?.sinceMs ?? now } }),
+  };
+  if (stored === undefined) {
+    tx.create("volumeBackup", { id, meta: newMeta(), schedule, sinceMs: now, ...guards });
+    return;
+  }
+  const { lapse: _, ...record } = stored;
+  const { retryMs, ...outcome } = record.outcome ?? { runId: "", endedMs: 0, failures: 0 };
+  const { last } = record;
+  tx.update("volumeBackup", {
+    ...record,
+    schedule,
+    sinceMs: now,
+    ...guards,
+    ...(record.outcome && { outcome: { ...outcome, endedMs: Math.min(outcome.endedMs, now) } }),
+    ...(last && { last: { ...last, endedMs: Math.min(last.endedMs, now) } }),
+  });
+}
+
+/** A home without a series gets the run's id as its series. */
+export function startRun(tx: WriteTx, job: BackupJob, begun: BackupRun): void {
+  const { id: serviceId, spec } = job.service;
+  const place = placeOf(tx, secretsOfService(tx, spec));
+  const { makesRepository: _, ...plain } = begun;
+  const run = storesGuards(tx) ? { ...begun, place } : plain;
+  for (const home of job.homes) {
+    const { id } = home;
+    if (home.series === undefined) tx.update("volumeHome", { ...home, series: run.id });
+    const scheduled = { name: id, schedule: scheduleOf(job.settings), serviceId };
+    if (!tx.get("volumeBackup", id)) setSchedule(tx, scheduled, run.startedMs);
+    const record = tx.get("volumeBackup", id);
+    const owner = storesGuards(tx) && { serviceId };
+    if (record !== undefined) tx.update("volumeBackup", { ...record, run, ...owner });
+  }
+}
+
+/** @param names the run's volumes, in the order's order */
+export function endRun(
+  tx: WriteTx,
+  runId: string,
+  names: readonly string[],
+  ending: Ending,
+  now: Instant,
+): void {
+  for (const [index, name] of names.entries()) {
+    const stored = tx.get("volumeBackup", name);
+    if (stored?.run?.id !== runId) continue;
+    const { run, ...record } = stored;
+    const next = { ...record, ...resultOf(stored, run, ending, index, now) };
+    const snapshot = ending.kind === "good" && ending.report.snapshots?.[index];
+    if (!snapshot) tx.update("volumeBackup", next);
+    else tx.update("volumeBackup", withDrop(tx, next, dropIn(stored, ending.report, snapshot)));
+  }
+}
+
+/** An older node looks for no drop, so the record's last backup stands in for the history. */
+function dropIn(
+  { last, drop, run }: VolumeBackup,
+  { drops }: BackupReport,
+  made: Snapshot,
+): SizeDrop | undefined {
+  if (drops !== undefined) return drops.find(({ snapshot }) => snapshot === made.id);
+  if (last === undefined || (last.place ?? run?.place) !== run?.place) return undefined;
+  if (drop === undefined) return dropOf({ ...last, id: last.snapshot }, made);
+  const { beforeSnapshot: id, beforeMs: takenMs, beforeBytes: bytes, dump } = drop;
+  // Such a node measures no dump, so only the operator can end a dump's drop.
+  return dump === undefined ? dropOf({ id, takenMs, bytes }, made) : { ...drop, snapshot: made.id };
+}
+
+/** While a manager is older, a drop is only the backup's warning. */
+function withDrop(tx: WriteTx, stored: VolumeBackup, drop: SizeDrop | undefined): VolumeBackup {
+  const { drop: _, ...record } = stored;
+  if (drop === undefined || record.outcome === undefined) return record;
+  if (storesGuards(tx)) return { ...record, drop };
+  const warning = [dropText(drop), record.outcome.warning].filter(Boolean).join("; ");
+  return { ...record, outcome: { ...record.outcome, warning } };
+}
+
+function resultOf(
+  record: VolumeBackup,
+  run: BackupRun,
+  ending: Ending,
+  index: number,
+  endedMs: Instant,
+): Pick<VolumeBackup, "outcome" | "last"> {
+  const ended = { runId: run.id, endedMs };
+  const before = record.outcome?.failures ?? 0;
+  if (ending.kind === "cancelled") {
+    return { outcome: { ...ended, failures: before, error: ending.error } };
+  }
+  if (ending.kind === "failed") {
+    const failures = before + 1;
+    // Whoever asks for a backup sees its failure, and expects no later pause from it.
+    const retryMs = run.isManual ? record.outcome?.retryMs : retryAt(failures, endedMs);
+    return { outcome: { ...ended, failures, error: ending.error, ...(retryMs && { retryMs }) } };
+  }
+  const { snapshots, message: warning, pausedMs = 0 } = ending.report;
+  const { id: snapshot = "", series = "", bytes = 0, takenMs = 0 } = snapshots?.[index] ?? {};
+  const place = run.place !== undefined && { place: run.place };
+  // The node's clock may be wrong.
+  const plausibleMs = Math.min(Math.max(takenMs, run.startedMs), endedMs);
+  return {
+    outcome: { ...ended, failures: 0, ...(warning && { warning }) },
+    last: { snapshot, series, takenMs: plausibleMs, endedMs, bytes, pausedMs, ...place },
+  };
+}

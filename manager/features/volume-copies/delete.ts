@@ -1,0 +1,180 @@
+/** `skep volume discard` and `skep volume rm`. Each marks exactly the copies that it names. */
+
+import { releasesWith } from "../../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { VolumeCopy } from "../../../shared/domain/objects.ts";
+import { slotName } from "../../../shared/domain/task-name.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { migrationObstacle } from "../../../shared/features/migration/swarm-volumes.ts";
+import type { DeletionReport } from "../../../shared/features/volume-copies/copy-report.ts";
+import {
+  boolean,
+  conform,
+  list,
+  object,
+  refuse,
+  show,
+  string,
+} from "../../../shared/util/document.ts";
+import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";
+import { KINDS } from "../../store/schema.ts";
+import type { WriteTx } from "../../store/types.ts";
+import {
+  awaitsSetAside,
+  copiesOf,
+  newCopy,
+  oldCopiesOf,
+  shortCopyId,
+} from "../../volumes/copies.ts";
+import { isAt, isReachable } from "../../volumes/home.ts";
+import { isUnderWay } from "../../volumes/moving.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
+import { become } from "../volume-moves/steps.ts";
+import { COPIES_VIEW } from "./copies-loop.ts";
+import { placesOf } from "./report.ts";
+import {
+  lookUpCopy,
+  lookUpLiveNode,
+  requireAnswering,
+  requireCopies,
+  requireVolumeName,
+} from "./request.ts";
+
+const DISCARD = object({ Copies: list(string) });
+const REMOVE = object({ Node: string, DryRun: boolean });
+
+function blocked(message: string): never {
+  return refuse("", message, "FAILED_PRECONDITION");
+}
+
+function requireAtRest(view: VolumeView, copy: VolumeCopy): void {
+  const { volume: name, role, nodeId } = copy;
+  const move = view.movesOf(name).find((one) => isUnderWay(one) || one.step === "undoing");
+  const chosen = move?.volumes.find((volume) => volume.name === name)?.copy?.name;
+  const isNeeded = role === "other" || copy.name === chosen;
+  if (move === undefined || !isNeeded || ![move.sourceId, move.targetId].includes(nodeId)) return;
+  const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
+  blocked(`volume ${name} is on its way to ${move.targetHostname}; ${remedy}`);
+}
+
+/** The engine would not refuse a task that has no container yet, or is between two of them. */
+function requireNoTask(view: VolumeView, copy: VolumeCopy): void {
+  const { volume, hostname } = copy;
+  if (copy.role !== "other") return;
+  const obstacle = migrationObstacle(view.services(), volume);
+  if (obstacle !== undefined) blocked(obstacle);
+  if (copy.isInUse) blocked(`a container on ${hostname} runs with volume ${volume}; stop it first`);
+  const task = view
+    .usesOf(volume)
+    .find((use) => isOnNode(use.task) && isAt(copy, use.task.nodeId, view.nodeOf))?.task;
+  if (task !== undefined) blocked(`volume ${volume} is in use by ${slotName(task)} on ${hostname}`);
+}
+
+/** A move of 0.3.0 can only delete all of its old copies at once. */
+function discardByMove(tx: WriteTx, view: VolumeView, copy: VolumeCopy, now: number): void {
+  const move = view.movesOf(copy.volume).find(({ id }) => copy.transferId.startsWith(`${id}-`));
+  if (move?.step !== "keeping" || awaitsSetAside(copy))
+    blocked(`the old copy of ${copy.volume} on ${copy.hostname} can't be deleted yet`);
+  const other = oldCopiesOf(move, view.nodeOf).find(({ id }) => id !== copy.id);
+  if (other !== undefined) {
+    blocked(
+      `${copy.hostname} would delete the old copy of ${other.volume} too. Upgrade it and the managers ` +
+        `to ${releasesWith(KINDS.volumeCopy.level)}, or run \`docker volume rm ${copy.name}\` there`,
+    );
+  }
+  tx.update("volumeMove", become(move, "discarding", now));
+}
+
+function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[], now: number): object {
+  for (const copy of copies) {
+    requireAtRest(view, copy);
+    requireNoTask(view, copy);
+    if (tx.get("volumeCopy", copy.id) === undefined) discardByMove(tx, view, copy, now);
+    else tx.update("volumeCopy", { ...copy, fate: "delete", isDisputed: false });
+  }
+  const Copies = copies.map(({ id, nodeId, hostname, name }) => ({
+    ID: id,
+    NodeID: nodeId,
+    Node: hostname,
+    Name: name,
+  }));
+  return { Copies } satisfies DeletionReport;
+}
+
+export const discardOldCopies: ClusterAction =
+  () =>
+  (tx, now, { subject }) => {
+    const view = VolumeView.of(tx);
+    const old = copiesOf(view, subject).filter((one) => one.role === "old" && !awaitsSetAside(one));
+    if (old.length > 0) return { answer: doom(tx, view, old, now) };
+    const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
+    return refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
+  };
+
+export const discardCopies: ClusterAction = (document) => {
+  const { Copies = [] } = conform(document, DISCARD, "");
+  if (Copies.length === 0) refuse("Copies", "expected the id of a copy");
+  return (tx, now, { subject }) => {
+    const view = VolumeView.of(tx);
+    const all = copiesOf(view, subject);
+    const named = new Set(Copies.map((id) => lookUpCopy(all, id, `volume ${show(subject)}`)));
+    return { answer: doom(tx, view, [...named], now) };
+  };
+};
+
+export const removeVolume: ClusterAction = (document) => {
+  const { Node, DryRun = false } = conform(document, REMOVE, "");
+  return (tx, now, context) => {
+    const { subject: name } = context;
+    requireVolumeName(name, "");
+    requireCopies(tx, "skep volume rm");
+    const view = VolumeView.of(tx);
+    const [user] = view.mountersOf(name);
+    if (user !== undefined)
+      blocked(`volume ${name} is in use by service ${user.service.spec.Name}; remove that first`);
+    if (view.backups.get(name)?.run !== undefined)
+      blocked(`a backup of ${name} is under way; \`skep volume backup --cancel ${name}\` ends it`);
+    const copy = copyToRemove(tx, view, Node, context);
+    const write = (): object => {
+      if (tx.get("volumeCopy", copy.id) === undefined) tx.create("volumeCopy", copy);
+      return doom(tx, view, [tx.get("volumeCopy", copy.id) as VolumeCopy], now);
+    };
+    return { answer: tx.rehearse(write, () => !DryRun) };
+  };
+};
+
+function copyToRemove(
+  tx: WriteTx,
+  view: VolumeView,
+  typed: string | undefined,
+  { subject: volume, views, newId }: ClusterActionContext,
+): VolumeCopy {
+  const asked = typed === undefined ? undefined : lookUpLiveNode(tx, typed);
+  const all = placesOf(view, views.read(COPIES_VIEW), volume);
+  const homes = all.filter(({ isHome }) => isHome);
+  const among = homes.length > 0 ? homes : all;
+  const [place, second] = asked ? all.filter((one) => isAt(one, asked.id, view.nodeOf)) : among;
+  if (place === undefined) {
+    const where = asked === undefined ? "no node that is ready has" : `${typed} does not have`;
+    refuse("", `${where} a volume ${show(volume)}`, "NOT_FOUND");
+  }
+  if (second !== undefined) {
+    const hostnames = among.map(({ hostname }) => hostname).join(", ");
+    refuse("Node", `several nodes have a volume ${volume}: expected one of ${hostnames}`);
+  }
+  const node = view.nodeOf(place.nodeId);
+  if (!isReachable(node)) {
+    const state = node === undefined ? "was removed" : "is down";
+    blocked(`${place.hostname} ${state}; \`skep volume forget ${volume}\` drops only the record`);
+  }
+  requireAnswering(node);
+  const { nodeId, identity } = place;
+  const known = view
+    .recordedCopiesOf(volume)
+    .find((one) => one.role === "other" && one.nodeId === nodeId && one.identity === identity);
+  const fields = { volume, name: volume, role: "other", nodeId, identity } as const;
+  return (
+    known ??
+    newCopy({ ...fields, id: shortCopyId(newId()), hostname: hostnameOf(node) }, view.nodeOf)
+  );
+}

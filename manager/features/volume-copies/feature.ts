@@ -1,0 +1,69 @@
+/** Knows every copy of a volume, lets a person use or delete one, and deletes those that are redundant. */
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { asking, askLeader } from "../../api/ask-leader.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
+import { type Handler, json, type Route } from "../../api/route.ts";
+import { CopiesLoop } from "./copies-loop.ts";
+import { discardCopies, discardOldCopies, removeVolume } from "./delete.ts";
+import { showDeletion, surveyCopies } from "./report.ts";
+import { useCopies } from "./use.ts";
+
+const listCopies: Handler = async ({ query, signal }, ports) => {
+  const argumentsJson = jsonBytes({ Refresh: ["1", "true"].includes(query.get("refresh") ?? "") });
+  const subject = query.get("volume") ?? "";
+  return json(await askLeader(ports, { action: "survey-copies", subject, argumentsJson }, signal));
+};
+
+const ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/volume-copies",
+    handler: listCopies,
+    about:
+      "Lists the copies of all volumes, or of `volume`, with their sizes. With `refresh=1` the nodes " +
+      "look again; ask without it until `IsDone`.",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volume-copies/:id/deletion",
+    handler: asking("show-copy-deletion"),
+    about: "Says whether a node has deleted a copy that a request has named.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/use",
+    handler: asking("use-copies"),
+    about: "Makes copies on a node the current ones (`skep volume use`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/:id/discard",
+    handler: asking("discard-old-copies"),
+    about: "Deletes all old copies of a volume (`skep volume discard`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/:id/copies/discard",
+    handler: asking("discard-copies"),
+    about: "Deletes the copies whose ids are in `Copies` (`skep volume discard --copy`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/:id/remove",
+    handler: asking("remove-volume"),
+    about: "Deletes a volume that no service uses, on its home or on `Node` (`skep volume rm`).",
+  },
+];
+
+export const VOLUME_COPIES: ManagerFeature = {
+  actingDuty: (ports, signal) => new CopiesLoop(ports).start(signal),
+  routes: ROUTES,
+  clusterActions: {
+    "survey-copies": surveyCopies,
+    "show-copy-deletion": showDeletion,
+    "use-copies": useCopies,
+    "discard-old-copies": discardOldCopies,
+    "discard-copies": discardCopies,
+    "remove-volume": removeVolume,
+  },
+};

@@ -1,0 +1,83 @@
+/** What the leader does for the routes of moves. */
+
+import type { VolumeMove } from "../../../shared/domain/objects.ts";
+import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
+import type { ClusterAction } from "../../api/action.ts";
+import { lookUpNode } from "../../api/lookup.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { hasOtherData } from "../../volumes/copies.ts";
+import { isUnderWay } from "../../volumes/moving.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
+import { beginMove } from "./begin.ts";
+import { MOVES } from "./moves-loop.ts";
+import { reportMove } from "./report.ts";
+import { canGiveUp, givenUp } from "./steps.ts";
+import { namesOf } from "./transfers.ts";
+import { writeFailure } from "./writes.ts";
+
+const MOVE = object({ Name: string, Node: string, DryRun: boolean });
+
+const move: ClusterAction = (document) => {
+  const { Name = "", Node = "", DryRun = false } = conform(document, MOVE, "");
+  if (Name === "") refuse("Name", "expected the name of a volume");
+  if (Node === "") refuse("Node", "expected the name or the id of a node");
+  return (tx, _now, context) => {
+    const target = lookUpNode(tx, Node);
+    // The same request again, as after a lost connection, follows the move that it began.
+    const begun = tx
+      .by("volumeMove", "volume", Name)
+      .find(
+        (one) => isUnderWay(one) && one.targetId === target.id && !one.volumes.some(hasOtherData),
+      );
+    const request = { name: Name, target, cause: "command", isDryRun: DryRun } as const;
+    const { id } = begun === undefined || DryRun ? beginMove(tx, request, context) : begun;
+    return { answer: reportMove(VolumeView.of(tx), lookUpMove(tx, id)) };
+  };
+};
+
+/** @param subject a move's id, or the name of a volume that is on its way */
+function lookUpMove(tx: ReadTx, subject: string): VolumeMove {
+  const found =
+    tx.get("volumeMove", subject) ?? tx.by("volumeMove", "volume", subject).find(isUnderWay);
+  if (found !== undefined) return found;
+  const message = `${show(subject)} is neither a move nor a volume that is on its way`;
+  return refuse("", `${message}; \`skep volume moves\` lists them`, "NOT_FOUND");
+}
+
+const showMoves: ClusterAction =
+  () =>
+  (tx, _now, { subject, views }) => {
+    const moves = views.read(MOVES);
+    const view = VolumeView.of(tx);
+    const report = (one: VolumeMove): object => reportMove(view, one, moves?.progressOf(one));
+    if (subject !== "") return { answer: report(lookUpMove(tx, subject)) };
+    const all = [...tx.all("volumeMove")].filter(({ isDryRun }) => !isDryRun);
+    return { answer: all.sort((a, b) => a.meta.createdMs - b.meta.createdMs).map(report) };
+  };
+
+const cancel: ClusterAction =
+  () =>
+  (tx, now, { subject }) => {
+    const found = lookUpMove(tx, subject);
+    const view = VolumeView.of(tx);
+    if (found.error !== undefined || found.step === "probed")
+      return { answer: reportMove(view, found) };
+    if (!canGiveUp(found, view.nodeOf)) {
+      const message = `it is too late to cancel: ${found.targetHostname} has ${namesOf(found).join(", ")}`;
+      refuse("", message, "FAILED_PRECONDITION");
+    }
+    const cancelled = { ...givenUp(found, "it was cancelled", now), isCancelled: true };
+    writeFailure(tx, view, cancelled);
+    return { answer: reportMove(view, cancelled) };
+  };
+
+const measure: ClusterAction =
+  () =>
+  (tx, _now, { subject, views }) => ({ answer: views.read(MOVES)?.sizeOf(tx, subject) ?? {} });
+
+export const MOVE_ACTIONS: Readonly<Record<string, ClusterAction>> = {
+  "move-volume": move,
+  "show-volume-moves": showMoves,
+  "cancel-volume-move": cancel,
+  "measure-volume": measure,
+};

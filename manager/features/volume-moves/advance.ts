@@ -1,0 +1,188 @@
+/** Decides a move's next step from the store and the nodes' reports. writes.ts carries it out. */
+
+import type { MovedVolume, MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
+import { slotName } from "../../../shared/domain/task-name.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
+import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
+import { SchedulerView } from "../../scheduler/scheduler-view.ts";
+import { copiesOf, hasOtherData, storesCopies } from "../../volumes/copies.ts";
+import { isLive } from "../../volumes/current-home.ts";
+import { isReachable } from "../../volumes/home.ts";
+import { hasOutdatedCopy, holdsTasks, isUnderWay } from "../../volumes/moving.ts";
+import { AFTERMATH } from "./aftermath.ts";
+import { roomObstacle, volumeObstacle } from "./begin.ts";
+import type { MoveFacts } from "./facts.ts";
+import { tasksOf } from "./group.ts";
+import { become, canGiveUp, givenUp, STALL_MS, type Verdict, wait, write } from "./steps.ts";
+import { namesOf } from "./transfers.ts";
+
+const MINUTE_MS = 60_000;
+/** While the tasks run, a node may be down for so long, which is enough for a restart of skepd. */
+const PATIENCE_MS = 30_000;
+/** After a longer pass, so much may have changed that another one shortens the stop. */
+const SHORT_PASS_MS = 10_000;
+const MAX_LIVE_PASSES = 3;
+/** While the tasks run, a step may make no progress for this long, as in the pull of an image. */
+const LIVE_STALL_MS = 60 * MINUTE_MS;
+/** A backup or a job that the move waits for may take this long. */
+const OTHER_WORK_MS = 24 * 60 * MINUTE_MS;
+
+export function advance(facts: MoveFacts): Verdict {
+  const { move, now } = facts;
+  if (!isUnderWay(move) && move.step !== "probing") return STEPS[move.step](facts);
+  const trouble = nodeTrouble(facts);
+  if (trouble !== undefined) return trouble;
+  if (!canGiveUp(move, facts.view.nodeOf)) return STEPS[move.step](facts);
+  const failure = facts.failure ?? volumeObstacle(facts.view, move);
+  return failure === undefined ? STEPS[move.step](facts) : write(givenUp(move, failure, now));
+}
+
+function nodeTrouble({ tx, view, move, now }: MoveFacts): Verdict | undefined {
+  // After the last pass the target has all data, perhaps the only copy that is left.
+  const needsSource = !move.isSourceLost && move.step !== "adopting";
+  for (const role of needsSource ? (["target", "source"] as const) : (["target"] as const)) {
+    const node = tx.get("node", move[`${role}Id`]);
+    const hostname = move[`${role}Hostname`];
+    if (node === undefined) return write(givenUp(move, `${hostname} was removed`, now));
+    if (node.status.state !== "down") continue;
+    const reason = `${hostname} is down`;
+    if (!canGiveUp(move, view.nodeOf))
+      return wait(`${reason}; if it is gone for good: docker node rm ${hostname}`);
+    const until = Math.min(node.downSinceMs ?? 0, now) + PATIENCE_MS;
+    const isPatient = (move.step === "probing" || move.step === "copying") && now < until;
+    return isPatient ? { kind: "wait", reason, until } : write(givenUp(move, reason, now));
+  }
+  return undefined;
+}
+
+/** Goes on only if the services can still run on the target. It reads the whole store. */
+function ifRoom({ tx, move, now }: MoveFacts, next: VolumeMove): Verdict {
+  const obstacle = roomObstacle(tx, SchedulerView.of(tx, now), move);
+  return write(obstacle === undefined ? next : givenUp(move, obstacle, now));
+}
+
+function probing(facts: MoveFacts): Verdict {
+  const { move, view, now } = facts;
+  const { targetId, targetHostname } = move;
+  const probes = move.volumes.map((_, at) => facts.done(at, "target"));
+  const outdated = namesOf(move).find((name) => hasOutdatedCopy(view, name, targetId));
+  if (outdated !== undefined)
+    return waitAtMost(
+      facts,
+      `waits until ${targetHostname} has put away its outdated copy of ${outdated}`,
+    );
+  if (!facts.isDone || probes.includes(undefined)) return waitAtMost(facts, facts.waitsFor);
+  const volumes = move.volumes.map((volume, at): MovedVolume => {
+    if (volume.copy !== undefined) return volume;
+    const measured = facts.done(at, volume.snapshot ? "target" : "source");
+    return { ...volume, bytes: measured?.bytes ?? volume.snapshot?.bytes ?? 0 };
+  });
+  const bytes = volumes.reduce((sum, volume) => sum + (volume.copy ? 0 : volume.bytes), 0);
+  const free = Math.min(...probes.map((one) => one?.freeBytes ?? Number.POSITIVE_INFINITY));
+  const sized = { ...move, volumes };
+  if (bytes > free) {
+    const sizes = `${formatBytes(bytes)} are needed, and ${formatBytes(free)} are free`;
+    const kept = namesOf(move).find((name) =>
+      copiesOf(view, name).some(({ role, nodeId }) => role === "old" && nodeId === targetId),
+    );
+    const remedy = kept ? `; \`skep volume discard ${kept}\` deletes its old copy` : "";
+    return write(
+      givenUp(sized, `${targetHostname} has too little disk space: ${sizes}${remedy}`, now),
+    );
+  }
+  if (move.isDryRun) return write(become(sized, "probed", now));
+  // No other backup begins while the move is under way.
+  const busy = namesOf(move).find((name) => view.backups.get(name)?.run !== undefined);
+  if (busy === undefined) return write(nextPass(sized, "copying", now));
+  const reason = `waits for the backup of ${busy}; \`skep volume backup --cancel ${busy}\` ends it`;
+  return waitAtMost(facts, reason, OTHER_WORK_MS);
+}
+
+function nextPass(move: VolumeMove, step: "copying" | "finishing", now: Instant): VolumeMove {
+  return { ...become(move, step, now), pass: move.pass + 1 };
+}
+
+function copying(facts: MoveFacts): Verdict {
+  const { move, view, now } = facts;
+  if (!facts.isDone) return waitAtMost(facts, facts.waitsFor);
+  const run = tasksOf(view, namesOf(move)).find((task) => runsOnlyOnce(facts, task));
+  if (run !== undefined)
+    return waitAtMost(
+      facts,
+      `waits for the end of ${slotName(run)}, which runs only once`,
+      OTHER_WORK_MS,
+    );
+  const isLong = now - move.stepSinceMs > SHORT_PASS_MS;
+  const mayChange = !move.volumes.every(hasOtherData) && tasksOf(view, namesOf(move)).some(isLive);
+  if (isLong && mayChange && move.pass < MAX_LIVE_PASSES)
+    return write(nextPass(move, "copying", now));
+  return ifRoom(facts, { ...become(move, "stopping", now), stoppedMs: now });
+}
+
+/** True for a job's task that has started, and that nothing would start again after a stop. */
+function runsOnlyOnce({ view }: MoveFacts, task: Task): boolean {
+  const service = view.service(task.serviceId);
+  if (service === undefined || !isJob(modeOf(service.spec))) return false;
+  if (!isLive(task) || task.desiredState === "ready") return false;
+  if (!isReachable(view.nodeOf(task.nodeId))) return false;
+  return service.schedule !== undefined || restartRulesOf(service.spec).condition === "none";
+}
+
+function stopping(facts: MoveFacts): Verdict {
+  const { move, view, now } = facts;
+  // A task on another node has another volume. Only a lost source's task is taken for ended.
+  const left = tasksOf(view, namesOf(move)).find(
+    (task) => isOnNode(task) && isReachable(view.nodeOf(task.nodeId)),
+  );
+  if (left !== undefined) {
+    const container = view.service(left.serviceId)?.spec.TaskTemplate?.ContainerSpec;
+    const graceMs = (container?.StopGracePeriod ?? 0) / 1e6;
+    return waitAtMost(facts, `waits for the end of ${slotName(left)}`, STALL_MS + graceMs);
+  }
+  const used = namesOf(move)
+    .flatMap((name) => view.recordedCopiesOf(name))
+    .find(({ isInUse, nodeId }) => isInUse && isReachable(view.nodeOf(nodeId)));
+  if (used === undefined) return write(nextPass(move, "finishing", now));
+  return waitAtMost(facts, `waits for the end of a container on ${used.hostname}`);
+}
+
+/** Gives the move up when it has made no progress for too long. */
+function waitAtMost(
+  { move, view, now, progressMs }: MoveFacts,
+  reason: string | undefined,
+  limitMs: number = holdsTasks(move) ? STALL_MS : LIVE_STALL_MS,
+): Verdict {
+  if (!canGiveUp(move, view.nodeOf)) return wait(reason);
+  const until = progressMs + limitMs;
+  if (now < until) return { kind: "wait", reason, until };
+  const stalled = `it made no progress for ${Math.round(limitMs / MINUTE_MS)} minutes`;
+  return write(givenUp(move, reason === undefined ? stalled : `${stalled} (${reason})`, now));
+}
+
+function finishing(facts: MoveFacts): Verdict {
+  if (!facts.isDone) return waitAtMost(facts, facts.waitsFor);
+  return ifRoom(facts, become(facts.move, "adopting", facts.now));
+}
+
+function adopting(facts: MoveFacts): Verdict {
+  const { tx, move, now } = facts;
+  if (!facts.isDone) return waitAtMost(facts, facts.waitsFor);
+  const hasOldHome = move.sourceId !== "" && move.sourceId !== move.targetId;
+  const volumes = move.volumes.map((volume, at): MovedVolume => {
+    const { identity = "", oldCopy = "" } = facts.done(at, "target") ?? {};
+    if (!hasOldHome) return { ...volume, oldCopy: move.sourceId === "" ? "" : oldCopy };
+    return storesCopies(tx) && identity !== "" ? { ...volume, newIdentity: identity } : volume;
+  });
+  return write({ ...become(move, "starting", now), volumes, releasedMs: now });
+}
+
+const STEPS: Readonly<Record<MoveStep, (facts: MoveFacts) => Verdict>> = {
+  probing,
+  copying,
+  stopping,
+  finishing,
+  adopting,
+  ...AFTERMATH,
+};

@@ -1,0 +1,31 @@
+/** Moves volumes to other nodes with their tasks: on request, or by `skep.volume=follow`. */
+import { labelOf } from "../../../shared/domain/label-values.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import type { ManagerFeature, ServiceCheck } from "../../api/feature.ts";
+import { VOLUME_LABEL } from "../../volumes/labels.ts";
+import { hasFollowingVolumes, homedVolumesOf } from "../../volumes/policy.ts";
+import { MOVE_ACTIONS } from "./actions.ts";
+import { startFollowing } from "./follow-loop.ts";
+import { MovesLoop } from "./moves-loop.ts";
+import { MOVE_ROUTES } from "./routes.ts";
+import { moveEvent, moveMetrics } from "./telemetry.ts";
+
+const followWarnings: ServiceCheck = (_tx, spec, stored) => {
+  const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
+  if (labelOf(spec, VOLUME_LABEL) !== "follow" || hasFollowingVolumes(service)) return [];
+  const why =
+    homedVolumesOf(service).length === 0
+      ? "none of its volumes has a home"
+      : "it also mounts a folder with a home, and Skep moves no folders";
+  return [`${spec.Name}: ${VOLUME_LABEL.name}=follow moves nothing, because ${why}`];
+};
+
+export const VOLUME_MOVES: ManagerFeature = {
+  check: followWarnings,
+  duty: startFollowing,
+  actingDuty: (ports, signal) => new MovesLoop(ports).start(signal),
+  routes: MOVE_ROUTES,
+  clusterActions: MOVE_ACTIONS,
+  event: moveEvent,
+  metrics: moveMetrics,
+};

@@ -1,0 +1,88 @@
+/** Decides which volumes of services with `skep.volume=follow` must leave their home, and for where. */
+import { nodeMeets } from "../../../shared/domain/constraint.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import type { Node, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
+import { servedSpec } from "../../../shared/domain/served-spec.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { binds, isAt, isReachable } from "../../volumes/home.ts";
+import { isUnderWay } from "../../volumes/moving.ts";
+import type { VolumeView } from "../../volumes/volume-view.ts";
+import { type MoveContext, planMove } from "./begin.ts";
+import { groupOf, sharersOf } from "./group.ts";
+import { chooseTarget } from "./target.ts";
+
+/** Each failure may have stopped the tasks, so a volume gets only so many in a day. */
+const MAX_FAILURES = 3;
+
+export interface Departure {
+  readonly home: VolumeHome;
+  readonly source: Node;
+  readonly cause: "drain" | "constraint";
+}
+
+/** Returns the volumes whose home is up but must give them away, and that are not on their way. */
+export function departuresOf(tx: ReadTx, view: VolumeView): readonly Departure[] {
+  const names = [...view.followers.ids()].flatMap((id) => {
+    const spec = view.service(id)?.spec ?? {};
+    const slots = tx.by("task", "service", id).flatMap((task) => (isWanted(task) ? task.slot : []));
+    return [1, ...slots].flatMap((slot) => localVolumesOf(spec, id, slot).map(({ name }) => name));
+  });
+  return [...new Set(names)].sort().flatMap((name) => departureOf(view, name) ?? []);
+}
+
+export function departureOf(view: VolumeView, name: string): Departure | undefined {
+  const home = view.homes.get(name);
+  const source = binds(home) && home.used ? view.nodeOf(home.nodeId) : undefined;
+  if (home === undefined || !isReachable(source)) return undefined;
+  if (view.movesOf(name).some(isUnderWay)) return undefined;
+  if (!view.usersOf(name).some(({ service }) => view.followers.has(service.id))) return undefined;
+  if (source.spec.Availability === "drain") return { home, source, cause: "drain" };
+  const isExcluded = view
+    .usersOf(name)
+    .some(
+      ({ service }) => !nodeMeets(servedSpec(service).TaskTemplate?.Placement?.Constraints, source),
+    );
+  return isExcluded ? { home, source, cause: "constraint" } : undefined;
+}
+
+/** The failures since somebody last changed the home's node or one of the volume's services. */
+function failuresOf(view: VolumeView, { home, source }: Departure): readonly VolumeMove[] {
+  const services = sharersOf(view, [home.id]).map(({ service }) => service);
+  const since = Math.max(...[source, ...services].map(({ specSince = 0 }) => specSince));
+  return view
+    .movesOf(home.id)
+    .filter(({ error, isDryRun, sourceId }) => error && !isDryRun && sourceId === source.id)
+    .filter(({ meta }) => meta.versionIndex > since);
+}
+
+/** Returns the move to store, or what users read about why the volume stays. */
+export function planDeparture(
+  tx: ReadTx,
+  view: SchedulerView,
+  departure: Departure,
+  context: MoveContext,
+): VolumeMove | string {
+  const { home, source, cause } = departure;
+  const { volumes } = view;
+  const why = cause === "drain" ? "it is drained" : "the constraints exclude it";
+  const stays = (reason: string): string =>
+    `volume ${home.id} stays on ${hostnameOf(source)}, although ${why}: ${reason}`;
+  const failures = failuresOf(volumes, departure);
+  const last = failures.at(-1);
+  const gaveUp =
+    last &&
+    stays(
+      `its move to ${last.targetHostname} failed (${last.error}). ` +
+        `To try again: \`skep volume move ${home.id} NODE\``,
+    );
+  if (gaveUp && (last.isCancelled || failures.length >= MAX_FAILURES)) return gaveUp;
+  const isNew = ({ id }: Node): boolean =>
+    !isAt(home, id, volumes.nodeOf) && !failures.some(({ targetId }) => targetId === id);
+  const choice = chooseTarget(tx, view, groupOf(volumes, home).sharers, isNew);
+  if (choice.node === undefined) return gaveUp ?? stays(`no node can take it (${choice.refusal})`);
+  const move = planMove(tx, view, { name: home.id, target: choice.node, cause }, context);
+  return typeof move === "string" ? stays(move) : move;
+}

@@ -1,0 +1,38 @@
+/** The routes that begin, follow and cancel moves. The leader answers them all. */
+import { asking } from "../../api/ask-leader.ts";
+import type { Route } from "../../api/route.ts";
+
+export const MOVE_ROUTES: readonly Route[] = [
+  {
+    method: "POST",
+    path: "/skep/v1/volume-moves",
+    handler: asking("move-volume"),
+    about: "Begins to move a volume to another node (`skep volume move`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volume-moves",
+    handler: asking("show-volume-moves"),
+    page: "read-only",
+    about: "Lists the moves and restores of volumes (`skep volume moves`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volume-moves/:id",
+    handler: asking("show-volume-moves"),
+    about: "Shows the progress of a move.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volume-moves/:id/cancel",
+    handler: asking("cancel-volume-move"),
+    about: "Gives a move up before the home has changed (`skep volume move --cancel`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volumes/:id/size",
+    handler: asking("measure-volume"),
+    page: "operator",
+    about: "Has a volume's home measure it. The answer is empty until the size is known.",
+  },
+];

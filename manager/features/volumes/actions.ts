@@ -1,0 +1,151 @@
+/** The writes of `skep volume forget` and `skep volume policy`. */
+
+import { plainPath } from "../../../shared/domain/api-access.ts";
+import { shownName, titleOf } from "../../../shared/domain/folders.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { slotName } from "../../../shared/domain/task-name.ts";
+import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import {
+  choice,
+  conform,
+  list,
+  object,
+  refuse,
+  show,
+  string,
+} from "../../../shared/util/document.ts";
+import type { ClusterAction } from "../../api/action.ts";
+import { checkManagersKnow } from "../../store/managers-level.ts";
+import { KINDS } from "../../store/schema.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { disputeAdvice } from "../../volumes/advice.ts";
+import { storesHomes } from "../../volumes/claim.ts";
+import { copiesOf, settleDisputes } from "../../volumes/copies.ts";
+import { currentHome, isLive } from "../../volumes/current-home.ts";
+import { binds, forgotten, isAt, isReachable, writeHome } from "../../volumes/home.ts";
+import { isUnderWay } from "../../volumes/moving.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
+import { orderWarnings } from "../../volumes/warnings.ts";
+
+const FORGET = object({ Names: list(string) });
+const POLICY = object({ Policy: choice("home", "anywhere") });
+
+export const forgetVolumes: ClusterAction = (document) => {
+  const { Names = [] } = conform(document, FORGET, "");
+  if (Names.length === 0) refuse("Names", "expected the name of a volume");
+  return (tx, now) => {
+    requireHomes(tx);
+    const view = VolumeView.of(tx);
+    const names = new Set(Names.flatMap((typed) => namesOf(view, typed)));
+    return [...new Set([...names].flatMap((name) => forget(tx, view, name, now)))];
+  };
+};
+
+export const setVolumePolicy: ClusterAction = (document) => {
+  const { Policy } = conform(document, POLICY, "");
+  if (Policy === undefined) refuse("Policy", "expected home or anywhere");
+  return (tx) => {
+    const [cluster] = tx.all("cluster");
+    if (cluster === undefined) refuse("", "cluster default not found", "NOT_FOUND");
+    const { waitsForVolumes = false, ...failsOver } = cluster;
+    if (Policy === "anywhere") {
+      if (waitsForVolumes) tx.update("cluster", failsOver);
+      return [];
+    }
+    requireHomes(tx);
+    if (!waitsForVolumes) tx.update("cluster", { ...cluster, waitsForVolumes: true });
+    const orders = [...tx.all("service")].flatMap((service) => orderWarnings(service, true));
+    return [...awayWarnings(VolumeView.of(tx)), ...orders];
+  };
+};
+
+function requireHomes(tx: ReadTx): void {
+  if (!storesHomes(tx))
+    checkManagersKnow(tx, { name: KINDS.volumeHome.noun, level: KINDS.volumeHome.level });
+}
+
+/** A path stands for the homes that all services have for it, if those are on one node. */
+function namesOf(view: VolumeView, typed: string): readonly string[] {
+  if (!typed.startsWith("/")) return [typed];
+  const homes = [...view.names()]
+    .filter((name) => shownName(name) === plainPath(typed))
+    .sort()
+    .flatMap((name) => currentHome(view, name) ?? []);
+  const bound = homes.filter(binds);
+  if (new Set(bound.map(({ nodeId }) => nodeId)).size > 1) {
+    const each = bound.map(({ id, hostname }) => `${id} (on ${hostname})`).join(", ");
+    refuse("", `folder ${show(typed)} has several homes: expected one of ${each}`);
+  }
+  return homes.length === 0 ? [typed] : homes.map(({ id }) => id);
+}
+
+function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly string[] {
+  const home = currentHome(view, name);
+  const isDisputed = disputeAdvice(view, [name]) !== undefined;
+  if (home === undefined && !isDisputed) {
+    refuse("", `volume ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
+  }
+  const move = view.movesOf(name).find(isUnderWay);
+  if (move !== undefined) {
+    const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
+    const message = `volume ${name} is on its way to ${move.targetHostname}; ${remedy}`;
+    refuse("", message, "FAILED_PRECONDITION");
+  }
+  const stay = copiesOf(view, name).map(
+    ({ hostname }) => `${hostname} keeps a copy of ${name}; \`skep volume ls\` shows it`,
+  );
+  if (home === undefined || home.nodeId === "") {
+    settleDisputes(tx, name);
+    return stay;
+  }
+  for (const use of view.usesOf(name)) {
+    const task = tx.get("task", use.task.id);
+    if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
+    // A global service, for example, uses its node's volume whatever the home is.
+    if (isWanted(task) && !view.isHomed(use)) continue;
+    if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
+    else endTask(tx, task, name, now);
+  }
+  writeHome(tx, view.homes.get(name), forgotten(home));
+  settleDisputes(tx, name);
+  if (home.fault !== undefined) return stay;
+  return [
+    `nothing was deleted: a task that is placed on ${home.hostname} finds ${shownName(name)} there`,
+    ...stay,
+  ];
+}
+
+/** A task without a container goes on where it is, with the volume that it finds or a new one. */
+function refuseIfStarted(task: Task, { id, hostname }: VolumeHome): void {
+  if (compareTaskStates(task.status.state, "preparing") <= 0) return;
+  const remedy = `stop it first, as with \`docker service scale ${task.serviceName}=0\``;
+  const message = `${titleOf(id)} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
+  refuse("", message, "FAILED_PRECONDITION");
+}
+
+/** On the operator's word. If the node comes back, its agent stops the container. */
+function endTask(tx: WriteTx, task: Task, name: string, timestampMs: Instant): void {
+  const message = `the home of ${titleOf(name)} was forgotten`;
+  const status = { ...task.status, state: "orphaned", timestampMs, message } as const;
+  tx.update("task", { ...task, status });
+}
+
+/** Services that share a name may run on different nodes, each with data of its own. */
+function awayWarnings(view: VolumeView): readonly string[] {
+  return [...view.names()].sort().flatMap((name) => {
+    const home = currentHome(view, name);
+    if (!binds(home)) return [];
+    return view.usesOf(name).flatMap((use) => {
+      const { task } = use;
+      const node = view.nodeOf(task.nodeId);
+      const isBound = isLive(task) && view.isHomed(use) && view.rulesOf(use).waits;
+      if (!isBound || node === undefined || isAt(home, node.id, view.nodeOf)) return [];
+      return [
+        `${slotName(task)} runs on ${hostnameOf(node)}, but the home of ${titleOf(name)} is ` +
+          `${home.hostname}: its next task will run there, with that node's data`,
+      ];
+    });
+  });
+}

@@ -1,0 +1,135 @@
+/** Describes volumes for `skep volume ls` and `skep why`. */
+
+import { shownName } from "../../../shared/domain/folders.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import type { VolumeHome } from "../../../shared/domain/objects.ts";
+import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { disputeAdvice, isLost, recoveryAdvice } from "../../volumes/advice.ts";
+import { awaitsSetAside, copiesOf } from "../../volumes/copies.ts";
+import { currentHome } from "../../volumes/current-home.ts";
+import { binds, isOnEveryNode } from "../../volumes/home.ts";
+import { summaryOf } from "../../volumes/last-backup.ts";
+import { isUnderWay } from "../../volumes/moving.ts";
+import type { VolumeView } from "../../volumes/volume-view.ts";
+import { reportCopy } from "./copy-report.ts";
+
+/** Leaves out volumes that neither have a home nor need one. */
+export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
+  const rows = new Map<string, VolumeReport>();
+  for (const row of rowsOf(view, names)) {
+    // Each service has a home of its own for a folder, but users see one folder on one node.
+    const key = `${row.NodeID} ${row.Name}`;
+    const first = rows.get(key);
+    const Services = [...new Set([...(first?.Services ?? []), ...row.Services])].sort(compareNames);
+    const isTrouble = first !== undefined && !["ready", "new"].includes(first.State);
+    const State = isTrouble || row.State === "new" ? (first ?? row).State : row.State;
+    const Homes = row.Homes && [...(first?.Homes ?? []), ...row.Homes];
+    rows.set(key, { ...first, ...row, State, Services, ...(Homes && { Homes }) });
+  }
+  return [...rows.values()].sort((a, b) => compareNames(a.Name, b.Name));
+}
+
+function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
+  return [...new Set(names)].sort(compareNames).flatMap((name) => {
+    const home = currentHome(view, name);
+    const users = view.usersOf(name).map(({ service }) => service.spec.Name ?? service.id);
+    const isKnown = view.movesOf(name).some(isUnderWay) || copiesOf(view, name).length > 0;
+    if (home === undefined && users.length === 0 && !isKnown) return [];
+    const node = home && view.nodeOf(home.nodeId);
+    const backup = view.backups.get(name);
+    return [
+      {
+        Name: shownName(name),
+        ...(shownName(name) !== name && { Homes: [name] }),
+        NodeID: binds(home) ? home.nodeId : "",
+        Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
+        State: unsettledStateOf(view, name) ?? stateOf(view, home),
+        ...(binds(home) && home.identity !== "" && { Identity: home.identity }),
+        Services: users.sort(compareNames),
+        ...(home?.warning !== undefined && { Warning: home.warning }),
+        ...(home?.staysBecause !== undefined && { StaysBecause: home.staysBecause }),
+        ...moveOf(view, name),
+        ...copyFieldsOf(view, name),
+        ...adviceOf(view, name, home),
+        ...(backup !== undefined && { Backup: summaryOf(home, backup, node) }),
+      },
+    ];
+  });
+}
+
+function unsettledStateOf(view: VolumeView, name: string): string | undefined {
+  const move = view.movesOf(name).find(isUnderWay);
+  if (move === undefined) return disputeAdvice(view, [name]) && "disputed";
+  const verb = move.cause === "restore" ? "restoring on" : "moving to";
+  return `${verb} ${move.targetHostname} (${move.step})`;
+}
+
+function copyFieldsOf(view: VolumeView, name: string): Pick<VolumeReport, "Copies" | "OldCopies"> {
+  const copies = copiesOf(view, name);
+  if (copies.length === 0) return {};
+  const OldCopies = copies
+    .filter(({ role }) => role === "old")
+    .map((copy) => {
+      const { Node, Name, KeptUntil, IsUnique } = reportCopy(view, copy);
+      return {
+        Node,
+        ...(!awaitsSetAside(copy) && { Name }),
+        ...(KeptUntil && { KeptUntil }),
+        IsUnique,
+      };
+    });
+  return {
+    Copies: copies.map((copy) => reportCopy(view, copy)),
+    ...(OldCopies.length > 0 && { OldCopies }),
+  };
+}
+
+/** A task on a node that is down has no successor that could advise, so its error points here. */
+function adviceOf(
+  view: VolumeView,
+  name: string,
+  home: VolumeHome | undefined,
+): Pick<VolumeReport, "Advice"> {
+  const dispute = disputeAdvice(view, [name]);
+  if (dispute !== undefined) return { Advice: dispute.text };
+  if (!binds(home) || !isLost(view, home) || shownName(name) !== name) return {};
+  if (view.movesOf(name).some(isUnderWay)) return {};
+  const waiting = view.usersOf(name).filter(({ service }) => view.waits(service.spec));
+  const beside = waiting
+    .flatMap(({ service, slot }) => localVolumesOf(service.spec, service.id, slot))
+    .map((volume) => volume.name);
+  const lost = [...new Set([name, ...beside])]
+    .sort(compareNames)
+    .map((one) => currentHome(view, one))
+    .filter(binds)
+    .filter((one) => isLost(view, one));
+  const names = lost.map(({ id }) => shownName(id)).join(" ");
+  const ways = [
+    recoveryAdvice(view, lost)?.text,
+    waiting.length > 0 && `To start without the data: \`skep volume forget ${names}\`.`,
+  ].filter(Boolean);
+  return ways.length === 0 ? {} : { Advice: `volume ${name} is out of reach. ${ways.join(" ")}` };
+}
+
+function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {
+  const moves = view.movesOf(name).filter(({ isDryRun }) => !isDryRun);
+  const last = moves.at(-1);
+  const isShown = last !== undefined && (isUnderWay(last) || (last.error && !last.isCancelled));
+  const error = last?.error !== undefined && { Error: last.error };
+  return isShown ? { Move: { To: last.targetHostname, Step: last.step, ...error } } : {};
+}
+
+function stateOf(view: VolumeView, home: VolumeHome | undefined): string {
+  if (home?.identity === EXTERNAL || isOnEveryNode(home)) return "not local";
+  if (!binds(home)) return "no home yet";
+  const node = view.nodeOf(home.nodeId);
+  if (node === undefined) return "node removed";
+  if (node.status.state !== "ready") return `node ${node.status.state}`;
+  if (home.fault !== undefined) return home.fault;
+  if (node.spec.Availability === "drain") return "node drained";
+  if (node.spec.Availability === "pause") return "node paused";
+  return home.used ? "ready" : "new";
+}

@@ -1,0 +1,49 @@
+/** The routes that list and forget the homes of local volumes, and get and set their policy. */
+import type { VolumePolicy } from "../../../shared/domain/volume-report.ts";
+import { acting } from "../../api/ask-leader.ts";
+import { type Handler, json, type Route, read } from "../../api/route.ts";
+import { clusterWaits } from "../../volumes/policy.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
+import { reportVolumes } from "./report.ts";
+
+const listVolumes: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const view = VolumeView.of(tx);
+    const service = request.query.get("service");
+    const rows = reportVolumes(view, view.names());
+    return json(rows.filter(({ Services }) => service === null || Services.includes(service)));
+  });
+
+const getPolicy: Handler = (request, ports) =>
+  read(ports, request.signal, (tx) =>
+    json({ Policy: clusterWaits(tx) ? "home" : "anywhere" } satisfies VolumePolicy),
+  );
+
+export const VOLUME_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: "/skep/v1/volumes",
+    handler: listVolumes,
+    page: "read-only",
+    about:
+      "Lists the local volumes with their homes and backups (`skep volume ls`); with `service`, only its own.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/forget",
+    handler: acting("forget-volumes"),
+    about: "Forgets where volumes have their homes (`skep volume forget`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/volumes/policy",
+    handler: getPolicy,
+    about: "Shows whether tasks wait for their volume's home (`skep volume policy`).",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/volumes/policy",
+    handler: acting("set-volume-policy"),
+    about: "Sets whether tasks wait for their volume's home (`skep volume policy`).",
+  },
+];

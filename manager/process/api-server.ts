@@ -1,0 +1,91 @@
+/** Offers a manager's services: over gRPC to other nodes, and over HTTP to the skepd beside it. */
+import { rm } from "node:fs/promises";
+import { createServer } from "node:http";
+import { GrpcServer } from "../../shared/node/grpc/server.ts";
+import { issuerFacts } from "../../shared/node/pki.ts";
+import { listenOnSocket } from "../../shared/node/unix-socket.ts";
+import type { GatewayPorts } from "../api/ports.ts";
+import { accessRules } from "../ca/authorization.ts";
+import { authorizationFacts, registerNodeCa } from "../ca/ca-server.ts";
+import { serveConsistency } from "../consistency/consistency-server.ts";
+import { serveAttachments } from "../control/adapters/attachment-server.ts";
+import { serveControl } from "../control/adapters/remote-control-server.ts";
+import { ReadApi } from "../features/api-sockets/read-api-server.ts";
+import { createGateway } from "../gateway/gateway-server.ts";
+import type { IssuerInfo } from "../gateway/render-swarm.ts";
+import { serveJoin } from "../raft/peers/adapters/join-server.ts";
+import { checkMayManage } from "../store/managers-level.ts";
+import { createStreamGateway } from "../task-streams/stream-gateway-server.ts";
+import type { ControlPort } from "./control-port-server.ts";
+import type { ManagerBase, ManagerServices } from "./services-driver.ts";
+
+export async function serveApis(
+  base: ManagerBase,
+  services: ManagerServices,
+  port: ControlPort,
+): Promise<void> {
+  const { common, control, plans, consistency, logs, telemetry, metrics } = services;
+  const ports: GatewayPorts = {
+    ...common,
+    control,
+    plans,
+    consistency,
+    logs,
+    events: telemetry.store,
+    metrics: () => metrics.text(),
+    details: () => base.consensus.details(),
+    image: () => base.store.image(),
+    issuerOf,
+    now: () => base.clock.now(),
+  };
+  port.serve(createGrpcServer(base, services, ports));
+  await serveHttp(base, services, ports);
+}
+
+function createGrpcServer(
+  { identity, store, consensus, clock, logger, signal }: ManagerBase,
+  services: ManagerServices,
+  ports: GatewayPorts,
+): GrpcServer {
+  const { common, metrics } = services;
+  const server = new GrpcServer({
+    identity: identity.tls,
+    ...accessRules(authorizationFacts(store, consensus)),
+    log: logger,
+    onCall: (path, status, elapsedMs) => metrics.onCall(path, status, elapsedMs),
+  });
+  registerNodeCa(server, common);
+  services.dispatcher.register(server);
+  services.logs.register(server);
+  services.taskStreams.register(server);
+  serveControl(server, services.control, consensus);
+  serveAttachments(server, common);
+  common.memory.start(server, signal);
+  serveJoin(server, consensus, (version) =>
+    store.view((tx) => checkMayManage(tx, "this node", version)),
+  );
+  serveConsistency(server, services.consistency);
+  new ReadApi(ports, clock).register(server);
+  return server;
+}
+
+async function serveHttp(
+  { start: { apiSocket }, onStop }: ManagerBase,
+  { common, taskStreams }: ManagerServices,
+  ports: GatewayPorts,
+): Promise<void> {
+  await rm(apiSocket, { force: true });
+  // skepd reuses its connections, and can't repeat a write that meets a closing one.
+  const server = createServer({ keepAliveTimeout: 0 }, createGateway(ports));
+  server.on("upgrade", createStreamGateway({ ...common, taskStreams }));
+  await listenOnSocket(server, apiSocket);
+  onStop(() => {
+    server.closeAllConnections();
+    server.close();
+  });
+}
+
+function issuerOf(rootCertPem: string): IssuerInfo {
+  const { subject, publicKey } = issuerFacts(rootCertPem);
+  return { certIssuerSubject: subject, certIssuerPublicKey: publicKey };
+}

@@ -1,0 +1,63 @@
+/**
+ * The one list of a manager's features. The manager, `skep plan` and the simulator read it. After a
+ * change of labels or routes, run `npm run generate`.
+ */
+
+import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
+import type { Label } from "../../shared/domain/service-labels.ts";
+import { labelsOf, type ManagerFeature } from "../api/feature.ts";
+import { ADDRESSES } from "../features/addresses/feature.ts";
+import { READ_API } from "../features/api-sockets/feature.ts";
+import { AUTOSCALE } from "../features/autoscale/feature.ts";
+import { CRON } from "../features/cron/feature.ts";
+import { DEVICES } from "../features/devices/feature.ts";
+import { IMAGE_VOLUMES } from "../features/image-volumes/feature.ts";
+import { MIGRATION } from "../features/migration/feature.ts";
+import { NOTIFY } from "../features/notify/feature.ts";
+import { PROBLEMS } from "../features/problems/feature.ts";
+import { REBALANCE } from "../features/rebalance/feature.ts";
+import { SECRET_ROLLOUTS } from "../features/secret-rollouts/feature.ts";
+import { SETTINGS } from "../features/settings/feature.ts";
+import { CERTIFICATES } from "../features/sites/certificates/feature.ts";
+import { HTTP } from "../features/sites/feature.ts";
+import { STACKS } from "../features/stacks/feature.ts";
+import { START_ORDER } from "../features/start-order/feature.ts";
+import { VOLUME_BACKUPS } from "../features/volume-backups/feature.ts";
+import { VOLUME_COPIES } from "../features/volume-copies/feature.ts";
+import { VOLUME_MOVES } from "../features/volume-moves/feature.ts";
+import { VOLUMES } from "../features/volumes/feature.ts";
+import { ORCHESTRATOR_LABELS } from "../orchestrator/labels.ts";
+import { slowStartWarnings } from "../orchestrator/slow-start.ts";
+
+/** The labels that the orchestrator and the nodes' networks read. */
+const CORE: ManagerFeature = {
+  labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS],
+  check: (tx, spec, stored) => slowStartWarnings(tx.all("node"), spec, stored?.spec),
+};
+
+/** Checks run, and warnings appear, in this order. */
+export const FEATURES: readonly ManagerFeature[] = [
+  CORE,
+  ADDRESSES,
+  HTTP,
+  CERTIFICATES,
+  READ_API,
+  DEVICES,
+  CRON,
+  REBALANCE,
+  START_ORDER,
+  VOLUMES,
+  VOLUME_MOVES,
+  VOLUME_COPIES,
+  VOLUME_BACKUPS,
+  SECRET_ROLLOUTS,
+  SETTINGS,
+  STACKS,
+  AUTOSCALE,
+  PROBLEMS,
+  MIGRATION,
+  IMAGE_VOLUMES,
+  NOTIFY,
+];
+
+export const SERVICE_LABELS: readonly Label[] = labelsOf(FEATURES);

@@ -1,9 +1,0 @@
-/** The label that lets a service's tasks move by themselves. */
-import { type Label, switchOf } from "../../shared/domain/service-labels.ts";
-
-export const REBALANCE_LABEL: Label<"auto" | "off"> = {
-  name: "skep.rebalance",
-  ...switchOf("auto", "off"),
-  about:
-    "With `auto`, tasks spread [to new nodes](../guides/order-and-balance.md#spread-to-new-nodes).",
-};

@@ -1,6 +1,0 @@
-/** Gives secrets and configs versions, and rolls a new version out to the services that use it. */
-import type { ManagerFeature } from "../feature.ts";
-import { startRollouts } from "./rollout-loop.ts";
-import { HISTORY_ROUTES } from "./routes.ts";
-
-export const SECRET_ROLLOUTS: ManagerFeature = { duty: startRollouts, routes: HISTORY_ROUTES };

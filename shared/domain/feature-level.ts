@@ -1,0 +1,90 @@
+/**
+ * A feature level names what a build of Skep understands: stored kinds, their fields, and labels.
+ * Each release that adds one of those raises the level.
+ */
+import type { Shape } from "../util/document.ts";
+import type { Node } from "./objects.ts";
+
+/** The level of this build. */
+export const FEATURE_LEVEL = 4;
+/** The level of 0.2.0, and of every node that reports none. */
+export const BASE_LEVEL = 2;
+
+/** The first release of each level above the base, oldest first. */
+const RELEASES = [
+  { major: 0, minor: 3, level: 3 },
+  { major: 0, minor: 4, level: 4 },
+] as const;
+
+/** A kind, a field or a label that came after the base level. */
+export interface Feature {
+  /** For messages, like "the label skep.volume". */
+  readonly name: string;
+  readonly level: number;
+  /** The properties that lead to its value. A list on the way stands for each of its items. */
+  readonly path: readonly string[];
+  /** Of a label. Other values have no effect on any version, so they do not use the feature. */
+  readonly accepts?: (value: string) => boolean;
+}
+
+/**
+ * Reads the level from the node's version, because managers of 0.2.0 store that field and would
+ * drop a new one.
+ */
+export function levelOf({ description }: Pick<Node, "description">): number {
+  return levelOfVersion(description?.skepVersion ?? "");
+}
+
+/** A later release understands all that this build does, so it counts as this build's level. */
+export function levelOfVersion(version: string): number {
+  const [, major = 0, minor = 0] = (/^(\d+)\.(\d+)\./.exec(version) ?? []).map(Number);
+  const reached = RELEASES.filter(
+    (one) => major > one.major || (major === one.major && minor >= one.minor),
+  );
+  return reached.at(-1)?.level ?? BASE_LEVEL;
+}
+
+/** The releases that have a level, like "Skep 0.3.0 or later". */
+export function releasesWith(level: number): string {
+  const first = RELEASES.find((one) => one.level >= level);
+  return first ? `Skep ${first.major}.${first.minor}.0 or later` : "a later release of Skep";
+}
+
+/** Continues a node's name, like "runs Skep 0.2.0 (level 2)". */
+export function runsVersion(version: string | undefined): string {
+  if (!version) return `has not reported its version (level ${BASE_LEVEL})`;
+  return `runs Skep ${version} (level ${levelOfVersion(version)})`;
+}
+
+/** The fields of a document that have a level. `above` leads to the document. */
+export function featuresOfShape(shape: Shape, above: readonly string[] = []): readonly Feature[] {
+  const within = (one: Shape, path: readonly string[]): readonly Feature[] => {
+    if (one.kind === "list") return within(one.of, path);
+    if (one.kind !== "object") return [];
+    return Object.entries(one.fields).flatMap(([key, field]) => {
+      const at = [...path, key];
+      const inner = within(field, at);
+      if (field.level === undefined) return inner;
+      const name = `the field ${at.join(".")}`;
+      return [{ name, level: field.level, path: [...above, ...at] }, ...inner];
+    });
+  };
+  return within(shape, []);
+}
+
+/** The values that an object has for a feature. As in protobuf, an empty value counts as none. */
+export function valuesOf(object: unknown, { path }: Feature): readonly unknown[] {
+  return valuesAt(object, path, 0);
+}
+
+const NO_VALUES: readonly unknown[] = [];
+
+/** Makes no list for an absent field, because the store asks for each write of a task. */
+function valuesAt(value: unknown, path: readonly string[], at: number): readonly unknown[] {
+  if (!value || (value instanceof Uint8Array && value.length === 0)) return NO_VALUES;
+  const key = path[at];
+  if (key === undefined) return [value];
+  const inner = (value as Record<string, unknown>)[key];
+  if (!Array.isArray(inner)) return valuesAt(inner, path, at + 1);
+  return inner.flatMap((item) => valuesAt(item, path, at + 1));
+}

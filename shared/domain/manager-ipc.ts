@@ -1,0 +1,91 @@
+/**
+ * Messages between skepd and its child skep-manager over Node's IPC channel. skepd handles init,
+ * join, leave and promotion; the manager owns the cluster's state.
+ *
+ * When the channel closes without a `stop`, skepd has died. The manager then transfers its
+ * leadership and exits, because two managers of one node must never share a Raft state.
+ */
+
+import type { BesideSwarm } from "./network/beside-swarm.ts";
+import type { SwarmSpec } from "./spec.ts";
+
+/** skepd's first message. */
+export interface ManagerStart {
+  readonly kind: "start";
+  /** DATA_ROOT/swarm: certificates/, raft/, … */
+  readonly stateDir: string;
+  /** Serves the Docker API's swarm routes to skepd. */
+  readonly apiSocket: string;
+  /** host:port for control traffic. */
+  readonly listenAddr: string;
+  /** host:port for other nodes. */
+  readonly advertiseAddr: string;
+  readonly raftPort: number;
+  readonly hostname: string;
+  readonly how:
+    | {
+        readonly kind: "init";
+        readonly spec: SwarmSpec;
+        readonly availability: string;
+        readonly autoLock: boolean;
+        readonly defaultAddrPool: readonly string[];
+        readonly subnetSize: number;
+        readonly dataPathPort: number;
+      }
+    /** These managers should add the node to Raft. */
+    | { readonly kind: "join"; readonly remoteAddrs: readonly string[] }
+    | { readonly kind: "restart"; readonly forceNewCluster: boolean }
+    /** Continue a backup's cluster, alone. `beside`: the engine is in a Docker Swarm. */
+    | {
+        readonly kind: "restore";
+        readonly file: string;
+        readonly beside?: BesideSwarm | undefined;
+      };
+  /** For a locked state. */
+  readonly unlockKey?: string;
+  readonly redis?: string;
+  /** Disk space for the cluster's past week; none by default. */
+  readonly historyBytes?: number;
+  /** The heap limit that counts for the limit on tasks, if this process has a larger one. */
+  readonly usualHeapBytes?: number;
+  readonly logLevel: string;
+  readonly logFormat: "json" | "pretty";
+}
+
+export type ToManager =
+  | ManagerStart
+  /** Reload stateDir/certificates. */
+  | { readonly kind: "certificate-renewed" }
+  /** Only this key now opens the certificate's key on disk. */
+  | { readonly kind: "sealed"; readonly unlockKey: string }
+  /** Transfer leadership, flush, exit 0. */
+  | { readonly kind: "stop" };
+
+export type FromManager =
+  /** The control port listens and the state is readable. */
+  | { readonly kind: "ready"; readonly nodeId: string; readonly clusterId: string }
+  /** The process exits next. `locked`: it needs the unlock key. */
+  | {
+      readonly kind: "failed";
+      readonly code: string;
+      readonly message: string;
+      readonly locked: boolean;
+    }
+  | {
+      readonly kind: "status";
+      readonly leader: boolean;
+      readonly hasLeader: boolean;
+      readonly managers: readonly {
+        readonly nodeId: string;
+        readonly addr: string;
+        readonly reachable: boolean;
+      }[];
+    }
+  /**
+   * The new autolock key; empty when off. skepd encrypts the certificate's key with it, answers
+   * `sealed`, and keeps it in memory, so that a crash of the manager alone locks nothing. Comes
+   * before `ready` in a new cluster.
+   */
+  | { readonly kind: "unlock-key"; readonly unlockKey: string }
+  /** The node left Raft, and the process exits next. */
+  | { readonly kind: "removed" };

@@ -1,0 +1,103 @@
+/**
+ * The cluster's problems, as the page, `skep status`, notifications and the metric all show them.
+ * Every text may hold what a user or a task wrote, so a reader must show it as text.
+ */
+import type { Instant } from "../../util/clock.ts";
+
+export const PROBLEM_KINDS = [
+  "crash-loop",
+  "missing-replicas",
+  "waiting-tasks",
+  "rejected-tasks",
+  "update",
+  "lost-node",
+  "quorum",
+  "engine",
+  "disk",
+  "failed-job",
+  "failed-backup",
+  "certificate",
+  "edge",
+  "waiting-volume",
+  "mixed-versions",
+  "notifications",
+] as const;
+export type ProblemKind = (typeof PROBLEM_KINDS)[number];
+
+/** Critical: something does not work now. Warning: it works, but with less to spare. */
+export const SEVERITIES = ["critical", "warning"] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/** The id of a problem begins with this if a manager without a leader has found it by itself. */
+export const QUORUM_LOST = "quorum-lost-";
+
+export interface Problem {
+  /** Stays the same while the problem lasts, on all managers. All but the start may change. */
+  readonly id: string;
+  readonly kind: ProblemKind;
+  readonly severity: Severity;
+  /** What is wrong, without a full stop: "shop_web keeps crashing". */
+  readonly title: string;
+  /** Why, in whole sentences: "Its process exits with code 3 after about 40 s." */
+  readonly cause: string;
+  readonly startedMs: Instant;
+  /** Absent while the problem lasts. */
+  readonly endedMs?: Instant;
+  readonly evidence: Evidence;
+  /** What this problem causes. These are not listed as problems of their own. */
+  readonly consequences: readonly Consequence[];
+  readonly next: NextStep;
+  readonly services: readonly Subject[];
+  readonly nodes: readonly Subject[];
+}
+
+/** A service or a node that a problem is about. */
+export interface Subject {
+  readonly id: string;
+  readonly name: string;
+}
+
+export interface Evidence {
+  /** The task that failed last. The other fields are about this task. */
+  readonly task?: string;
+  readonly exitCode?: number;
+  readonly outOfMemory?: true;
+  /** What the failed health check printed. */
+  readonly healthOutput?: string;
+  /** The task's last lines, oldest first. Without a task that ran: a hook's, or the engine's error. */
+  readonly logLines?: readonly string[];
+  /** The deploy just before the problem began. */
+  readonly deploy?: RecentDeploy;
+}
+
+export interface RecentDeploy {
+  readonly version: number;
+  readonly atMs: Instant;
+  readonly by?: string;
+  /** What it changed, like "Image shop:4 → shop:5", but no variable's value. Empty for version 1. */
+  readonly changed: readonly string[];
+}
+
+export interface Consequence {
+  /** Like "shop_db runs 0 of 1 replicas". */
+  readonly text: string;
+  readonly service?: string;
+}
+
+export interface NextStep {
+  /** A whole sentence. */
+  readonly text: string;
+  /** Ready to paste into a shell. */
+  readonly command?: string;
+}
+
+/** `GET /skep/v1/problems`. Every manager answers, also without a quorum. */
+export interface ProblemList {
+  /** The cluster's name. */
+  readonly cluster: string;
+  readonly atMs: Instant;
+  /** The problems that last: the critical ones first, and among equals the most telling. */
+  readonly problems: readonly Problem[];
+  /** For some seconds after a start and around an election, the list may be out of date. */
+  readonly settling?: true;
+}

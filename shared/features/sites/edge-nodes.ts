@@ -1,0 +1,15 @@
+/** Decides which nodes are edges. An edge gets the keys and the traffic of all sites. */
+import { certifiedRole } from "../../domain/certified-role.ts";
+import type { Node } from "../../domain/objects.ts";
+
+/** A label of nodes: `on` makes a worker an edge, and `off` keeps a manager from being one. */
+export const EDGE_LABEL = "skep.edge";
+
+/**
+ * Only the node's spec counts, which the operator writes. A node chooses its engine's labels
+ * itself, so those must never earn it a key.
+ */
+export function isEdge(node: Pick<Node, "spec" | "role">): boolean {
+  const label = node.spec.Labels?.[EDGE_LABEL];
+  return label === "on" || (label !== "off" && certifiedRole(node) === "manager");
+}

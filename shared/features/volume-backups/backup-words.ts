@@ -1,0 +1,19 @@
+/** The warnings about backups that commands, events and the page have in common. */
+import { titleOf } from "../../domain/folders.ts";
+
+export function acceptCommand(change: "size" | "stop", name: string): string {
+  return `skep volume backup --accept-${change} ${name}`;
+}
+
+/** @param drop as `dropText` returns it */
+export function dropWarning(name: string, drop: string): string {
+  return (
+    `the backup of ${name} is far smaller than before: ${drop}. Old snapshots stay until the size ` +
+    `recovers, or you accept it with \`${acceptCommand("size", name)}\``
+  );
+}
+
+export function stopWarning(name: string, reason: string, hadBackup: boolean): string {
+  const remedy = `If that is intended, say so with \`${acceptCommand("stop", name)}\``;
+  return `${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
+}

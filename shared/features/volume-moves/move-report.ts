@@ -1,0 +1,35 @@
+/** What the routes below /skep/v1/volume-moves answer. */
+import type { MoveCause, MoveStep } from "../../domain/objects.ts";
+
+export interface MoveReport {
+  readonly ID: string;
+  readonly Volumes: readonly string[];
+  /** The services that stop for the move. */
+  readonly Services: readonly string[];
+  /** Hostnames. `From` is empty for a restore of a volume without a home. */
+  readonly From: string;
+  readonly To: string;
+  readonly Cause: MoveCause;
+  readonly Step: MoveStep;
+  readonly Pass: number;
+  /** The size of the volumes, and how much of it the present pass has done. */
+  readonly Bytes: number;
+  readonly BytesDone: number;
+  /** What the step waits for, if that is not the data. */
+  readonly Waits?: string;
+  /** Why the move was given up. The homes are unchanged then. */
+  readonly Error?: string;
+  /** Why a task has failed at the new home. */
+  readonly TaskError?: string;
+  /** True while a cancel would be accepted. */
+  readonly CanCancel: boolean;
+  /** From the stop of the tasks until the first one ran at the new home. */
+  readonly DowntimeMs?: number;
+  readonly CreatedAt: string;
+}
+
+/** Both fields are absent while the volume's home measures it. */
+export interface SizeReport {
+  readonly Bytes?: number;
+  readonly Error?: string;
+}

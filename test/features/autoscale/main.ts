@@ -1,0 +1,11 @@
+/** `npm run autoscale -- [--only PATTERN] [--short]` */
+import { runChosenTests } from "../../lib/hosts/chosen-tests.ts";
+import { readOptions } from "../../lib/options.ts";
+
+const values = readOptions({
+  only: { type: "string", default: "" },
+  short: { type: "boolean", default: false },
+});
+const settings = [`AUTOSCALE_LONG=${values.short ? 0 : 1}`];
+const files = ["test/e2e/autoscale.test.ts"];
+process.exitCode = await runChosenTests("the trials of autoscaling", files, values.only, settings);

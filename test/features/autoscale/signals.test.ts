@@ -1,0 +1,206 @@
+/** The autoscaler's duty on virtual time, with nodes and edges whose reports the tests write. */
+import { describe, expect, test } from "vitest";
+import { member } from "../../lib/order-cluster.ts";
+import { ScaleCluster } from "../../lib/scale-cluster.ts";
+
+const scaled = (range: string, more: Record<string, string>, script = "serve", version = 1) =>
+  member("web", version, script, {
+    Labels: { "skep.scale": range, "skep.scale.window": "20s", ...more },
+  });
+const CPU = { "skep.scale.cpu": "0.5" };
+const HTTP = { "skep.http": "web.test:80", "skep.scale.requests": "10" };
+const REDIS = {
+  "skep.scale.redis": "jobs",
+  "skep.scale.redis.url": "redis://queue",
+  "skep.scale.redis.target": "10",
+};
+
+describe("CPU", () => {
+  test("of starting tasks does not drive the count up", async () => {
+    const cluster = await ScaleCluster.start(scaled("2..20", CPU));
+    cluster.coresOf = (ageMs) => (ageMs < 25_000 ? 4 : 0.1);
+    await cluster.run(90);
+    expect(cluster.counts).toEqual([2]);
+  });
+
+  test("counts soon for a task that has been calm, and not before an explicit warm-up", async () => {
+    for (const [more, counts] of [
+      [{}, [2, 8]],
+      [{ "skep.scale.warmup": "1m" }, [2]],
+    ] as const) {
+      const cluster = await ScaleCluster.start(scaled("2..20", { ...CPU, ...more }));
+      cluster.coresOf = (ageMs) => (ageMs < 6_000 ? 0.1 : 2);
+      await cluster.run(13);
+      expect(cluster.counts).toEqual(counts);
+    }
+  });
+
+  test("of a site's new tasks counts soon, but for no more than that of its old tasks", async () => {
+    const cluster = await ScaleCluster.start(
+      scaled("2..20", { ...CPU, "skep.http": "web.test:80" }),
+    );
+    await cluster.run(10);
+    const loadedAt = cluster.clock.now();
+    // The load needs 6 cores, of which a task can give one. A start takes 4 more.
+    cluster.coresOf = (ageMs) =>
+      Math.min(1, 6 / cluster.running("web").length) +
+      (ageMs < Math.min(25_000, cluster.clock.now() - loadedAt) ? 4 : 0);
+    await cluster.run(25);
+    expect(cluster.counts).toEqual([2, 4, 8, 12]);
+    await cluster.run(60);
+    expect(cluster.counts).toEqual([2, 4, 8, 12]);
+  });
+
+  test("stops at the first task that finds no room, and says why", async () => {
+    const spec = scaled("2..20", CPU);
+    const TaskTemplate = { ...spec.TaskTemplate, Placement: { MaxReplicas: 1 } };
+    const cluster = await ScaleCluster.start({ ...spec, TaskTemplate });
+    cluster.coresOf = () => 1;
+    await cluster.run(120);
+    expect(cluster.counts).toEqual([2, 4]);
+    expect(cluster.report()).toMatchObject({
+      State: "no room",
+      Decision: expect.stringMatching(/max replicas/),
+    });
+  });
+
+  test("that a node reports for other nodes' tasks does not count", async () => {
+    const cluster = await ScaleCluster.start(scaled("3..20", CPU));
+    await cluster.run(10);
+    const others = cluster.running("web").filter(({ nodeId }) => nodeId !== "a");
+    cluster.forgedTasks = Object.fromEntries(others.map(({ id }) => [id, [99, 0]]));
+    await cluster.run(20);
+    expect(cluster.counts).toEqual([3]);
+  });
+
+  test("of a silent node keeps the count, although the others are idle", async () => {
+    const cluster = await ScaleCluster.start({
+      ...scaled("1..20", CPU),
+      Mode: { Replicated: { Replicas: 6 } },
+    });
+    await cluster.run(10);
+    cluster.silent.add("a");
+    await cluster.run(60);
+    expect(cluster.report()).toMatchObject({ Replicas: 6, State: "no signal" });
+    cluster.silent.clear();
+    await cluster.run(30);
+    expect(cluster.counts).toEqual([6, 1]);
+  });
+});
+
+describe("a server on an overlay", () => {
+  async function withQueue(more: Record<string, string> = {}) {
+    const cluster = await ScaleCluster.start(member("queue", 1));
+    await cluster.setSecret("s_password", "sesame\n");
+    await cluster.deploy([member("queue", 1), scaled("0..10", { ...REDIS, ...more })]);
+    await cluster.run(30);
+    return cluster;
+  }
+
+  test("is asked only by its own node, which alone gets the password", async () => {
+    const cluster = await withQueue({ "skep.scale.redis.secret": "password" });
+    const [{ nodeId = "" } = {}] = cluster.running("queue");
+    expect(cluster.questions()).toMatchObject([[nodeId, { question: { password: "sesame" } }]]);
+    cluster.forgedAnswer = { value: 1_000 };
+    await cluster.run(10);
+    expect(cluster.counts).toEqual([1, 0]);
+  });
+
+  test("wakes the workers, and keeps them while it fails or is gone", async () => {
+    const cluster = await withQueue();
+    cluster.answer = { value: 75 };
+    await cluster.run(10);
+    cluster.answer = { problem: "LOADING" };
+    await cluster.run(60);
+    expect(cluster.report()).toMatchObject({
+      State: "no signal",
+      Decision: expect.stringMatching(/LOADING/),
+    });
+    await cluster.send({ ...member("queue", 1), Mode: { Replicated: { Replicas: 0 } } });
+    cluster.answer = { value: 0 };
+    await cluster.run(60);
+    expect(cluster.report().Decision).toContain("s_queue has no running task");
+    expect(cluster.counts).toEqual([1, 0, 1, 8]);
+  });
+
+  test("that does not exist is asked by nobody", async () => {
+    const cluster = await ScaleCluster.start(scaled("0..10", REDIS));
+    await cluster.run(30);
+    expect(cluster.questions()).toEqual([]);
+    expect(cluster.report()).toMatchObject({
+      Replicas: 1,
+      Decision: expect.stringMatching(/queue does not exist/),
+    });
+  });
+});
+
+describe("requests", () => {
+  test("that are held start one task before the next tick, and no second one", async () => {
+    const cluster = await ScaleCluster.start(scaled("0..10", HTTP));
+    await cluster.run(30);
+    expect(cluster.report().State).toBe("asleep");
+    cluster.setLoad({ open: 200, held: 200, total: 0 });
+    await cluster.clock.advance(0);
+    expect(cluster.report().Replicas).toBe(1);
+    await cluster.clock.advance(1_000);
+    expect(cluster.report().State).toBe("no task");
+    await cluster.run(15);
+    expect(cluster.counts).toEqual([1, 0, 1]);
+  });
+
+  test("between two samples, and an open WebSocket, keep the last task", async () => {
+    const cluster = await ScaleCluster.start(scaled("0..1", { "skep.http": "web.test:80" }));
+    for (let total = 1; total < 6; total++) {
+      cluster.setLoad({ open: 0, held: 0, total });
+      await cluster.run(15);
+    }
+    cluster.setLoad({ open: 1, held: 0, total: 6 });
+    await cluster.run(60);
+    expect(cluster.counts).toEqual([1]);
+  });
+
+  test("on a silent edge may be open, so the count stays", async () => {
+    const cluster = await ScaleCluster.start(scaled("0..10", HTTP));
+    cluster.silent.add("a");
+    await cluster.run(60);
+    expect(cluster.report()).toMatchObject({
+      Replicas: 1,
+      Decision: expect.stringMatching(/the edge host-a has not/),
+    });
+  });
+
+  test("leave the count through an election, a jump of the clock and a waiting canary", async () => {
+    const labels = { ...HTTP, "skep.update.canary": "1" };
+    const cluster = await ScaleCluster.start(scaled("1..10", labels));
+    cluster.setLoad({ open: 80, held: 0, total: 1 });
+    await cluster.run(10);
+    cluster.setLoad({ open: 0, held: 0, total: 1 });
+    await cluster.run(15);
+    cluster.failOver();
+    await cluster.run(15);
+    cluster.clock.set(3_600_000);
+    await cluster.run(15);
+    await cluster.deploy([scaled("1..10", labels, "serve", 2)]);
+    await cluster.run(60);
+    expect(cluster.report()).toMatchObject({ Replicas: 8, State: "updating" });
+    await cluster.act("web", "promote-update");
+    await cluster.run(90);
+    expect(cluster.counts).toEqual([1, 8, 1]);
+    expect(cluster.images("web")).toEqual(["web:2"]);
+  });
+});
+
+test("a service at zero is updated, and keeps no other service from starting", async () => {
+  const cluster = await ScaleCluster.start(scaled("0..10", HTTP));
+  await cluster.run(30);
+  const front = member("front", 1, "serve", { Labels: { "skep.after": "web:healthy" } });
+  await cluster.deploy([scaled("0..10", HTTP, "serve", 2), front]);
+  await cluster.run(10);
+  expect([cluster.images("front"), cluster.images("web")]).toEqual([["front:1"], []]);
+  cluster.setLoad({ open: 1, held: 1, total: 0 });
+  await cluster.run(5);
+  expect(cluster.images("web")).toEqual(["web:2"]);
+  cluster.setLoad({ open: 0, held: 0, total: 1 });
+  await cluster.run(40);
+  expect(cluster.counts).toEqual([1, 0, 1, 0]);
+});

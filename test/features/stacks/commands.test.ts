@@ -1,0 +1,130 @@
+/** Runs the CLI's commands for stacks against a real gateway, with and without the stacks' routes. */
+import { createServer } from "node:http";
+import { Command } from "commander";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { registerStackCommands } from "../../../cli/features/stacks/commands.ts";
+import { sendStack } from "../../../cli/features/stacks/send-stack.ts";
+import { STACKS } from "../../../manager/features/stacks/feature.ts";
+import {
+  app,
+  changesOf,
+  file,
+  NETWORK,
+  secret,
+  shopForTest,
+} from "../../../manager/features/stacks/testing.ts";
+import { FEATURES } from "../../../manager/process/features.ts";
+import { task } from "../../lib/objects.ts";
+
+const ON_NETWORK = { TaskTemplate: { Networks: [{ Target: "shop_default" }] } };
+
+const stack = (v: number, ...more: object[]) => ({
+  Networks: [NETWORK],
+  Secrets: [file("key", `key ${v}`)],
+  Configs: [],
+  Services: [app("web", { Env: [`V=${v}`], ...secret("shop_key") }, ON_NETWORK), ...more],
+});
+
+async function cliForTest(features = FEATURES) {
+  const shop = await shopForTest(features);
+  const server = createServer(shop.listener);
+  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void server.close().closeAllConnections());
+  const api = new ApiClient(targetFrom(`tcp://127.0.0.1:${server.address().port}`));
+  const notes: string[] = [];
+  let output = "";
+  const context = {
+    api: () => api,
+    note: (text: string) => notes.push(text),
+    rawNote: (text: string) => notes.push(text),
+    write: (text: string) => {
+      output += text;
+    },
+    now: shop.ports.now,
+    signal: new AbortController().signal,
+  };
+  return {
+    ...shop,
+    notes,
+    send: (Spec: object, rest = {}) => sendStack(context, "shop", { Spec, ...rest }),
+    skep: async (...words: string[]) => {
+      const command = new Command();
+      registerStackCommands(command, context);
+      output = "";
+      await command.parseAsync(words, { from: "user" });
+      return output;
+    },
+  };
+}
+
+test("ls, history and rollback show a stack's versions", async () => {
+  const { send, skep, notes } = await cliForTest();
+  for (const v of [1, 2]) await send(stack(v));
+  expect(await skep("ls", "--format", "{{.Name}} {{.Tasks}} {{.Version}}")).toBe("shop 0/1 2\n");
+  expect(await skep("rollback", "shop", "--detach")).toBe(
+    "shop goes back to version 1, as version 3.\nUpdated secret shop_key\nUpdated service shop_web\n",
+  );
+  expect(await skep("rollback", "shop", "-d", "--to", "1")).toContain("version 1 already");
+  expect(await skep("history", "shop")).toMatch(/^3 .*rollback to version 1: shop_web: Env/m);
+  await expect(skep("ps", "blog")).rejects.toMatchObject({ exitCode: 3 });
+  expect(notes).toEqual([]);
+});
+
+test("a stack above the size of a request is refused with its largest objects", async () => {
+  const Configs = [1, 2, 3, 4].map((n) => file(`c${n}`, "x".repeat(800_000 + 3 * n)));
+  const { send } = await cliForTest();
+  await expect(send({ ...stack(1), Configs })).rejects.toThrow("largest objects are shop_c4 (");
+});
+
+describe("rm", () => {
+  test("removes the other objects only when the tasks have stopped", async () => {
+    const { send, skep, store, service } = await cliForTest();
+    await send(stack(1));
+    const [{ id: nodeId }] = store.view((tx) => [...tx.all("node")]);
+    const running = task("t", service("shop_web").id, { nodeId, state: "running" });
+    await store.update((tx) => tx.create("task", running));
+    await expect(skep("rm", "shop", "--timeout", "1ms")).rejects.toThrow(
+      "shop_web are still stopping",
+    );
+    expect(store.view((tx) => tx.count("secret"))).toBe(1);
+    await store.update((tx) => tx.remove("task", "t"));
+    expect(await skep("rm", "shop")).toBe(
+      "Removed secret shop_key\nRemoved network shop_default\n",
+    );
+    await expect(skep("rm", "shop")).rejects.toThrow("stack shop not found");
+  });
+
+  test("names what a service outside the stack uses, and removes the rest", async () => {
+    const { send, skep, store, ok } = await cliForTest();
+    await send(stack(1));
+    await ok("POST", "/services/create", { ...app("foreign", {}, ON_NETWORK), Labels: {} });
+    await expect(skep("rm", "shop")).rejects.toThrow(/network shop_default: .*in use by service/);
+    expect(store.view((tx) => [tx.count("service"), tx.count("secret")])).toEqual([1, 0]);
+  });
+});
+
+describe("with a manager that lacks the routes", () => {
+  const older = () => cliForTest(FEATURES.filter((feature) => feature !== STACKS));
+
+  test("a deploy goes object by object, with a notice", async () => {
+    const { send, skep, notes, dataOf, service } = await older();
+    expect(changesOf(await send(stack(1, app("old"), app("same"))))).toHaveLength(5);
+    expect(notes).toEqual([expect.stringContaining("one by one")]);
+    await send(stack(2, app("same")), { Prune: true });
+    expect([dataOf("shop_web"), service("shop_old")]).toEqual([["key 2"], undefined]);
+    expect(service("shop_same").specVersion).toBe(1);
+    expect(await skep("ls", "-q")).toBe("shop\n");
+    await expect(skep("rollback", "shop")).rejects.toThrow("keeps no versions");
+  });
+
+  test("a missing object is refused first, and another refusal says what was sent", async () => {
+    const { send, index } = await older();
+    const before = index();
+    await expect(send(stack(1, app("lost", secret("absent"))))).rejects.toThrow("absent not found");
+    expect(index()).toBe(before);
+    await expect(send(stack(1, app("bad", { Env: [""] })))).rejects.toThrow(
+      /^service shop_bad: .*\nAlready sent: shop_default, shop_key, shop_web\.$/,
+    );
+  });
+});

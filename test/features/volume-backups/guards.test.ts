@@ -1,0 +1,262 @@
+/** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
+import { beforeEach, describe, expect, test } from "vitest";
+import { newCopy } from "../../../manager/volumes/copies.ts";
+import {
+  act,
+  backUp,
+  cluster,
+  deploy,
+  elect,
+  HOUR_MS,
+  LABELS,
+  ordered,
+  problems,
+  report,
+  SNAPSHOT,
+  setSecret,
+  startLeader,
+  succeed,
+  summary,
+} from "../../lib/backup-leader.ts";
+import { mounting } from "../../lib/volume-cluster.ts";
+
+beforeEach(startLeader);
+
+describe("a drop in size", () => {
+  const SMALL = "77e0c3d2".repeat(8);
+  const drop = { snapshot: SMALL, beforeSnapshot: SNAPSHOT, beforeBytes: 2048, fromBytes: 2048 };
+  const shrink = () => backUp({ id: SMALL, bytes: 20, drops: [{ ...drop, toBytes: 20 }] });
+
+  test("is a problem through a failed backup and an election, until it is accepted", async () => {
+    await deploy();
+    await backUp();
+    await shrink();
+    expect(cluster.events.at(-1).warning).toContain("--accept-size data");
+    await act("back-up-volume", { Name: "data" });
+    await report({ state: "failed", message: "no space" });
+    elect();
+    await cluster.run(1);
+    expect(problems().at(-1)).toBe(
+      "The backup of data is far smaller than before. The volume has 20 B in snapshot 77e0c3d2, " +
+        "but had 2.00 KiB in snapshot 5c1f09ab. skep volume backup --accept-size data",
+    );
+    await act("accept-backup-change", { Name: "data", Change: "size" });
+    expect([problems().length, summary().Last.Snapshot]).toEqual([1, SMALL]);
+    await expect(act("accept-backup-change", { Name: "data", Change: "size" })).rejects.toThrow(
+      "no drop in size",
+    );
+    await act("back-up-volume", { Name: "data" });
+    expect(ordered()[0].volumes).toMatchObject([{ acceptedSnapshot: SMALL }]);
+  });
+
+  test("makes the advice for a dead home name the snapshot before it", async () => {
+    const home = await deploy();
+    await backUp();
+    await shrink();
+    await cluster.setState(home, "down");
+    await cluster.run(30);
+    expect(cluster.reasonOf("db")).toContain("--snapshot 5c1f09ab");
+    expect(summary().Restore).toContain("--snapshot 5c1f09ab");
+  });
+
+  test("is found by the leader for a node of 0.3.0, which then removes nothing", async () => {
+    await cluster.changeNode(await deploy({ "skep.backup.keep": "1" }), ({ description }) => ({
+      description: { ...description, skepVersion: "0.3.0" },
+    }));
+    const keeps = [];
+    for (const [digit, bytes] of Object.entries([2048, 20, 20, 2000, 2000])) {
+      await act("back-up-volume", { Name: "data" });
+      keeps.push([ordered()[0].keep.last, problems().length]);
+      await succeed(undefined, { id: digit.repeat(64), bytes });
+    }
+    expect(keeps.join(" ")).toBe("2,0 2,0 999999,1 999999,1 2,0");
+  });
+});
+
+test("a repository must stay until the operator asks for a new one, or names another", async () => {
+  await deploy();
+  const mustExist = async (request = {}): Promise<boolean> => {
+    await act("back-up-volume", { Name: "data", ...request });
+    const [{ heldSeries }] = ordered()[0].volumes;
+    await report({ state: "failed", message: "it is gone" });
+    return heldSeries !== undefined;
+  };
+  expect(await mustExist()).toBe(false);
+  await backUp();
+  expect(await mustExist({ NewRepository: true })).toBe(false);
+  expect(await mustExist()).toBe(true);
+  await setSecret("url", "/mnt/b/\n");
+  expect(await mustExist()).toBe(true);
+  await cluster.setState(cluster.nodeOf("db"), "down");
+  await cluster.forget("data");
+  await cluster.run(30);
+  expect(await mustExist()).toBe(true);
+  await setSecret("url", "/mnt/other");
+  expect(await mustExist()).toBe(false);
+});
+
+describe("a volume that is no longer backed up", () => {
+  const readOnly = { Type: "volume", Source: "data", Target: "/v0", ReadOnly: true };
+  const template = (...volumes) => ({ TaskTemplate: mounting(volumes).TaskTemplate });
+
+  test.each([
+    ["db has no label skep.backup", { Labels: {} }],
+    ["db may run several tasks", { Mode: { Replicated: { Replicas: 2 } } }],
+    ["no replica of db mounts it", template("renamed")],
+    ["db mounts it read-only", template(readOnly)],
+  ])("because %s is a warning, and a problem until it is backed up again", async (why, change) => {
+    await deploy();
+    await backUp();
+    const warnings = await cluster.update("db", change);
+    expect(warnings[0]).toContain(`db: volume data is no longer backed up, because ${why}`);
+    await cluster.run();
+    elect();
+    await cluster.run(1);
+    expect(problems()).toEqual([expect.stringContaining(why)]);
+    expect(summary().Stopped).toContain(why);
+    await cluster.update("db", mounting(["data"], { Labels: LABELS }));
+    await cluster.run();
+    expect(problems()).toEqual([]);
+  });
+
+  test.each([
+    ["is accepted", () => act("accept-backup-change", { Name: "data", Change: "stop" })],
+    ["loses its service", () => cluster.remove("db")],
+  ])("is no problem once it %s, and keeps its last backup", async (_, end) => {
+    await deploy();
+    await backUp();
+    await expect(act("accept-backup-change", { Name: "data", Change: "stop" })).rejects.toThrow(
+      "is still backed up",
+    );
+    await cluster.update("db", { Labels: {} });
+    await cluster.run();
+    expect(problems()).toHaveLength(1);
+    await end();
+    await cluster.run();
+    expect([problems(), summary().Last.Snapshot]).toEqual([[], SNAPSHOT]);
+  });
+
+  test("is no problem after the removal of its service, but is one for the next service", async () => {
+    await deploy();
+    await backUp();
+    await cluster.remove("db");
+    await cluster.run();
+    expect(problems()).toEqual([]);
+    await deploy();
+    await cluster.update("db", { Labels: {} });
+    await cluster.run();
+    expect(problems()).toHaveLength(1);
+  });
+
+  test("is found in a record of 0.3.0, which names no service", async () => {
+    await deploy();
+    await backUp();
+    await cluster.store.update((tx) => {
+      const { serviceId, ...record } = tx.get("volumeBackup", "data");
+      tx.update("volumeBackup", record);
+    });
+    await cluster.update("db", { Labels: {} });
+    await cluster.run();
+    expect(problems()).toHaveLength(1);
+  });
+
+  test("is named when its replica is scaled away", async () => {
+    const Mode = { Replicated: { Replicas: 2 } };
+    await cluster.create("db", mounting(["data{{.Task.Slot}}"], { Labels: LABELS, Mode }));
+    await cluster.run();
+    expect(await cluster.scale("db", 3)).toEqual([]);
+    expect(await cluster.scale("db", 1)).toEqual([expect.stringContaining("volume data2 will")]);
+  });
+});
+
+test("a volume with mount options is refused by name as soon as its node has seen it", async () => {
+  for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.set("data", "external");
+  await deploy();
+  const why = "because it was made with a plugin or with mount options";
+  expect(problems()).toEqual([expect.stringMatching(`Volume data is not backed up.*${why}`)]);
+  await expect(act("back-up-volume", { Name: "data" })).rejects.toThrow(`volume data, ${why}`);
+  await expect(cluster.create("other", mounting(["data"], { Labels: LABELS }))).rejects.toThrow(
+    `volume data at /v0, ${why}`,
+  );
+  await act("accept-backup-change", { Name: "data", Change: "stop" });
+  await cluster.restart("db");
+  await cluster.run(30);
+  expect(problems()).toEqual([]);
+});
+
+test("a volume that had mount options is backed up once it is a plain one", async () => {
+  for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.set("data", "external");
+  await deploy();
+  await cluster.remove("db");
+  await cluster.run(30);
+  for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.delete("data");
+  await deploy();
+  await backUp();
+  expect([problems(), summary().Last.Snapshot]).toEqual([[], SNAPSHOT]);
+});
+
+describe("no backup is made of a home's copy that may be outdated", () => {
+  test("while the Swarm has the service", async () => {
+    const toStage = async (stage: string) => {
+      await cluster.store.update((tx) => {
+        const migration = { swarmId: "s", swarmDigest: "d", stage, places: [] };
+        tx.update("service", { ...tx.by("service", "name", "db")[0], migration });
+      });
+      await cluster.run();
+    };
+    await deploy();
+    await backUp();
+    await toStage("held");
+    expect(problems()).toEqual([expect.stringContaining("the Docker Swarm runs db")]);
+    await act("accept-backup-change", { Name: "data", Change: "stop" });
+    await expect(backUp()).rejects.toThrow("the Docker Swarm runs db");
+    await toStage("serving");
+    await backUp();
+  });
+
+  test("while the task runs on another node, because another service holds the home", async () => {
+    const home = await deploy({ "skep.volume": "anywhere" });
+    await backUp();
+    await cluster.create("reader", mounting(["data"]));
+    await cluster.run();
+    const Placement = { Constraints: [`node.id!=${home}`] };
+    await cluster.update("db", { TaskTemplate: { Placement } });
+    await cluster.run(30);
+    const why = `db.1 runs on host-${cluster.nodeOf("db")}`;
+    await expect(backUp()).rejects.toThrow(why);
+    await cluster.clock.advance(24 * HOUR_MS);
+    expect(problems()).toEqual([expect.stringContaining(why)]);
+  });
+
+  test("while a restored cluster doubts it", async () => {
+    await deploy();
+    await backUp();
+    await act("back-up-volume", { Name: "data" });
+    const copy = { id: "c", volume: "data", name: "data", nodeId: "c", hostname: "host-c" };
+    const disputed = newCopy({ ...copy, role: "other", isDisputed: true }, () => undefined);
+    await cluster.store.update((tx) => tx.create("volumeCopy", disputed));
+    await cluster.run(1);
+    expect(ordered()).toEqual([]);
+    await expect(backUp()).rejects.toThrow("host-c has a copy of volume data that may be newer");
+  });
+});
+
+test("the writable mounts that a backup leaves out are named", async () => {
+  const nfs = { DriverConfig: { Options: { type: "nfs" } } };
+  const mounts = [
+    { Type: "volume", Target: "/cache" },
+    { Type: "volume", Source: "shared", Target: "/shared", VolumeOptions: nfs },
+    { Type: "bind", Source: "/srv/files", Target: "/files" },
+    { Type: "bind", Source: "/srv/conf", Target: "/conf", ReadOnly: true },
+    { Type: "bind", Source: "/var/run/docker.sock", Target: "/socket" },
+    { Type: "tmpfs", Target: "/tmp" },
+  ];
+  const targets = (texts) => texts.flatMap((text) => / at (\S+), because/.exec(text)?.[1] ?? []);
+  await deploy();
+  const warnings = await cluster.update("db", mounting(["data", ...mounts]));
+  expect(targets(warnings)).toEqual(["/cache", "/shared", "/files"]);
+  const { Run } = await act("back-up-volume", { Name: "data" });
+  await succeed();
+  const { LeftOut } = await act("follow-backup", { Name: "data", Run });
+  expect(targets(LeftOut)).toEqual(targets(warnings));
+});

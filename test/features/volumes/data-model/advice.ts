@@ -1,0 +1,158 @@
+/** The third invariant: the first command in a waiting task's error brings it the newest data. */
+import type { ApiService, ApiTask } from "../../../../cli/commands/api-types.ts";
+import { MOVES_PATH } from "../../../../cli/features/volume-moves/follow-move.ts";
+import {
+  MIGRATING_PATH,
+  type MigratingService,
+} from "../../../../shared/features/migration/api.ts";
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import { type Copy, lastOf } from "./ledger.ts";
+import { type Operator, SERVICE } from "./operator.ts";
+
+/** A restart, a move or a restore that nothing holds up is over within this time. */
+const PATIENCE_SECONDS = 25;
+/** Each step of a move that holds tasks has a time limit below this. */
+const LIMITS_MS = 3_600_000;
+/** A node needs this long to notice what a prune has deleted. */
+const RELIST_MS = 60_000;
+const COMMAND = /`((?:skep|docker) [^`]+)`/g;
+const SHOWS = /^skep volume (ls|moves|snapshots)\b/;
+
+/** Returns the error of the service's task if it should run in Skep and does not. */
+export async function reasonToWait({ cluster, terminal }: Operator): Promise<string | undefined> {
+  if (cluster.hosts.some(({ machine }) => machine.running.includes(SERVICE))) return undefined;
+  const { api } = terminal;
+  const service = await api.find<ApiService>(`/services/${SERVICE}`);
+  if (service?.Spec.Mode?.Replicated?.Replicas !== 1) return undefined;
+  const [migrating] = await api.call<MigratingService[]>(MIGRATING_PATH);
+  if (migrating !== undefined && migrating.Migration.stage !== "serving") return undefined;
+  // The Swarm serves the data meanwhile, and `skep migrate` does nothing while a node is down.
+  const isAnyDown = cluster.hosts.some(({ isOn }) => !isOn);
+  if (terminal.swarm?.isWanted && isAnyDown) return undefined;
+  const tasks = (await api.call<ApiTask[]>("/tasks"))
+    .filter(({ ServiceID }) => ServiceID === service.ID)
+    .filter(({ DesiredState }) => ["ready", "running"].includes(DesiredState));
+  return tasks.find(({ Status }) => Status.Err)?.Status.Err ?? "";
+}
+
+/** A command that only shows something is no advice yet, but its output may have some. */
+async function adviceIn(operator: Operator, reason: string): Promise<string | undefined> {
+  const { terminal, cluster } = operator;
+  // Restored managers say that only the repository knows of backups, and a person looks there.
+  const isVoid = (command: string): boolean =>
+    /^skep volume restore (?!.*--snapshot)/.test(command) &&
+    cluster.programs.snapshots.length === 0;
+  const commandsIn = (text: string): string[] =>
+    [...text.matchAll(COMMAND)].map(([, one]) => one).filter((one) => !isVoid(one));
+  for (const command of commandsIn(reason)) {
+    if (!SHOWS.test(command)) return command;
+    const { text } = await terminal.skep(command.split(" ").slice(1));
+    const found = commandsIn(text).find((one) => !SHOWS.test(one));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Returns why the task still waits after a while. */
+async function watch(operator: Operator): Promise<string | undefined> {
+  for (let seconds = 0; ; seconds++) {
+    const reason = await reasonToWait(operator);
+    if (reason === undefined || seconds === PATIENCE_SECONDS) return reason;
+    await operator.cluster.run(1);
+  }
+}
+
+/** The copies that Skep can get at: those on machines that run, and the snapshots. */
+function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[] {
+  const onDisks = hosts.flatMap(({ isOn, machine }) => (isOn ? machine.copies : []));
+  return [...onDisks, ...programs.snapshots.map(({ copy }) => copy)].filter(
+    ({ isTorn, doomed }) => !isTorn && doomed.size === 0,
+  );
+}
+
+/** Skep can't foresee what people run beside it, so a refusal that names such a thing is advice too. */
+function clearOwnObstacle(operator: Operator, refusal: string): boolean {
+  const [, name, what = ""] =
+    /(host-\w): (container visitor|it has another volume)/.exec(refusal) ?? [];
+  const machine = operator.cluster.host(name)?.machine;
+  if (machine === undefined) return false;
+  const empty = operator.volumes.filter((one) => machine.folderOf(one)?.writes.size === 0);
+  if (what.includes("volume") && empty.length === 0) return false;
+  operator.transcript.push(`${name}$ docker rm -f visitor; docker volume rm ${empty.join(" ")}`);
+  machine.others.delete("visitor");
+  for (const volume of empty) void machine.engine.remove(volume);
+  return true;
+}
+
+/** Returns the task's error, and the command that it leads to, once nothing happens any more. */
+async function awaitAdvice(operator: Operator): Promise<[string, string | undefined] | undefined> {
+  let reason = await watch(operator);
+  if (reason !== undefined && operator.cluster.clock.now() < operator.prunedMs + RELIST_MS) {
+    operator.note("a minute passes");
+    operator.cluster.clock.freeze(RELIST_MS);
+    await operator.cluster.run(3);
+    reason = await watch(operator);
+  }
+  if (reason !== undefined && (await adviceIn(operator, reason)) === undefined) {
+    operator.note("an hour passes");
+    operator.cluster.clock.freeze(LIMITS_MS);
+    await operator.cluster.run(1);
+    reason = await watch(operator);
+  }
+  if (reason === undefined) return undefined;
+  operator.note(`the task says: ${reason}`);
+  return [reason, await adviceIn(operator, reason)];
+}
+
+/** Waits as a patient person would, then does what Skep says, and judges the outcome. */
+export async function followAdvice(operator: Operator): Promise<void> {
+  const { cluster, volumes } = operator;
+  const { ledger, hosts, clock } = cluster;
+  let wait = await awaitAdvice(operator);
+  if (wait === undefined) return;
+  const askedMs = clock.now();
+  const left = survivorsOf(operator).flatMap(({ writes }) => [...writes]);
+  const expected = volumes.map((volume) => ({
+    volume,
+    // Writes that the operator has left behind, by an earlier restore or forget, do not count.
+    newest: lastOf(left.filter((write) => ledger.headOf(volume).has(write))),
+    chosen: ledger.choicesFor(volume).map(lastOf),
+  }));
+  // The newest data of two volumes may be in two places: a command for each, and one to unite them.
+  for (let commands = 2 * volumes.length - 1; wait !== undefined; commands--) {
+    const [reason, command] = wait;
+    if (commands === 0) return ledger.violate("advice", "the wait goes on", reason);
+    if (!command) return ledger.violate("advice", "a task waits without advice", reason);
+    const line = command.replace(/skep volume (move|restore|use)/, "$& -d");
+    let failure = await failureOf(operator, line);
+    for (let tries = 0; tries < 2 && failure && clearOwnObstacle(operator, failure); tries++) {
+      failure = await failureOf(operator, line);
+    }
+    if (failure !== undefined) return ledger.violate("advice", "the advice fails", failure);
+    wait = await awaitAdvice(operator);
+  }
+  const { machine } = hosts.find((host) => host.machine.written.length > 0) ?? {};
+  for (const { volume, newest, chosen } of expected) {
+    const writes = [...(machine?.folderOf(volume)?.writes ?? [])];
+    const found = lastOf(writes.filter(({ atMs }) => atMs < askedMs));
+    if ((found?.number ?? 0) >= (newest?.number ?? 0) || chosen.includes(found)) continue;
+    const detail = `${volume} has writes up to #${found?.number ?? 0}, but #${newest?.number} survives`;
+    ledger.violate("advice", "the advice leaves newer data behind", detail);
+  }
+}
+
+/** Runs the command, and watches the move that it begins. Returns the error of either. */
+async function failureOf(operator: Operator, line: string): Promise<string | undefined> {
+  const moves = (): Promise<MoveReport[]> => operator.terminal.api.call(MOVES_PATH);
+  const earlier = (await moves()).map(({ ID }) => ID);
+  for (const command of line.split(" && ")) {
+    const { exitCode, text } = await operator.type(command);
+    if (exitCode !== 0) return text.trim();
+  }
+  for (let seconds = 0; seconds < PATIENCE_SECONDS; seconds++) {
+    await operator.cluster.run(1);
+    const move = (await moves()).find(({ ID }) => !earlier.includes(ID));
+    if (move?.Error !== undefined || !move?.CanCancel) return move?.Error;
+  }
+  return undefined;
+}

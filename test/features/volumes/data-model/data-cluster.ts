@@ -1,0 +1,198 @@
+/** A VolumeCluster with the real dispatcher, acting duties and API, whose nodes are Hosts. */
+import type { ManagerConnection } from "../../../../agent/session/manager-connection.ts";
+import { type DutyPorts, startActing } from "../../../../manager/api/feature.ts";
+import { newNode } from "../../../../manager/ca/issuance.ts";
+import { adoptState } from "../../../../manager/cluster-backup/restored-state.ts";
+import { Control } from "../../../../manager/control/control-server.ts";
+import { leaveNode } from "../../../../manager/control/node-writes.ts";
+import { Dispatcher } from "../../../../manager/dispatcher/dispatcher-server.ts";
+import { createRouter } from "../../../../manager/gateway/router.ts";
+import { CLUSTER_ID } from "../../../../manager/gateway/testing/gateway.ts";
+import { FEATURES } from "../../../../manager/process/features.ts";
+import type { Consensus } from "../../../../manager/raft/consensus.ts";
+import { imageChunks, readImage } from "../../../../manager/store/image.ts";
+import { storeForTest } from "../../../../manager/store/testing.ts";
+import { DutyViews } from "../../../../manager/topics/duty-views.ts";
+import { skep } from "../../../../proto/messages.ts";
+import type { Node } from "../../../../shared/domain/objects.ts";
+import type { LogIndex, NodeId } from "../../../../shared/util/ids.ts";
+import { seededRng } from "../../../../shared/util/rng.ts";
+import { settle } from "../../../lib/hand-clock.ts";
+import { streamPair } from "../../../lib/stream-pair.ts";
+import { VolumeCluster } from "../../../lib/volume-cluster.ts";
+import { Host, MANAGER_ADDR } from "./host.ts";
+import { Ledger } from "./ledger.ts";
+import { Programs } from "./programs.ts";
+
+/** A message takes this long, so that each step of a move lasts a while. */
+const LATENCY_MS = 100;
+const INDEX_GAP = 1_000_000;
+const MAX_COMMAND_SECONDS = 900;
+
+export interface ClusterBackup {
+  readonly chunks: readonly Uint8Array[];
+  readonly atMs: number;
+  readonly nodeIds: readonly NodeId[];
+}
+
+export class DataCluster extends VolumeCluster {
+  readonly ledger = new Ledger(this.clock);
+  readonly programs = new Programs(this.ledger);
+  /** The first one is the manager. */
+  readonly hosts: readonly Host[];
+  /** While this is false, running containers write nothing. */
+  hasClients = true;
+  /** Runs before each step of the clock. */
+  readonly watchers: (() => void)[] = [];
+  route!: ReturnType<typeof createRouter>;
+  #consensus!: Consensus;
+  #dispatcher!: Dispatcher;
+
+  constructor() {
+    super();
+    this.clock.freeze(Date.parse("2030-01-01T12:00:00Z") - this.clock.now());
+    const { clock, ledger, programs } = this;
+    const ports = { clock, ledger, programs, rng: seededRng(5), connect: this.#connect.bind(this) };
+    this.hosts = ["a", "b", "c"].map((letter) => new Host(letter, ports));
+    this.#newStore(this.manager.newNodeId(), 0);
+  }
+
+  get manager(): Host {
+    return this.hosts[0] as Host;
+  }
+
+  /** @param name a host's name, or its letter */
+  host(name: string): Host | undefined {
+    return this.hosts.find((one) => one.name === name || one.letter === name);
+  }
+
+  nodes(): readonly Node[] {
+    return this.store.view((tx) => [...tx.all("node")]);
+  }
+
+  #newStore(nodeId: NodeId, index: number): void {
+    const consensus = { nodeId, index, addr: MANAGER_ADDR };
+    const made = storeForTest({ clock: this.clock, keepEntries: false, consensus });
+    this.store = made.store;
+    this.#consensus = made.consensus;
+  }
+
+  override async addNode(letter: string): Promise<void> {
+    const host = this.host(letter) as Host;
+    if (host !== this.manager) host.newNodeId();
+    await this.store.update((tx) => tx.create("node", this.#recordOf(host)));
+    await host.startSkepd();
+  }
+
+  #recordOf(host: Host): Node {
+    const addr = `192.0.2.${this.hosts.indexOf(host) + 1}`;
+    if (host !== this.manager) return newNode(host.nodeId, "worker", "active", { addr });
+    const record = newNode(host.nodeId, "manager", "active", { addr });
+    return { ...record, manager: { raftId: 1, addr: MANAGER_ADDR } };
+  }
+
+  protected override startMore(ports: DutyPorts, signal: AbortSignal): void {
+    const now = (): number => this.clock.now();
+    const more = { consensus: this.#consensus, features: FEATURES, views: new DutyViews(), now };
+    const common = { ...ports, ...more };
+    const telemetry = { recordUsage: () => {}, recordHealth: () => {} };
+    this.#dispatcher = new Dispatcher({ ...common, telemetry });
+    startActing(common, this.#dispatcher.start(signal), signal);
+    const control = new Control({ ...common, hostNetworks: () => [] });
+    this.route = createRouter({ ...common, control });
+  }
+
+  #connect(nodeId: NodeId, life: AbortSignal): ManagerConnection {
+    const { client, server, cut, reset } = streamPair();
+    const { AgentMessage, ManagerMessage } = skep.v1;
+    for (const [end, codec] of [
+      [client, AgentMessage],
+      [server, ManagerMessage],
+    ]) {
+      const send = end.send.bind(end);
+      end.send = (message: object): boolean => {
+        if (life.aborted) return false;
+        const bytes = codec.encode(message).finish();
+        this.clock.after(LATENCY_MS, () => send(codec.decode(bytes)));
+        return true;
+      };
+    }
+    // What a machine has sent arrives, and then the manager hears nothing more.
+    life.addEventListener("abort", () => this.clock.after(LATENCY_MS, cut), { once: true });
+    const peer = `192.0.2.${this.hosts.findIndex((host) => host.nodeId === nodeId) + 1}:1`;
+    const caller = { kind: "node", nodeId, role: "worker", clusterId: CLUSTER_ID } as const;
+    // The agents start a moment before the first leader.
+    this.clock.after(0, () => this.#dispatcher.session(server, { caller, peer }));
+    return {
+      session: client,
+      publishLogs: () => {
+        throw new Error("nobody reads logs here");
+      },
+      close: () => life.aborted || reset(),
+    };
+  }
+
+  /** Each running container writes once. */
+  protected override onStep(): void {
+    for (const watch of this.watchers) watch();
+    const writers = new Map<string, string>();
+    for (const { machine, name } of this.hosts) {
+      for (const volume of machine.written) {
+        const other = writers.get(volume);
+        const detail = `${volume} is written on ${other} and on ${name}`;
+        if (other) this.ledger.violate("starts", "a volume has two writers", detail);
+        writers.set(volume, name);
+        const folder = machine.folderOf(volume);
+        if (folder === undefined) throw new Error(`${volume} is gone from under its container`);
+        if (this.hasClients || folder.writes.size === 0) this.ledger.write(volume, folder);
+      }
+    }
+  }
+
+  /** Lets time pass until the work has ended. */
+  async during<Result>(work: Promise<Result>): Promise<Result> {
+    let isOver = false;
+    const end = (): void => {
+      isOver = true;
+    };
+    work.then(end, end);
+    await settle();
+    for (let seconds = 0; !isOver; seconds += 0.5) {
+      if (seconds > MAX_COMMAND_SECONDS) throw new Error("a command does not end");
+      await this.run(0.5);
+    }
+    return work;
+  }
+
+  async leave(host: Host): Promise<void> {
+    await this.during(host.leave());
+    await this.store.update((tx) => leaveNode(tx, host.nodeId, this.clock.now()));
+  }
+
+  backUp(): ClusterBackup {
+    return {
+      chunks: [...this.store.image().chunks()],
+      atMs: this.clock.now(),
+      nodeIds: this.nodes().map(({ id }) => id),
+    };
+  }
+
+  /** The manager leaves its cluster, and restores the backup as a new node. */
+  async restore({ chunks, atMs }: ClusterBackup): Promise<void> {
+    const { manager } = this;
+    await this.during(manager.leave());
+    const state = await readImage(each(chunks));
+    const index = this.store.image().index + INDEX_GAP;
+    const now = this.clock.now();
+    this.#newStore(manager.newNodeId(), index);
+    const meta = { versionIndex: index, createdMs: now, updatedMs: now };
+    adoptState(state, { ...this.#recordOf(manager), meta }, now, atMs);
+    await this.store.restore(index as LogIndex, each(imageChunks(state.freeze())));
+    this.failOver();
+    await manager.startSkepd();
+  }
+}
+
+async function* each<One>(all: Iterable<One>): AsyncIterable<One> {
+  yield* all;
+}

@@ -1,0 +1,149 @@
+/**
+ * Knows every acknowledged write, every copy, and what the operator has asked for. It judges each
+ * deletion and each start as it happens, and reads nothing of the managers' state.
+ */
+import type { Clock } from "../../../../shared/util/clock.ts";
+
+export const INVARIANTS = ["writes", "starts", "advice"] as const;
+export type Invariant = (typeof INVARIANTS)[number];
+
+export interface Violation {
+  readonly invariant: Invariant;
+  /** The same words for each violation of this kind. */
+  readonly kind: string;
+  readonly detail: string;
+}
+
+export interface Write {
+  /** Counts from 1, over all volumes. */
+  readonly number: number;
+  readonly volume: string;
+  readonly atMs: number;
+}
+
+export type Writes = ReadonlySet<Write>;
+
+/** A folder on a disk, or a snapshot. */
+export class Copy {
+  writes = new Set<Write>();
+  /** True from the first pass of a transfer until the end of its last one. */
+  isTorn = false;
+  /** True once a container has run with the copy. */
+  hasServed = false;
+  /** A command has asked to delete this copy while it held these writes. */
+  doomed: Writes = new Set();
+}
+
+/** The managers need this long to notice that a node is gone. */
+export const NOTICE_MS = 5_000;
+
+export function lastOf(writes: Iterable<Write>): Write | undefined {
+  let last: Write | undefined;
+  for (const write of writes) if (write.number > (last?.number ?? 0)) last = write;
+  return last;
+}
+
+function describe(writes: Iterable<Write>): string {
+  const all = [...writes];
+  return all.length === 0 ? "no writes" : `${all.length} writes up to #${lastOf(all)?.number}`;
+}
+
+const includes = (all: Writes, some: Writes): boolean => [...some].every((one) => all.has(one));
+
+export class Ledger {
+  readonly violations: Violation[] = [];
+  readonly copies = new Set<Copy>();
+  /** The volumes whose service asks to start anywhere. */
+  readonly failingOver = new Set<string>();
+  readonly #clock: Clock;
+  /** What the next task of each volume must find: the writes of the copy that served last. */
+  readonly #heads = new Map<string, Writes>();
+  /** The other contents that a volume's task may start with. Each allows one start. */
+  readonly #wishes = new Set<{ readonly volume: string; readonly content: Writes | "any" }>();
+  readonly #destroyed: { readonly writes: Writes; readonly atMs: number }[] = [];
+  #count = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  violate(invariant: Invariant, kind: string, detail: string): void {
+    this.violations.push({ invariant, kind, detail });
+  }
+
+  headOf(volume: string): Writes {
+    return this.#heads.get(volume) ?? new Set();
+  }
+
+  /** True if the copy has all that the volume's next task must find. */
+  isUpToDate(copy: Copy, volume: string): boolean {
+    return !copy.isTorn && includes(copy.writes, this.headOf(volume));
+  }
+
+  write(volume: string, copy: Copy): void {
+    copy.writes.add({ number: ++this.#count, volume, atMs: this.#clock.now() });
+  }
+
+  /** Returns a function that takes the permission back. */
+  allowStart(volume: string, content: Writes | "any"): () => void {
+    const wish = { volume, content: content === "any" ? content : new Set(content) };
+    this.#wishes.add(wish);
+    return () => void this.#wishes.delete(wish);
+  }
+
+  /** The contents that a command has chosen for the volume, and that no task has got yet. */
+  choicesFor(volume: string): readonly Writes[] {
+    return [...this.#wishes].flatMap(({ volume: name, content }) =>
+      name === volume && content !== "any" ? [content] : [],
+    );
+  }
+
+  /** Returns a function that takes the permission back. */
+  allowDeletion(copy: Copy): () => void {
+    const { doomed } = copy;
+    copy.doomed = new Set(copy.writes);
+    return () => void Object.assign(copy, { doomed });
+  }
+
+  /** A container that writes begins to run with the copy. */
+  start(volume: string, copy: Copy, who: string): void {
+    const granted = [...this.#wishes].filter(({ volume: name, content }) => {
+      if (name !== volume) return false;
+      return (
+        content === "any" || (content.size === copy.writes.size && includes(content, copy.writes))
+      );
+    });
+    for (const wish of granted) this.#wishes.delete(wish);
+    const isAsked = granted.length > 0 || this.failingOver.has(volume);
+    const detail = `${who} finds ${describe(copy.writes)} in ${volume}, which had ${describe(this.headOf(volume))}`;
+    if (copy.isTorn) this.violate("starts", "a task starts on a torn copy", detail);
+    else if (!isAsked && !this.isUpToDate(copy, volume)) {
+      const data = copy.writes.size === 0 ? "empty" : "older";
+      this.violate("starts", `a task starts on ${data} data`, detail);
+    }
+    this.#heads.set(volume, copy.writes);
+    copy.hasServed = true;
+    copy.doomed = new Set();
+  }
+
+  /** A fault, a prune or the retention rule takes the copy. */
+  lose(copy: Copy): void {
+    this.copies.delete(copy);
+    if (!copy.isTorn) this.#destroyed.push({ writes: copy.writes, atMs: this.#clock.now() });
+  }
+
+  /** Skep deletes the copy, or begins to overwrite it. */
+  delete(copy: Copy, what: string): void {
+    this.copies.delete(copy);
+    if (copy.isTorn) return;
+    const others = [...this.copies].filter(({ isTorn }) => !isTorn).map(({ writes }) => writes);
+    // An old copy's successor may die while the order to delete is on its way.
+    const since = this.#clock.now() - NOTICE_MS;
+    const justLost = copy.hasServed ? this.#destroyed.filter(({ atMs }) => atMs > since) : [];
+    const excused = [copy.doomed, ...others, ...justLost.map(({ writes }) => writes)];
+    const lost = [...copy.writes].filter((write) => !excused.some((some) => some.has(write)));
+    if (lost.length === 0) return;
+    const detail = `${what} is deleted with ${describe(lost)} that exist nowhere else`;
+    this.violate("writes", "acknowledged writes are deleted", detail);
+  }
+}

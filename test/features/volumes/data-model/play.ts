@@ -1,0 +1,188 @@
+/** Draws a sequence from a seed, plays it, and shrinks it if it breaks an invariant. */
+import fc from "fast-check";
+import { seededRng } from "../../../../shared/util/rng.ts";
+import { followAdvice, reasonToWait } from "./advice.ts";
+import { INVARIANTS, type Invariant, type Violation } from "./ledger.ts";
+import { Operator, SETUPS, type Setup } from "./operator.ts";
+import { ACTIONS, PLACES, type Step, take } from "./steps.ts";
+
+export interface Sequence {
+  readonly setup: Setup;
+  readonly steps: readonly Step[];
+}
+
+export interface Failure {
+  readonly violation: Violation;
+  readonly sequence: Sequence;
+  /** The steps that were not refused. */
+  readonly acted: readonly Step[];
+  readonly transcript: readonly string[];
+}
+
+export interface PlayOptions {
+  readonly invariants?: readonly Invariant[];
+  /** Hears each step that was not refused. */
+  readonly onActed?: (step: Step) => void;
+}
+
+/** A move is over within this time, so shorter pauses put the next step into its middle. */
+const CALM_SECONDS = 8;
+const MAX_STEPS = 50;
+
+/** Actions that make sense together. A seed takes a few of these, so that they meet often. */
+const THEMES: readonly (readonly Step["action"][])[] = [
+  ["deploy", "update", "rollback", "scale", "stack-rm"],
+  ["move", "cancel", "drain"],
+  ["backup", "backup", "restore", "restore"],
+  ["forget", "discard", "discard-copy"],
+  ["use", "use-copy", "rm", "scale"],
+  ["prune", "docker-run", "docker-run", "docker-rm"],
+  ["backup-cluster", "restore-cluster"],
+  ["off", "off", "destroy", "on", "on"],
+  ["rejoin", "node-rm"],
+  ["crash", "kill-skepd", "election", "clients"],
+  ["jump", "jump"],
+];
+const THEME_SHARE = 0.45;
+const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;
+
+function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
+  const rng = seededRng(seed);
+  const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
+  const setup = setups[rng.below(setups.length)] as Setup;
+  const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
+  const actions = [
+    "move",
+    "move",
+    "advice",
+    ...themes.flat(),
+    ...(setup === "swarm" ? MIGRATION : []),
+  ];
+  const step = fc.record({
+    action: fc.constantFrom(...actions),
+    place: fc.constantFrom("home", "away", ...PLACES),
+    variant: fc.nat(11),
+    seconds: fc.oneof(
+      { arbitrary: fc.constant(CALM_SECONDS), weight: 3 },
+      { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
+    ),
+  });
+  const steps = fc.array(step, { maxLength: MAX_STEPS, size: "max" });
+  return steps.map((all) => ({ setup, steps: all }));
+}
+
+/**
+ * Checks the invariants after every step. Advice can only be judged by following it, so wherever a
+ * task waits, the steps so far are played again on another cluster, which then follows it.
+ */
+export async function play(
+  sequence: Sequence,
+  { invariants = INVARIANTS, onActed }: PlayOptions = {},
+): Promise<Failure | undefined> {
+  const waits: (readonly Step[])[] = [];
+  let failure = await playOnce(sequence, invariants, (acted, isWaiting) => {
+    onActed?.(acted.at(-1) as Step);
+    if (isWaiting) waits.push([...acted]);
+  });
+  for (const steps of invariants.includes("advice") ? waits : []) {
+    failure ??= await playOnce({ ...sequence, steps }, invariants);
+  }
+  return failure;
+}
+
+async function playOnce(
+  sequence: Sequence,
+  invariants: readonly Invariant[],
+  onActed: (acted: readonly Step[], isWaiting: boolean) => void = () => {},
+): Promise<Failure | undefined> {
+  const operator = await Operator.start(sequence.setup);
+  const { cluster, transcript } = operator;
+  const acted: Step[] = [];
+  const failureAfter = (count: number): Failure | undefined => {
+    const violation = cluster.ledger.violations.find((one) => invariants.includes(one.invariant));
+    const steps = sequence.steps.slice(0, count);
+    return violation && { violation, sequence: { ...sequence, steps }, acted, transcript };
+  };
+  const scene = { operator };
+  for (const [at, step] of sequence.steps.entries()) {
+    const hasActed = await take(scene, step);
+    if (hasActed) acted.push(step);
+    const failure = failureAfter(at + 1);
+    if (failure !== undefined) return failure;
+    if (hasActed) onActed(acted, Boolean(await reasonToWait(operator)));
+  }
+  await followAdvice(operator);
+  return failureAfter(sequence.steps.length);
+}
+
+export async function playSeed(
+  seed: number,
+  options: PlayOptions = {},
+): Promise<Failure | undefined> {
+  const [sequence] = fc.sample(sequencesOf(seed), { seed, numRuns: 1, unbiased: true });
+  return await play(sequence, options).catch((cause) => {
+    throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
+  });
+}
+
+/**
+ * Returns a failure of the same kind from which no step can go. A play takes a fraction of a second,
+ * and fast-check's own shrinking would need many hundreds of them.
+ */
+export async function shrink(failure: Failure): Promise<Failure> {
+  const { invariant, kind } = failure.violation;
+  let best = failure;
+  const attempt = async (steps: readonly Step[]): Promise<void> => {
+    const found = await playOnce({ ...best.sequence, steps }, [invariant]);
+    if (found?.violation.kind === kind) best = found;
+  };
+  await attempt(best.acted);
+  for (let before: Failure | undefined; before !== best; ) {
+    before = best;
+    for (let at = best.sequence.steps.length - 1; at >= 0; at--) {
+      const { steps } = best.sequence;
+      if (at < steps.length) await attempt(steps.toSpliced(at, 1));
+    }
+  }
+  for (const [at, step] of best.sequence.steps.entries()) {
+    const { steps } = best.sequence;
+    if (step.seconds === CALM_SECONDS || at >= steps.length) continue;
+    await attempt(steps.with(at, { ...step, seconds: CALM_SECONDS }));
+  }
+  return best;
+}
+
+/** Like `plain: move away 0 8, off home 0 2.5`. */
+function formatSequence({ setup, steps }: Sequence): string {
+  const words = steps.map((one) => [one.action, one.place, one.variant, one.seconds].join(" "));
+  return `${setup}: ${words.join(", ")}`;
+}
+
+/** A step may lack its later words: `move away, off` moves, and switches the new home off. */
+export function parseSequence(text: string): Sequence {
+  const [setup = "", list = ""] = text.split(":");
+  const expect = (word: string, known: readonly string[]): string => {
+    if (known.includes(word)) return word;
+    throw new Error(`"${word}": expected one of ${known.join(", ")}`);
+  };
+  const steps = list.split(",").map((one) => {
+    const [action = "", place = "home", variant = 0, seconds = CALM_SECONDS] = one
+      .trim()
+      .split(" ");
+    return {
+      action: expect(action, Object.keys(ACTIONS)),
+      place: expect(place, PLACES),
+      variant: Number(variant),
+      seconds: Number(seconds),
+    };
+  });
+  return { setup: expect(setup, Object.keys(SETUPS)), steps } as Sequence;
+}
+
+export function formatFailure({ violation, sequence, transcript }: Failure): string {
+  return [
+    `${violation.kind}: ${violation.detail}`,
+    ...transcript.map((line) => `  ${line}`),
+    `npm run data-model -- --play "${formatSequence(sequence)}"`,
+  ].join("\n");
+}

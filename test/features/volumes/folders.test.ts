@@ -1,0 +1,260 @@
+/** The homes of bind mounts' folders, from the scheduler to the agent's task loop. */
+import { describe, expect, test } from "vitest";
+import { explainName } from "../../../manager/features/plan/why.ts";
+import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
+import type { PathNotes } from "../../../shared/domain/folders.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { labelled, on, START_FIRST } from "../../lib/volume-cases.ts";
+import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
+
+const NODES = ["a", "b", "c"];
+const plain = (Source: string): Mount => ({ Type: "bind", Source, Target: Source });
+const made = (Source: string, ReadOnly = false): Mount => ({
+  ...plain(Source),
+  ReadOnly,
+  BindOptions: { CreateMountpoint: true },
+});
+const replicas = (Replicas: number): ServiceSpec => ({ Mode: { Replicated: { Replicas } } });
+const noted = (notes: PathNotes): ServiceSpec => ({
+  Labels: { "skep.paths": JSON.stringify(notes) },
+});
+const nodesWith = (cluster: VolumeCluster, path: string): readonly string[] =>
+  NODES.filter((id) => cluster.machine(id).folders.has(path));
+
+/** The service db runs with /srv/pg. Its home is the busiest node, so the last choice. */
+async function withDb(
+  spec: ServiceSpec = {},
+  policy: "home" | "anywhere" = "home",
+): Promise<{ cluster: VolumeCluster; home: string }> {
+  const cluster = await VolumeCluster.start(policy);
+  await cluster.create("db", mounting([made("/srv/pg")], spec));
+  await cluster.run(4);
+  const home = cluster.nodeOf("db");
+  await cluster.create("busy", mounting([], { ...on(home), ...replicas(3) }));
+  await cluster.run(2);
+  return { cluster, home };
+}
+
+describe("a service that writes a folder", () => {
+  test("returns to it after an update, a crash, a scale and a new deploy", async () => {
+    const { cluster, home } = await withDb();
+    const changes = [
+      () => cluster.restart("db"),
+      () => cluster.machine(home).endAll(1),
+      () => cluster.scale("db", 3).then(() => cluster.run().then(() => cluster.scale("db", 1))),
+      () => cluster.remove("db").then(() => cluster.create("db", mounting([made("/srv/pg/")]))),
+    ];
+    cluster.machine(home).folders.set("/srv/pg/", "filled:1");
+    for (const change of changes) {
+      await change();
+      cluster.failOver();
+      await cluster.run();
+      expect(cluster.nodeOf("db")).toBe(home);
+    }
+    expect(nodesWith(cluster, "/srv/pg")).toEqual([home]);
+    expect(cluster.events).toEqual([]);
+    expect(cluster.list()).toMatchObject([{ Name: "/srv/pg", State: "ready", Services: ["db"] }]);
+  });
+
+  test.for(["home", "anywhere"] as const)(
+    "waits for its node under the policy %s",
+    async (policy) => {
+      const { cluster, home } = await withDb({}, policy);
+      await cluster.setAvailability(home, "drain");
+      await cluster.run();
+      expect(cluster.reasonOf("db")).toContain(`waits for folder /srv/pg on host-${home}`);
+      expect(cluster.reasonOf("db")).toContain("`skep volume forget /srv/pg`");
+      const why = cluster.store.view((tx) => explainName(tx, "db", cluster.clock.now()));
+      expect(why.Volumes).toMatchObject([{ Name: "/srv/pg", State: "node drained" }]);
+      await cluster.setAvailability(home, "active");
+      await cluster.setState(home, "down");
+      await cluster.run(30);
+      expect(nodesWith(cluster, "/srv/pg")).toEqual([home]);
+      await cluster.forget("/srv/pg");
+      await cluster.run();
+      expect(nodesWith(cluster, "/srv/pg")).toHaveLength(2);
+      expect(cluster.events.at(-1)?.["warning"]).toContain("with a new folder /srv/pg");
+    },
+  );
+
+  test("fails over with the label anywhere", async () => {
+    const { cluster, home } = await withDb(labelled("anywhere"));
+    await cluster.setAvailability(home, "drain");
+    await cluster.run();
+    expect(cluster.nodeOf("db")).not.toBe(home);
+  });
+
+  test("never runs twice", async () => {
+    const { cluster, home } = await withDb(START_FIRST);
+    cluster.machine(home).stopMs = 3_000;
+    await cluster.restart("db");
+    await cluster.run();
+    expect([cluster.nodeOf("db"), cluster.machine(home).mostWriters]).toEqual([home, 1]);
+  });
+
+  test("waits while the folder is gone or another empty one, and takes a restored one", async () => {
+    const { cluster, home } = await withDb();
+    const { folders } = cluster.machine(home);
+    folders.delete("/srv/pg");
+    cluster.machine(home).endAll(255);
+    await cluster.run();
+    expect(cluster.reasonOf("db")).toContain(`folder /srv/pg is gone from host-${home}`);
+    expect(nodesWith(cluster, "/srv/pg")).toEqual([]);
+    folders.set("/srv/pg", "empty:other");
+    await cluster.run();
+    expect(cluster.reasonOf("db")).toContain("is not the one that had the data");
+    folders.set("/srv/pg", "filled:other");
+    await cluster.run();
+    expect([cluster.nodeOf("db"), cluster.events]).toEqual([home, []]);
+  });
+});
+
+describe("services that share a folder", () => {
+  test.for([
+    ["the same one", made("/srv/pg"), 1],
+    ["one inside", made("/srv/pg/wal"), 1],
+    ["one around it, read by replicas", made("/srv", true), 2],
+  ] as const)("follow its home: %s", async ([, mount, count]) => {
+    const { cluster, home } = await withDb();
+    await cluster.create("other", mounting([mount], replicas(count)));
+    await cluster.run();
+    expect(cluster.nodesOf("other")).toEqual(Array(count).fill(home));
+    const obstacle = cluster.store.view((tx) =>
+      obstacleOf(tx, tx.by("service", "name", "other")[0]),
+    );
+    expect(obstacle).toMatch(/^its tasks run where their/);
+    await cluster.setAvailability(home, "drain");
+    await cluster.run();
+    expect(cluster.nodesOf("other")).toEqual([]);
+    expect(cluster.reasonOf("other")).toContain(`on host-${home}`);
+  });
+
+  test("start where one of them must run, whichever comes first", async () => {
+    const cluster = await VolumeCluster.start();
+    await cluster.create("writer", mounting([made("/srv/site/html")]));
+    await cluster.create("reader", mounting([made("/srv/site", true)], replicas(2)));
+    await cluster.create("editor", mounting([made("/srv/site/html")], on("c")));
+    await cluster.run();
+    expect(["writer", "reader", "editor"].flatMap((name) => cluster.nodesOf(name))).toEqual(
+      Array(4).fill("c"),
+    );
+    expect(cluster.list()).toMatchObject([{ NodeID: "c", Services: ["editor", "writer"] }]);
+  });
+
+  test("have a folder each if their constraints keep them apart", async () => {
+    const cluster = await VolumeCluster.start();
+    await cluster.create("first", mounting([made("/srv/pg")], on("a")));
+    await cluster.create("second", mounting([made("/srv/pg")], on("b")));
+    await cluster.run();
+    expect([cluster.nodeOf("first"), cluster.nodeOf("second")]).toEqual(["a", "b"]);
+    await expect(cluster.forget("/srv/pg")).rejects.toThrow("expected one of first:/srv/pg (on");
+    await cluster.remove("first");
+    await cluster.run();
+    await cluster.forget("first:/srv/pg");
+    await cluster.run();
+    expect(cluster.homes()["second:/srv/pg"]).toBe("b");
+  });
+});
+
+describe("no home binds", () => {
+  test.for([
+    ["the engine's socket", made("/var/run/docker.sock")],
+    ["a folder that services only read", made("/mnt/media", true)],
+    ["Swarm's plain bind mount", plain("/mnt/media")],
+  ] as const)("%s", async ([, mount]) => {
+    const cluster = await VolumeCluster.start();
+    for (const id of NODES) cluster.machine(id).folders.set(mount.Source ?? "", "filled:1");
+    await cluster.create("one", mounting([mount]));
+    await cluster.create("many", mounting([mount], replicas(3)));
+    await cluster.run();
+    expect(cluster.nodesOf("many")).toEqual(NODES);
+    const first = cluster.nodeOf("one");
+    await cluster.setAvailability(first, "drain");
+    await cluster.run();
+    expect(cluster.nodeOf("one")).not.toBe(first);
+    expect(cluster.list()).toEqual([]);
+  });
+
+  test("replicas that each write their node's folder", async () => {
+    const cluster = await VolumeCluster.start();
+    await cluster.create("cache", mounting([made("/srv/cache")], replicas(3)));
+    await cluster.run();
+    expect([cluster.nodesOf("cache"), nodesWith(cluster, "/srv/cache")]).toEqual([NODES, NODES]);
+  });
+
+  test("a folder on NFS, but no node makes a local one in its place", async () => {
+    const cluster = await VolumeCluster.start();
+    for (const id of ["a", "c"]) cluster.machine(id).folders.set("/nfs/pg", "shared");
+    await cluster.create("db", mounting([made("/nfs/pg")], on("a")));
+    await cluster.run();
+    await cluster.update("db", { TaskTemplate: { Placement: {} } });
+    await cluster.setAvailability("a", "drain");
+    await cluster.run(30);
+    expect([cluster.nodeOf("db"), nodesWith(cluster, "/nfs/pg")]).toEqual(["c", ["a", "c"]]);
+    expect(cluster.events).toEqual([]);
+  });
+});
+
+describe("a folder that the deploy saw on a node", () => {
+  test("keeps all replicas there until it is forgotten", async () => {
+    const cluster = await VolumeCluster.start("anywhere");
+    const spec = { ...noted({ "/app/html": { Node: "c" } }), ...replicas(3) };
+    await cluster.create("web", mounting([made("/app/html", true)], spec));
+    await cluster.run();
+    expect(cluster.nodesOf("web")).toEqual(["c", "c", "c"]);
+    await cluster.setAvailability("c", "drain");
+    await cluster.run();
+    expect(cluster.reasonOf("web")).toContain("waits for folder /app/html on host-c");
+    await cluster.forget("/app/html");
+    await cluster.run();
+    expect(cluster.nodesOf("web")).toHaveLength(3);
+  });
+
+  test.for([
+    [false, "c"],
+    [true, "a"],
+  ] as const)("outlasts `stack rm` unless it is read-only: %s", async ([readOnly, expected]) => {
+    const cluster = await VolumeCluster.start();
+    const from = (Node: string): ServiceSpec =>
+      mounting([made("/app/data", readOnly)], noted({ "/app/data": { Node } }));
+    await cluster.create("web", from("c"));
+    await cluster.run();
+    await cluster.remove("web");
+    await cluster.run(1);
+    await cluster.create("web", from("a"));
+    await cluster.run();
+    expect(cluster.nodeOf("web")).toBe(expected);
+  });
+
+  test("gets its home from the label without a new task", async () => {
+    const cluster = await VolumeCluster.start("anywhere");
+    for (const id of NODES) cluster.machine(id).folders.set("/app/data", `filled:${id}`);
+    await cluster.create("db", mounting([plain("/app/data")]));
+    await cluster.run();
+    const home = cluster.nodeOf("db");
+    await cluster.update("db", noted({ "/app/data": { Node: home } }));
+    await cluster.create("busy", mounting([], { ...on(home), ...replicas(3) }));
+    await cluster.run();
+    expect(cluster.tasks("db")).toHaveLength(1);
+    await cluster.restart("db");
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe(home);
+  });
+
+  test("lets a task move to a node that has content there too, and else makes it wait", async () => {
+    const cluster = await VolumeCluster.start();
+    cluster.machine("c").folders.set("/srv/pg", "filled:c");
+    cluster.machine("a").folders.set("/srv/pg", "empty:a");
+    const notes = noted({ "/srv/pg": { Node: "c", Found: true } });
+    await cluster.create("db", mounting([plain("/srv/pg")], notes));
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe("c");
+    await cluster.setAvailability("c", "drain");
+    await cluster.run(30);
+    expect(cluster.reasonOf("db")).toContain("waits for folder /srv/pg on host-c");
+    await cluster.addNode("d");
+    cluster.machine("d").folders.set("/srv/pg", "filled:d");
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe("d");
+  });
+});

@@ -1,0 +1,217 @@
+/** A backup that is reported as good holds the data. */
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eventually } from "../../../lib/wait.ts";
+import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
+
+const IMAGE = "skep-test/busybox";
+const IDLE = ["sh", "-c", "trap exit TERM; while :; do sleep 0.2; done"];
+
+async function createSecrets(stage: Stage, name: string) {
+  const folder = join(stage.hosts.folder, `${name}-backups`);
+  mkdirSync(folder);
+  for (const [secret, text] of Object.entries({ url: folder, password: "sesame" })) {
+    const file = join(stage.hosts.folder, `${name}-${secret}`);
+    writeFileSync(file, text);
+    await stage.manager.dockerOk("secret", "create", `${name}-${secret}`, file);
+  }
+  const labels = {
+    "skep.backup.repository": `${name}-url`,
+    "skep.backup.password": `${name}-password`,
+  };
+  return { folder, labels };
+}
+
+/** The service and its volume have one name. Resolves with the folder of the backups. */
+async function deploy(stage: Stage, name: string, more: object = {}, ...flags: string[]) {
+  const { folder, labels } = await createSecrets(stage, name);
+  const all = { "skep.backup": "manual", ...labels, ...more };
+  await stage.manager.dockerOk(
+    ...["service", "create", "-d", "--name", name, "--mount", `source=${name},target=/data`],
+    ...Object.entries(all).flatMap((label) => ["--label", label.join("=")]),
+    ...(flags.length > 0 ? flags : [IMAGE]),
+    ...IDLE,
+  );
+  await stage.container(name);
+  await eventually(`${name} has a home`, SOON_MS, async () => {
+    const volumes = JSON.parse((await stage.skep("volume", "ls", "--json")).stdout);
+    return volumes.some(({ Name, State }) => Name === name && /ready|not local/.test(State));
+  });
+  return folder;
+}
+
+const backUp = (stage: Stage, ...args: string[]) => stage.skep("volume", "backup", ...args);
+
+const update = (stage: Stage, ...args: string[]) =>
+  ok(stage.manager.run("docker", "-H", stage.manager.host, "service", "update", "-d", ...args));
+
+async function snapshots(stage: Stage, name: string): Promise<readonly string[]> {
+  const { stdout } = await stage.skep("volume", "snapshots", name, "--json");
+  return JSON.parse(stdout).map(({ ID }) => ID.slice(0, 8));
+}
+
+function status(stage: Stage, pattern: RegExp, isShown = true): Promise<boolean> {
+  return eventually(`skep status ${isShown ? "has" : "lacks"} ${pattern}`, SOON_MS, async () => {
+    return pattern.test((await stage.skep("status")).stdout) === isShown;
+  });
+}
+
+const COMMAND = "skep.backup.command";
+const PIPELINE = "cat /tmp/source | gzip > /data/dump.gz";
+const FILL = "head -c 50000 /dev/urandom > /tmp/source; head -c 500000 /dev/urandom > /data/rows";
+
+export const BACKUPS: Sequences = {
+  D9: {
+    title: "a failing pipeline fails the backup, and an empty dump removes no snapshot",
+    async play(stage) {
+      await deploy(stage, "d9", { [COMMAND]: PIPELINE, "skep.backup.keep": "2" });
+      await stage.exec("d9", FILL);
+      assert.doesNotMatch(await ok(backUp(stage, "d9")), /warning/);
+      const [real] = await snapshots(stage, "d9");
+      await stage.exec("d9", "rm /tmp/source");
+      for (const _ of [1, 2]) assert.match(await refused(backUp(stage, "d9")), /exited with 1/);
+      assert.deepEqual(await snapshots(stage, "d9"), [real]);
+
+      await stage.exec("d9", "touch /tmp/source");
+      for (const _ of [1, 2]) assert.match(await ok(backUp(stage, "d9")), /dump\.gz has 20 B/);
+      await status(stage, /backup of d9 is far smaller/);
+      assert.equal((await snapshots(stage, "d9"))[0], real);
+      const question = await refused(stage.skep("volume", "restore", "d9"));
+      assert.match(question, new RegExp(`choose one:\\s+--snapshot ${real}`));
+      await ok(backUp(stage, "--accept-size", "d9"));
+      await status(stage, /far smaller/, false);
+      assert.doesNotMatch(await ok(backUp(stage, "d9")), /warning/);
+      assert.equal((await snapshots(stage, "d9")).length, 2);
+    },
+  },
+
+  "script-dump": {
+    title: "the dump of a script is measured too",
+    async play(stage) {
+      await deploy(stage, "script", { [COMMAND]: "sh /tmp/script" });
+      await stage.exec("script", `${FILL}; echo '${PIPELINE}' > /tmp/script`);
+      await ok(backUp(stage, "script"));
+      await stage.exec("script", "rm /tmp/source");
+      assert.match(await ok(backUp(stage, "script")), /dump\.gz has 20 B/);
+    },
+  },
+
+  D10: {
+    title: "a repository that is gone fails each backup, until the operator asks for a new one",
+    async play(stage) {
+      const folder = await deploy(stage, "d10");
+      await stage.exec("d10", "echo row > /data/rows");
+      await ok(backUp(stage, "d10"));
+      renameSync(folder, `${folder}-unmounted`);
+      mkdirSync(folder);
+      for (const _ of [1, 2]) assert.match(await refused(backUp(stage, "d10")), /is gone/);
+      assert.ok(!existsSync(join(folder, "d10")));
+      await status(stage, /backup of d10 has failed/);
+      assert.doesNotMatch(await ok(backUp(stage, "--new-repository", "d10")), /warning/);
+      await ok(backUp(stage, "d10"));
+    },
+  },
+
+  D11: {
+    title: "a volume with mount options is refused by name",
+    async play(stage) {
+      const options = ["type=none", "o=bind", "device=/srv"].flatMap((option) => ["-o", option]);
+      for (const host of stage.hosts.nodes)
+        await host.engine("volume", "create", ...options, "d11");
+      await deploy(stage, "d11");
+      assert.match(await refused(backUp(stage, "d11")), /volume d11, because .* mount options/);
+      await status(stage, /Volume d11 is not backed up/);
+    },
+  },
+
+  "stopped-backups": {
+    title: "the command that ends a volume's backups warns, and leaves a problem",
+    async play(stage) {
+      await deploy(stage, "stopped");
+      await stage.exec("stopped", "echo row > /data/rows");
+      await ok(backUp(stage, "stopped"));
+      const problem = /olume stopped is no longer backed up/;
+      const labels = ["", ".repository", ".password"].map((end) => `--label-rm=skep.backup${end}`);
+      assert.match(await update(stage, ...labels, "stopped"), problem);
+      await status(stage, problem);
+      const { stdout } = await stage.skep("service", "history", "stopped", "--json");
+      const last = Math.max(...JSON.parse(stdout).map(({ Version }) => Version));
+      await ok(stage.skep("service", "rollback", "-d", "stopped"));
+      await status(stage, problem, false);
+      const back = stage.skep("service", "rollback", "-d", "--to", `${last}`, "stopped");
+      assert.match(await ok(back), problem);
+      await status(stage, problem);
+      await ok(backUp(stage, "--accept-stop", "stopped"));
+      await status(stage, problem, false);
+    },
+  },
+
+  "renamed-volume": {
+    title: "a deploy that renames a volume warns, and its removal ends the problem",
+    async play(stage) {
+      const labels = { "skep.backup": "manual", ...(await createSecrets(stage, "shop")).labels };
+      const up = (volume: string) => {
+        const db = {
+          image: IMAGE,
+          command: IDLE,
+          volumes: [`${volume}:/data`],
+          deploy: { labels },
+        };
+        const folder = stage.project("shop", { services: { db }, volumes: { [volume]: {} } });
+        return ok(stage.skepIn(folder, "up"));
+      };
+      await up("old");
+      const { host } = await stage.container("shop_db");
+      await ok(backUp(stage, "shop_old"));
+      const problem = /olume shop_old is no longer backed up/;
+      assert.match(await up("new"), problem);
+      await status(stage, problem);
+      await host.engine("container", "prune", "-f");
+      await host.engine("volume", "rm", "shop_old");
+      await status(stage, problem, false);
+    },
+  },
+
+  "left-out": {
+    title: "a backup names the files in an image's VOLUME, and a shell without pipefail",
+    async play(stage) {
+      const host = stage.host(2);
+      // This sh refuses -o, as an old dash does.
+      const script = `rm /bin/sh; printf '%s\\n' '#!/bin/busybox ash' '[ "$1" = -o ] && exit 2' \\
+        'exec /bin/busybox ash "$@"' > /bin/sh; chmod +x /bin/sh`;
+      await host.engine("run", "--name", "left-out-base", IMAGE, "sh", "-c", script);
+      await host.engine("commit", "-c", "VOLUME /uploads /unused", "left-out-base", "left-out");
+      const place = ["--constraint", `node.hostname==${host.name}`, "--no-resolve-image"];
+      await deploy(stage, "left", { [COMMAND]: PIPELINE }, ...place, "left-out");
+      await stage.exec("left", `${FILL}; echo photo > /uploads/photo`);
+      const output = await ok(backUp(stage, "left"));
+      assert.match(output, /neither bash nor an sh with pipefail.*files in \/uploads are left out/);
+      assert.doesNotMatch(output, /unused/);
+    },
+  },
+
+  "size-drop": {
+    title: "a drop in size outlives a move and a restart of the manager, and ends with a restore",
+    hosts: { engine: "docker-20" },
+    async play(stage) {
+      await deploy(stage, "drop", { "skep.backup.keep": "1" });
+      await stage.exec("drop", FILL);
+      await ok(backUp(stage, "drop"));
+      const [real] = await snapshots(stage, "drop");
+      await stage.exec("drop", "rm /data/rows");
+      assert.match(await ok(backUp(stage, "drop")), /the volume is empty/);
+      const { host } = await stage.container("drop");
+      const other = stage.hosts.nodes.find((one) => one !== host);
+      await ok(stage.skep("volume", "move", "drop", other.name));
+      await stage.upgrade(stage.manager);
+      await stage.exec("drop", "echo row > /data/rows");
+      assert.match(await ok(backUp(stage, "drop")), new RegExp(`in snapshot ${real}`));
+      await ok(stage.skep("volume", "restore", "drop", "--snapshot", real));
+      await status(stage, /far smaller/, false);
+      assert.equal(await stage.exec("drop", "wc -c < /data/rows"), "500000");
+      assert.doesNotMatch(await ok(backUp(stage, "drop")), /warning/);
+      assert.equal((await snapshots(stage, "drop")).length, 1);
+    },
+  },
+};
