@@ -181,18 +181,18 @@ function writeImports(fields) {
   const numbered = named(fields.filter(({ type }) => type in protobuf.types.packed));
   const types = named(fields).filter((name) => name !== "object");
   const homes = [
-    [/Id$/, "../../ids.ts"],
+    [/Id$/, "../../util/ids.ts"],
     [/Spec$/, "../spec.ts"],
     [{ test: (name) => numbered.includes(name) }, "../task-state.ts"],
-    [/^(ProblemKind|Severity)$/, "../../problems/problem.ts"],
-    [/^(MessageFormat|News)$/, "../../notify/message.ts"],
+    [/^(ProblemKind|Severity)$/, "../../features/problems/problem.ts"],
+    [/^(MessageFormat|News)$/, "../../features/notify/message.ts"],
     [/./, "../objects.ts"],
   ];
   const homeOf = (name) => homes.find(([pattern]) => pattern.test(name))[1];
   const converters = numbered.flatMap((name) => [`decode${name}`, `encode${name}`]);
   return [
     'import type { skep } from "../../../proto/messages.ts";',
-    'import type { Instant } from "../../clock.ts";',
+    'import type { Instant } from "../../util/clock.ts";',
     ...homes.map(([, file]) => {
       return `import type { ${types.filter((name) => homeOf(name) === file).join(", ")} } from "${file}";`;
     }),
