@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
-import { progressOf } from "./converge.ts";
+import { progressOf, waitUntilConverged } from "./converge.ts";
 
 const service = (over: Partial<ApiService> = {}): ApiService => ({
   ID: "s",
@@ -73,3 +73,37 @@ test.each<[string, ApiService, ApiTask[], object]>([
 ])("service progress: %s", (_name, present, tasks, expected) => {
   expect(progressOf(present, tasks, [node])).toMatchObject(expected);
 });
+
+/** Waits at managers whose rollback has ended before the first poll. */
+function waitAfterRollback(wait: object): Promise<void> {
+  const UpdateStatus = { State: "rollback_completed", StartedAt: "2026-01-02T00:00:00Z" };
+  const call = async (path: string, options?: { query: { filters: string } }) => {
+    if (path === "/nodes") return [node];
+    if (path !== "/tasks") return service({ UpdateStatus });
+    const failed = options?.query.filters.includes("up-to-date")
+      ? []
+      : [task("rejected", "No such image", "shutdown")];
+    return [task("running"), task("running"), ...failed];
+  };
+  let now = 0;
+  const context = {
+    api: () => ({ call }),
+    now: () => (now += 2_000),
+    signal: new AbortController().signal,
+  };
+  return waitUntilConverged(context, "s", { quiet: true, timeoutMs: 60_000, ...wait });
+}
+
+test.each([undefined, { State: "rollback_completed", StartedAt: "2026-01-01T00:00:00Z" }])(
+  "an update fails if it was rolled back between two polls (earlier status: %j)",
+  async (earlier) => {
+    await expect(waitAfterRollback({ earlier })).rejects.toThrow(/rolled back.*No such image/);
+  },
+);
+
+test.each([{ goesBack: true }, { earlier: { StartedAt: "2026-01-02T00:00:00Z" } }])(
+  "a rollback that was asked for, or came before the command, is no failure: %j",
+  async (wait) => {
+    await expect(waitAfterRollback(wait)).resolves.toBeUndefined();
+  },
+);

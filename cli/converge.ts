@@ -64,11 +64,38 @@ export function progressOf(
   };
 }
 
+interface Wait {
+  readonly quiet: boolean;
+  readonly timeoutMs: number;
+  /** The service's status before the command. */
+  readonly earlier: ApiService["UpdateStatus"];
+  /** The command has asked for a rollback, or goes on with one. */
+  readonly goesBack: boolean;
+}
+
+/** True if a rollback that the command did not ask for has begun since. */
+function isUndone({ UpdateStatus: status }: ApiService, { earlier, goesBack }: Wait): boolean {
+  const isBack = status?.State?.startsWith("rollback_") === true;
+  return isBack && !goesBack && status.StartedAt !== earlier?.StartedAt;
+}
+
+/** For a rollback whose own message was not seen: it may end between two polls. */
+async function rollbackReason(context: CliContext, id: string): Promise<string> {
+  const query = { filters: filtersQuery([`service=${id}`]) };
+  const tasks = await context.api().call<ApiTask[]>("/tasks", { query });
+  const newest = tasks
+    .filter(({ Status }) => Status.Err)
+    .toSorted((a, b) => Date.parse(b.CreatedAt ?? "") - Date.parse(a.CreatedAt ?? ""))[0];
+  const error = newest && `. The last task that failed was ${newest.ID}: ${newest.Status.Err}`;
+  return `update rolled back${error ?? ""}`;
+}
+
 export async function waitUntilConverged(
   context: CliContext,
   id: string,
-  { quiet, timeoutMs }: { readonly quiet: boolean; readonly timeoutMs: number },
+  wait: Wait,
 ): Promise<void> {
+  const { quiet, timeoutMs } = wait;
   const api = context.api();
   const deadline = context.now() + timeoutMs;
   let last = "";
@@ -94,6 +121,7 @@ export async function waitUntilConverged(
         throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
       }
       rolledBack ||= progress.rolledBack;
+      if (isUndone(service, wait)) rolledBack ||= await rollbackReason(context, id);
       if (rolledBack !== "" && progress.done) {
         throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
       }

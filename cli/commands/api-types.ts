@@ -41,7 +41,11 @@ export interface ApiService {
   readonly Spec: ServiceSpec;
   readonly PreviousSpec?: ServiceSpec;
   readonly Endpoint?: { readonly Ports?: readonly ApiPort[] };
-  readonly UpdateStatus?: { readonly State?: string; readonly Message?: string };
+  readonly UpdateStatus?: {
+    readonly State?: string;
+    readonly Message?: string;
+    readonly StartedAt?: string;
+  };
   readonly ServiceStatus?: {
     readonly RunningTasks: number;
     readonly DesiredTasks: number;

@@ -163,7 +163,7 @@ function registerCreate(service: Command, context: CliContext): void {
       warnOfDecimalModes(context, flags);
       const { ID } = await write(context, "/services/create", spec, { ...options, image });
       context.write(`${ID}\n`);
-      await settle(context, ID, options);
+      await settle(context, { ID }, options);
     },
   );
 }
@@ -254,11 +254,12 @@ async function update(
   options: WriteOptions,
   change?: (spec: ServiceSpec) => Promise<ServiceSpec>,
 ): Promise<void> {
-  const { ID, Version, Spec } = await getService(context, name);
+  const before = await getService(context, name);
+  const { ID, Version, Spec } = before;
   const query = { version: Version.Index, rollback: change === undefined ? "previous" : undefined };
   await write(context, `/services/${ID}/update`, (await change?.(Spec)) ?? Spec, options, query);
   context.write(`${Spec.Name}\n`);
-  await settle(context, ID, options);
+  await settle(context, before, options, change === undefined);
 }
 
 async function scale(
@@ -273,16 +274,17 @@ async function scale(
     }
     return { name: pair.slice(0, at), replicas: parseCount(pair.slice(at + 1), pair.slice(0, at)) };
   });
-  const ids: string[] = [];
+  const scaled: ApiService[] = [];
   for (const { name, replicas } of wanted) {
-    const { ID, Version, Spec } = await getService(context, name);
+    const before = await getService(context, name);
+    const { ID, Version, Spec } = before;
     const spec = scaledServiceSpec(Spec, replicas);
     await write(context, `/services/${ID}/update`, spec, {}, { version: Version.Index });
     // The manager's warning has said why the count of such a service stays.
     if (rangeOf(Spec) === undefined) context.write(`${name} scaled to ${replicas}\n`);
-    ids.push(ID);
+    scaled.push(before);
   }
-  for (const id of ids) await settle(context, id, options);
+  for (const before of scaled) await settle(context, before, options);
 }
 
 /** @param body the action's arguments */
@@ -293,7 +295,8 @@ export async function act(
   options: WaitOptions,
   body: object = {},
 ): Promise<void> {
-  const { ID, Spec } = await getService(context, name);
+  const before = await getService(context, name);
+  const { ID, Spec } = before;
   // An older manager answers with no body.
   const answer = await context
     .api()
@@ -304,7 +307,14 @@ export async function act(
     });
   for (const warning of answer?.Warnings ?? []) warn(context, warning);
   context.write(`${Spec.Name}\n`);
-  await settle(context, ID, options);
+  const resumesRollback =
+    action === "resume-update" && before.UpdateStatus?.State === "rollback_paused";
+  await settle(
+    context,
+    before,
+    options,
+    resumesRollback || ["rollback", "abort-update"].includes(action),
+  );
 }
 
 function getService(context: CliContext, name: string): Promise<ApiService> {
@@ -339,9 +349,14 @@ async function write(
   return answer;
 }
 
-async function settle(context: CliContext, id: string, options: WaitOptions): Promise<void> {
+async function settle(
+  context: CliContext,
+  { ID, UpdateStatus: earlier }: Pick<ApiService, "ID" | "UpdateStatus">,
+  options: WaitOptions,
+  goesBack = false,
+): Promise<void> {
   // Set by `skep plan`, where the end is reached at once, or never.
   if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
   const { quiet = false, timeout = Number.POSITIVE_INFINITY } = options;
-  await waitUntilConverged(context, id, { quiet, timeoutMs: timeout / 1e6 });
+  await waitUntilConverged(context, ID, { quiet, timeoutMs: timeout / 1e6, earlier, goesBack });
 }
