@@ -5,9 +5,10 @@ import { isHeld } from "../../shared/domain/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { canarySize, canaryWaitMs, isHeldBack, promoted } from "./canary.ts";
 import type { Plan } from "./context.ts";
+import { fallbackFor } from "./fallback.ts";
 import { servedTo } from "./hold.ts";
 import { CANARY_WAIT_LABEL } from "./labels.ts";
-import { endedByItself, isPaused, updateRulesOf } from "./policy.ts";
+import { endedByItself, updateRulesOf } from "./policy.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
 
 /** Scaling and placement give tasks of either version, so the version alone does not tell. */
@@ -23,26 +24,14 @@ export function hasNewSpec({ view, context }: Plan, service: Service, task: Task
  */
 export function serviceForTask(plan: Plan, service: Service, replaced?: Task): Service {
   if (isHeld(service)) return servedTo(plan.view, service, replaced);
-  const own = replaced && specToRetain(plan, service, replaced);
-  if (own !== undefined) return { ...service, ...own };
+  const old = replaced && fallbackFor(plan, service, replaced);
+  const own = old && plan.view.specOf(old.specVersion);
+  if (old && own) return { ...service, spec: own, specVersion: old.specVersion };
   const { previousSpec: spec, previousSpecVersion: specVersion } = service;
   if (!isHeldBack(service) || spec === undefined || specVersion === undefined) return service;
   if (!plan.view.revisions.has(specVersion)) return service;
   if (replaced !== undefined && hasNewSpec(plan, service, replaced)) return service;
   return { ...service, spec, specVersion };
-}
-
-/** An update that paused before any of its tasks could start must not get in through a crash. */
-function specToRetain(
-  plan: Plan,
-  service: Service,
-  task: Task,
-): Pick<Service, "spec" | "specVersion"> | undefined {
-  const { specVersion } = task;
-  if (!isPaused(service) || specVersion <= (service.spentVersion ?? 0)) return undefined;
-  const spec = plan.view.specOf(specVersion);
-  const isKept = plan.view.isDirty(task, plan.context.nodes) && plan.isUntried;
-  return spec !== undefined && isKept ? { spec, specVersion } : undefined;
 }
 
 /** Looks at all slots, so call it only when an update starts, waits or has nothing to do. */

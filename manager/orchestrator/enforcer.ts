@@ -10,7 +10,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { Change } from "../store/types.ts";
-import { isFinished } from "./history.ts";
+import { hasUpdateEnded } from "./history.ts";
 import { changeTask } from "./orchestrator-actions.ts";
 import { isJob } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
@@ -23,8 +23,7 @@ import { holderFor } from "./slot-successor.ts";
 export function specToKeep(view: ServiceView, task: Task, node: Node): ServiceSpec | undefined {
   const { service, mode } = view;
   if (service === undefined) return undefined;
-  const hasEnded = service.updateStatus?.state.endsWith("completed") ?? isFinished(service);
-  const isOutdated = !hasEnded && view.isDirty(task, new Map([[node.id, node]]));
+  const isOutdated = !hasUpdateEnded(service) && view.isDirty(task, new Map([[node.id, node]]));
   const own = isJob(mode) || isOutdated ? view.specOf(task.specVersion) : undefined;
   return own ?? service.spec;
 }

@@ -3,12 +3,21 @@
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
-import { servedSpec } from "../../shared/domain/served-spec.ts";
+import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { isHeldBack } from "./canary.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
+import { compareSpecs } from "./dirty.ts";
+import { lastWorking } from "./fallback.ts";
+import { hasUpdateEnded } from "./history.ts";
 import { desire } from "./orchestrator-actions.ts";
+import { allTasks, isIncoming, noNodeFor, planOutgoing } from "./outgoing.ts";
+import { updateRulesOf } from "./policy.ts";
+import type { Slot, Touched } from "./service-view.ts";
 import { planSlot } from "./slot-plan.ts";
+import { planUpdate } from "./update.ts";
+import { putService, withStatus } from "./update-status.ts";
 
 export type Participation =
   | "full"
@@ -17,13 +26,84 @@ export type Participation =
   | "none";
 
 export function participation(node: Node | undefined, service: Service): Participation {
+  const constraints = servedSpec(service).TaskTemplate?.Placement?.Constraints;
+  return node !== undefined && nodeMeets(constraints, node) ? availabilityOf(node) : "none";
+}
+
+function availabilityOf(node: Node | undefined): Participation {
   const absence = absenceOf(node);
   if (node === undefined || absence === "gone" || node.spec.Availability === "drain") return "none";
-  if (!nodeMeets(servedSpec(service).TaskTemplate?.Placement?.Constraints, node)) return "none";
   return node.spec.Availability === "pause" || absence !== undefined ? "paused" : "full";
 }
 
-export function planGlobalNode(plan: Plan, service: Service, nodeId: string): void {
+export function planGlobal(plan: Plan, service: Service, touched: Touched): void {
+  const { view, context } = plan;
+  const { nodes } = context;
+  const takesPart = (key: string): boolean => participation(nodes.get(key), service) === "full";
+  const isUpdating = !hasUpdateEnded(service) && !isHeld(service);
+  const spared = isUpdating ? [...view.slots.values()].filter((one) => isSpared(plan, one)) : [];
+  const isActive = ({ key }: Slot): boolean => availabilityOf(nodes.get(key)) === "full";
+  for (const slot of spared.filter(isActive)) planSlot(plan, service, slot, "running");
+  const moves = isUpdating && planNewNodes(plan, service, spared, takesPart);
+  const keys = new Set([
+    ...(touched.whole || view.awaitsTasks ? nodes.keys() : []),
+    ...touched.keys,
+  ]);
+  view.awaitsTasks = moves || spared.length > 0;
+  for (const { key } of spared) keys.delete(key);
+  for (const key of keys) if (!moves || !takesPart(key)) planNode(plan, service, key);
+  if (!moves) planUpdate(plan, service, touched.keys, takesPart);
+}
+
+/**
+ * A constraint that excludes a node asks for the end of the node's task, but not while the new spec
+ * has started nowhere. With the failure action `continue`, constraints alone stop all tasks.
+ */
+function isSpared(plan: Plan, { key }: Slot): boolean {
+  const { view, context } = plan;
+  const { service } = view;
+  const node = context.nodes.get(key);
+  if (service === undefined || participation(node, service) !== "none") return false;
+  const old = lastWorking(plan, key);
+  const spec = old && view.specOf(old.specVersion);
+  if (spec === undefined || participation(node, { ...service, spec }) === "none") return false;
+  const isAsked =
+    updateRulesOf(service).failureAction === "continue" &&
+    compareSpecs(spec, service.spec) === "placement";
+  return !isAsked && plan.isUntried;
+}
+
+/**
+ * Where the service keeps none of its nodes, no rolling update tries the new spec.
+ * @returns true while tasks on the new nodes are to take over from the spared ones
+ */
+function planNewNodes(
+  plan: Plan,
+  service: Service,
+  spared: readonly Slot[],
+  takesPart: (key: string) => boolean,
+): boolean {
+  const { view, context } = plan;
+  if (spared.length === 0 && !allTasks(plan).some((task) => isIncoming(plan, task))) return false;
+  const keys = [...context.nodes.keys()].filter(takesPart).sort();
+  const staying = keys.flatMap((key) => view.slots.get(key)?.tasks.filter(isWanted) ?? []);
+  if (staying.some((task) => !isIncoming(plan, task))) return false;
+  if (keys.length > 0 && isHeldBack(service)) return false;
+  if (service.updateStatus === undefined) {
+    putService(plan, service, withStatus(service, "updating", "update in progress", context.now));
+    return true;
+  }
+  return planOutgoing(plan, service, {
+    tasks: spared.flatMap(({ tasks }) => tasks.filter(isWanted)),
+    end: "shutdown",
+    freeKeys: () => keys,
+    noPlace:
+      `${noNodeFor(service)}. To stop the service on all nodes, change only its constraints, ` +
+      "with --update-failure-action continue",
+  });
+}
+
+function planNode(plan: Plan, service: Service, nodeId: string): void {
   const node = plan.context.nodes.get(nodeId);
   const slot = plan.view.slots.get(nodeId);
   const part = participation(node, service);

@@ -24,6 +24,11 @@ export function isFinished(service: Service): boolean {
   return historyOf(service).at(-1) === service.specVersion;
 }
 
+/** A rollback is in the history from its start, so its status tells. */
+export function hasUpdateEnded(service: Service): boolean {
+  return service.updateStatus?.state.endsWith("completed") ?? isFinished(service);
+}
+
 export function withVersion(service: Service, version: number): readonly number[] {
   const others = historyOf(service).filter((one) => one !== version);
   return [...others, version].slice(-MAX_VERSIONS);

@@ -5,7 +5,7 @@
 
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { servedSpec } from "../../shared/domain/served-spec.ts";
+import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { currentRun, scheduleOf } from "../features/cron/schedule.ts";
@@ -13,9 +13,12 @@ import { isStopping, planSchedule } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
-import { restartRulesOf } from "./policy.ts";
-import type { Touched } from "./service-view.ts";
+import { allTasks, noNodeFor, planOutgoing } from "./outgoing.ts";
+import { isLost, isPaused, restartRulesOf } from "./policy.ts";
+import type { Slot, Touched } from "./service-view.ts";
 import { planSlot } from "./slot-plan.ts";
+import { isAtWork } from "./slot-successor.ts";
+import { putService } from "./update-status.ts";
 
 /** Per plan; the next one does the rest. Many, because each plan looks at all slots. */
 const MAX_FILLS = 4_000;
@@ -26,7 +29,13 @@ export function planJob(plan: Plan, service: Service, touched: Touched): void {
     ? (service.schedule ?? scheduleOf(service, plan.context.now))
     : undefined;
   const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
-  for (const slot of touched.slots) {
+  const { view } = plan;
+  const isDeferred = schedule === undefined && planEarlierRun(plan, service);
+  const slots = view.awaitsTasks ? [...view.slots.values()] : touched.slots;
+  const whole = touched.whole || view.awaitsTasks;
+  view.awaitsTasks = isDeferred;
+  if (isDeferred) return;
+  for (const slot of slots) {
     const earlier = slot.tasks.filter((task) => !isCurrent(task));
     // A schedule's earlier runs stay as its history.
     if (schedule === undefined) plan.act(...removals(earlier));
@@ -35,9 +44,45 @@ export function planJob(plan: Plan, service: Service, touched: Touched): void {
   }
   if (schedule === undefined || currentRun(schedule) !== undefined) {
     if (plan.view.mode === "replicated-job") planReplicatedJob(plan, service, isCurrent);
-    else planGlobalJob(plan, service, touched);
+    else planGlobalJob(plan, service, whole, slots);
   }
   if (schedule !== undefined) planSchedule(plan, service, schedule);
+}
+
+/**
+ * The earlier run goes on until the first tasks of the new one are prepared.
+ * @returns true while the new run may not begin
+ */
+function planEarlierRun(plan: Plan, service: Service): boolean {
+  const { view, context } = plan;
+  if (service.updateStatus?.state === "updating" && service.hold === undefined) {
+    // A user has resumed the update. No rolling update would end that status.
+    const { updateStatus: _, ...resumed } = service;
+    putService(plan, service, resumed);
+    return true;
+  }
+  const earlier = allTasks(plan).filter((task) => task.jobIteration !== service.jobIteration);
+  const { MaxConcurrent = 1, TotalCompletions = MaxConcurrent } =
+    service.spec.Mode?.ReplicatedJob ?? {};
+  const first = Math.min(MaxConcurrent, TotalCompletions, MAX_FILLS);
+  const goesOn = (task: Task): boolean =>
+    first > 0 && isAtWork(task) && !isLost(context.nodes.get(task.nodeId));
+  const tasks = earlier.filter(goesOn);
+  const freeKeys = (): readonly string[] =>
+    view.mode === "global-job"
+      ? [...context.nodes.values()].filter((node) => takesJobs(node, service)).map(({ id }) => id)
+      : Array.from({ length: first }, (_, slot) => String(slot));
+  const isDeferred = isHeld(service)
+    ? tasks.length > 0
+    : planOutgoing(plan, service, {
+        tasks,
+        end: "remove",
+        freeKeys,
+        noPlace: noNodeFor(service),
+      }) || isPaused(service);
+  // The tasks that have ended stay as the earlier run's record.
+  if (isDeferred) plan.act(...removals(earlier.filter((task) => isAlive(task) && !goesOn(task))));
+  return isDeferred;
 }
 
 function isAlive(task: Task): boolean {
@@ -70,7 +115,7 @@ function planReplicatedJob(plan: Plan, service: Service, isCurrent: (task: Task)
 }
 
 /** As in Swarm, ignores nodes that join later. */
-function planGlobalJob(plan: Plan, service: Service, { whole, slots }: Touched): void {
+function planGlobalJob(plan: Plan, service: Service, whole: boolean, slots: readonly Slot[]): void {
   const { nodes } = plan.context;
   // These may be back after they were drained or down.
   const known = slots.flatMap(({ key }) => nodes.get(key) ?? []);

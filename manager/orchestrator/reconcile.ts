@@ -4,7 +4,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { isHeldForMigration } from "../../shared/features/migration/stage.ts";
 import { Plan, type PlanContext } from "./context.ts";
-import { participation, planGlobalNode } from "./global.ts";
+import { planGlobal } from "./global.ts";
 import { unneededRevisions } from "./history.ts";
 import { planJob } from "./jobs.ts";
 import { planMigrating } from "./migrating.ts";
@@ -32,7 +32,6 @@ export function reconcileService(view: ServiceView, context: PlanContext): Plan 
 }
 
 function planMode(plan: Plan, service: Service, touched: Touched): void {
-  const { nodes } = plan.context;
   if (isHeldForMigration(service)) {
     planMigrating(plan, service, touched);
     return;
@@ -48,13 +47,9 @@ function planMode(plan: Plan, service: Service, touched: Touched): void {
       for (const { occupied, tasks } of touched.slots) if (!occupied) plan.act(...removals(tasks));
       planUpdate(plan, service, touched.keys, () => true);
       return;
-    case "global": {
-      const keys = new Set([...(touched.whole ? nodes.keys() : []), ...touched.keys]);
-      for (const key of keys) planGlobalNode(plan, service, key);
-      const takesPart = (key: string): boolean => participation(nodes.get(key), service) === "full";
-      planUpdate(plan, service, touched.keys, takesPart);
+    case "global":
+      planGlobal(plan, service, touched);
       return;
-    }
     case "replicated-job":
     case "global-job":
       planJob(plan, service, touched);

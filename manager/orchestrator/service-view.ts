@@ -59,6 +59,8 @@ export class ServiceView {
   readonly versions: Map<number, number> = new Map();
   readonly revisions: Map<number, SpecRevision> = new Map();
   update: UpdateRun | undefined;
+  /** The last plan left slots alone until tasks of other slots are prepared: see outgoing.ts. */
+  awaitsTasks = false;
 
   constructor(id: ServiceId) {
     this.id = id;

@@ -19,6 +19,7 @@ import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { AT_ONCE, NEVER } from "./failover.ts";
+import { fallbackFor, lastWorking } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
   historyLimitOf,
@@ -95,7 +96,9 @@ function planRestart(
   // The old task still has the slot. If that one is lost too, it gets the replacement.
   const isSuccessor = slot.tasks.some((old) => succeeds(task, old));
   const isReplaced = mustWaitForNode || isSuccessor || hasSuccessor(plan, service, slot, task);
-  if (isReplaced || isLostRun(plan, service, task) || !shouldRestart(task, slot.tasks, rules)) {
+  const old = fallbackFor(plan, service, task) ?? task;
+  const restarts = shouldRestart(old, slot.tasks, plan.view.restartRules(service, old));
+  if (isReplaced || isLostRun(plan, service, task) || !restarts) {
     plan.act(stop);
     return;
   }
@@ -155,7 +158,9 @@ export function planReaping(plan: Plan, slot: Slot): void {
   const isPast = (task: Task): boolean =>
     task.desiredState === "shutdown" || task.jobIteration !== service.jobIteration;
   // The last one tells that it must not be restarted.
-  const ended = kept.slice(0, -1).filter((task) => isPast(task) && isOver(task));
+  const past = kept.slice(0, -1).filter((task) => isPast(task) && isOver(task));
+  const working = past.length === 0 ? undefined : lastWorking(plan, slot.key);
+  const ended = past.filter((task) => task !== working);
   const limit = historyLimitOf(service.spec, plan.context.historyLimit);
   for (const task of ended.slice(0, Math.max(0, ended.length + 1 - limit))) remove(task);
 }

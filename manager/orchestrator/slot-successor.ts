@@ -6,6 +6,7 @@
  * Each stop-first update makes successors. So does the scheduler, of a start-first task that fits
  * only in the old task's place (../scheduler/in-place.ts).
  */
+
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { mustStop } from "../../shared/domain/node-absence.ts";
@@ -14,8 +15,10 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { PULLING, predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/successor.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { asksToStartFirst } from "../../shared/domain/update-order.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import type { Plan } from "./context.ts";
+import { lastWorking } from "./fallback.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { changeTask, desire } from "./orchestrator-actions.ts";
 import { isPaused } from "./policy.ts";
@@ -34,7 +37,8 @@ export const CANNOT_START = "cannot take over from the running task";
 
 /** True if the task's container may be running, and should be. */
 export function isAtWork({ desiredState, status: { state } }: Task): boolean {
-  return desiredState === "running" && (state === "starting" || state === "running");
+  const isToRun = desiredState === "running" || desiredState === "complete";
+  return isToRun && (state === "starting" || state === "running");
 }
 
 /** The one of `tasks` that stops for `next`, and has neither been told so nor ended. */
@@ -75,26 +79,34 @@ function obstacleOf({ status: { state, err = "" } }: Task): string | undefined {
 }
 
 /**
- * Rejects an update's task that stays unable to start while the old task runs, so that the update
+ * Rejects an update's task that stays unable to start where the old task worked, so that the update
  * fails with the reason. The label `skep.update.timeout` sets another time for that.
  * @returns whether the task is rejected
  */
 export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task): boolean {
-  const err = slot.stale ? obstacleOf(next) : undefined;
-  if (err === undefined) return false;
-  const { nodes, now, leadingSince, isRoomComing } = plan.context;
-  const old = slot.tasks.find((task) => isAtWork(task) && plan.view.isDirty(task, nodes));
-  const node = old && nodes.get(old.nodeId);
+  const { nodes } = plan.context;
+  const old = obstacleOf(next) === undefined ? undefined : lastWorking(plan, slot.key);
+  if (old === undefined || plan.view.isDirty(next, nodes)) return false;
+  const node = nodes.get(old.nodeId);
   // The old task's node may be what the new task waits for. Its return leads to another plan.
-  if (node?.status.state !== "ready" || plan.view.isDirty(next, nodes)) return false;
+  if (node?.status.state !== "ready") return false;
   if (labelOf(service.spec, UPDATE_TIMEOUT_LABEL) !== undefined && !isPaused(service)) return false;
-  const since = Math.min(now, Math.max(next.meta.createdMs, node.meta.updatedMs, leadingSince));
-  if (now < since + REFUSAL_MS) {
-    plan.wake(since + REFUSAL_MS, slot.key);
+  return maybeReject(plan, next, Math.max(next.meta.createdMs, node.meta.updatedMs), REFUSAL_MS);
+}
+
+/** Rejects a task that has met an obstacle for `waitMs`, and returns whether it did. */
+export function maybeReject(plan: Plan, next: Task, sinceMs: Instant, waitMs: number): boolean {
+  const err = obstacleOf(next);
+  if (err === undefined) return false;
+  const { now, leadingSince, isRoomComing } = plan.context;
+  const key = plan.view.slotKey(next);
+  const since = Math.min(now, Math.max(sinceMs, leadingSince));
+  if (now < since + waitMs) {
+    plan.wake(since + waitMs, key);
     return false;
   }
   if (HELD_BY_A_TASK.test(err) && now < since + MAX_ROOM_WAIT_MS && isRoomComing?.() === true) {
-    plan.wake(now + LOOK_AGAIN_MS, slot.key);
+    plan.wake(now + LOOK_AGAIN_MS, key);
     return false;
   }
   // A start without the data is no way out while the old task serves them.

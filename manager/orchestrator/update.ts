@@ -17,6 +17,7 @@ import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { failsOverAt } from "./failover.ts";
+import { lastWorking } from "./fallback.ts";
 import { isFinished } from "./history.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
@@ -167,9 +168,9 @@ function maybeFail({ plan, service, run, rules }: Input, touched: readonly strin
 }
 
 /** A registry may be away for a moment. A task that the managers rejected has waited already. */
-function noteRejection({ view }: Plan, run: UpdateRun, task: Task): void {
-  const key = view.slotKey(task);
-  if (task.status.state !== "rejected" || !view.slots.get(key)?.tasks.some(isAtWork)) return;
+function noteRejection(plan: Plan, run: UpdateRun, task: Task): void {
+  const key = plan.view.slotKey(task);
+  if (task.status.state !== "rejected" || lastWorking(plan, key) === undefined) return;
   const isFinal = run.retried.has(key) || task.status.message === CANNOT_START;
   if (isFinal) run.refused.set(key, becauseOf(task));
   else run.retried.add(key);

@@ -1,6 +1,7 @@
 /** An update stops no task before its successor can start. Real duties and agents, fake engines. */
 import { describe, expect, test } from "vitest";
 import { explainName } from "../../manager/features/plan/why.ts";
+import { retried } from "../../manager/features/stacks/retries.ts";
 import { rolledBackService } from "../../manager/orchestrator/next-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { described, GIB, labelled, on, reserving, START_FIRST } from "../lib/volume-cases.ts";
@@ -236,5 +237,162 @@ describe("a successor", () => {
     await cluster.setAvailability(node, "drain");
     await cluster.run(3);
     expect(cluster.machine(node).running).toEqual([]);
+  });
+});
+
+const NO_PATH = mounting([{ Type: "bind", Source: "/no", Target: "/no" }]).TaskTemplate;
+const HOPELESS = [
+  ["a bad mount", { TaskTemplate: NO_PATH }, /bind source path does not exist/],
+  ["no room", reserving(5), /insufficient resources|5 GiB needed/],
+];
+const GLOBAL = { Mode: { Global: {} } };
+
+/** The spec versions of the tasks that run. */
+function versions(cluster) {
+  const tasks = cluster.tasks("s").filter(({ status }) => status.state === "running");
+  return tasks.map(({ specVersion }) => specVersion);
+}
+
+describe.each(HOPELESS)("a crash during an update with %s", (_, change, reason) => {
+  describe.each([
+    ["a volume", mounting(["data"])],
+    ["start-first", mounting([], START_FIRST)],
+    ["three replicas", mounting([], replicas(3))],
+    ["a global service", mounting([], GLOBAL)],
+    ["the failure action continue", mounting([], onFailure("continue"))],
+  ])("and %s", (_, spec) => {
+    test.each([0, 0.5, 10])("after %d s brings back the spec that worked", async (seconds) => {
+      const { cluster, status, before } = await running(spec);
+      await cluster.store.update((tx) => {
+        const [one] = tx.all("cluster");
+        const Orchestration = { TaskHistoryRetentionLimit: 1 };
+        tx.update("cluster", { ...one, spec: { ...one.spec, Orchestration } });
+      });
+      await cluster.update("s", change);
+      await cluster.run(seconds);
+      for (const id of NODES) cluster.machine(id).endAll(1);
+      await cluster.run(2);
+      cluster.failOver();
+      await cluster.run(50);
+      expect(status()).toMatchObject({ state: "paused", message: expect.stringMatching(reason) });
+      expect(versions(cluster)).toEqual(before.map(() => 1));
+    });
+  });
+});
+
+test("a crash on the one node that lacks a path brings back the spec that worked there", async () => {
+  const { cluster, status } = await running(mounting([], GLOBAL));
+  cluster.machine("a").folders.set("/no", "created:1");
+  await cluster.update("s", { TaskTemplate: NO_PATH });
+  await cluster.run();
+  cluster.machine("b").endAll(1);
+  await cluster.run();
+  expect([status().state, versions(cluster).sort()]).toEqual(["paused", [1, 1, 2]]);
+});
+
+test("a crash during a good update does not keep the old spec", async () => {
+  const { cluster, status } = await running(mounting([], replicas(3)));
+  await cluster.restart("s");
+  for (const id of NODES) cluster.machine(id).endAll(1);
+  await cluster.run(20);
+  expect([status().state, versions(cluster)]).toEqual(["completed", [2, 2, 2]]);
+});
+
+const constrained = (Constraints, more = {}) => ({
+  TaskTemplate: { ...more, Placement: { Constraints } },
+});
+
+describe("a global service's new constraints", () => {
+  test.each([
+    ["keep a node", ["node.id!=c"], ["node.id==a"], ["a"]],
+    ["name other nodes", ["node.id==a"], ["node.id!=a"], ["b", "c"]],
+  ])("that %s stop nothing until the update can start", async (_, from, to, nodes) => {
+    const spec = mounting([], { ...GLOBAL, ...constrained(from) });
+    const { cluster, status, containers, before } = await running(spec);
+    await cluster.update("s", constrained(to, NO_PATH));
+    await cluster.run();
+    expect(status()).toMatchObject({ state: "paused", message: expect.stringMatching(/exist$/) });
+    expect(containers()).toEqual(before);
+    for (const id of NODES) cluster.machine(id).endAll(1);
+    await cluster.run();
+    expect(versions(cluster)).toEqual(before.map(() => 1));
+    for (const id of NODES) cluster.machine(id).folders.set("/no", "created:1");
+    await cluster.restart("s");
+    await cluster.run(20);
+    expect([status().state, cluster.nodesOf("s")]).toEqual(["completed", nodes]);
+  });
+
+  test.each([
+    ["pause", /^update paused because there is no suitable node.*node.id==typo/],
+    ["rollback", /^rollback completed/],
+  ])("that no node meets stop nothing, and the update ends with a %s", async (action, message) => {
+    const spec = mounting([], { ...GLOBAL, ...onFailure(action) });
+    const { cluster, status, containers, before } = await running(spec);
+    await cluster.update("s", on("typo"));
+    await cluster.run(30);
+    expect([status().message, containers()]).toEqual([expect.stringMatching(message), before]);
+    await cluster.setAvailability("a", "drain");
+    await cluster.run(2);
+    expect(cluster.nodesOf("s")).toEqual(["b", "c"]);
+  });
+
+  test.each([
+    ["exclude some nodes", on("a"), ["a"]],
+    ["exclude all, with the action continue,", { ...on("typo"), ...onFailure("continue") }, []],
+  ])("that only %s stop their tasks at once", async (_, change, nodes) => {
+    const { cluster } = await running(mounting([], GLOBAL));
+    await cluster.update("s", change);
+    await cluster.run(2);
+    expect(cluster.nodesOf("s")).toEqual(nodes);
+  });
+
+  test.each([
+    ["stop-first", {}, []],
+    ["start-first", START_FIRST, ["b"]],
+  ])("move a task to another node in the order %s", async (_, order, meanwhile) => {
+    const { cluster, status } = await running(mounting([], { ...GLOBAL, ...on("a"), ...order }));
+    cluster.machine("a").stopMs = 8_000;
+    await cluster.update("s", on("b"));
+    await cluster.run(5);
+    expect(cluster.nodesOf("s").filter((id) => id !== "a")).toEqual(meanwhile);
+    await cluster.run(15);
+    expect([status().state, cluster.nodesOf("s")]).toEqual(["completed", ["b"]]);
+  });
+});
+
+describe.each([
+  ["a job", { Mode: { ReplicatedJob: { MaxConcurrent: 3, TotalCompletions: 5 } } }],
+  ["a global job", { Mode: { GlobalJob: {} } }],
+])("the update of %s", (_, mode) => {
+  const spec = mounting([], { ...mode, ...reserving(3), ...onFailure("rollback") });
+
+  test.each([...HOPELESS, ["no node", on("typo"), /no suitable node/]])(
+    "with %s fails, and the run goes on",
+    async (_, change, reason) => {
+      const { cluster, status, containers, before } = await running(spec);
+      await cluster.update("s", change);
+      await cluster.run(25);
+      expect(status()).toMatchObject({ state: "paused", message: expect.stringMatching(reason) });
+      expect([containers(), before.length]).toEqual([before, 3]);
+    },
+  );
+
+  test("takes over the room of the earlier run when a deploy tries it again", async () => {
+    const { cluster, service, status, containers, before } = await running(spec);
+    cluster.machine("b").lacksImages = true;
+    await cluster.restart("s");
+    await cluster.run(5);
+    expect([status().state, containers()]).toEqual(["paused", before]);
+    cluster.machine("b").lacksImages = false;
+    for (const id of NODES) cluster.machine(id).stopMs = 3_000;
+    await cluster.store.update((tx) =>
+      tx.update("service", retried(tx, service(), cluster.clock.now(), false)),
+    );
+    for (let step = 0; step < 20; step++) {
+      cluster.failOver();
+      await cluster.run(0.5);
+      expect(containers().length).toBeLessThan(4);
+    }
+    expect([status(), versions(cluster)]).toEqual([undefined, [2, 2, 2]]);
   });
 });

@@ -18,7 +18,8 @@ export function retried(
   now: Instant,
   rerunsJobs: boolean,
 ): Service | undefined {
-  if (isOneOffJob(service.spec)) {
+  const isRefused = service.updateStatus?.state === "paused" && service.hold === undefined;
+  if (isOneOffJob(service.spec) && !isRefused) {
     const jobIteration = (service.jobIteration ?? 0) + 1;
     return rerunsJobs || hasFailed(tx, service)
       ? { ...service, jobIteration, jobLastExecutionMs: now }

@@ -10,6 +10,7 @@ import type { Dependency } from "../../../shared/domain/start-condition.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { released, withHold } from "../../orchestrator/hold.ts";
+import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { failedForGood, lastFailure, meetsNow, rollbackTo } from "./present-spec.ts";
@@ -140,7 +141,8 @@ function obstacleOf(tx: ReadTx, hold: Hold, dependency: Dependency): Obstacle | 
     return stuck(`${name} failed (${errorOf(failed)}): deploy again, or roll back`);
   }
   const isPaused = other.updateStatus?.state === "paused" && other.canary?.phase !== "waiting";
-  if (isPaused && condition !== "completed") return stuck(`the update of ${name} is paused`);
+  const mayComplete = condition === "completed" && (!isOneOffJob(other.spec) || isHeld(other));
+  if (isPaused && !mayComplete) return stuck(`the update of ${name} is paused`);
   const failure = condition === "completed" ? lastFailure(tx, other) : undefined;
   return { dependency, remark: failure && `${name} failed (${errorOf(failure)}) and tries again` };
 }

@@ -179,15 +179,17 @@ describe("a task waits for its home", () => {
           home,
           described({ resources: { nanoCpus: 1e9, memoryBytes: 2 * GIB, generic: [] } }),
         );
-        await cluster.update("db", reserving(4));
         cluster.machine(home).endAll(255);
+        await cluster.run(1);
+        await cluster.update("db", reserving(4));
       },
     ],
     [
       "node.id==d is not true of it",
       async (cluster, home) => {
-        await cluster.update("db", on("d"));
         cluster.machine(home).endAll(255);
+        await cluster.run(1);
+        await cluster.update("db", on("d"));
       },
     ],
   ])("when %s, until the home is forgotten", async (detail, fault) => {

@@ -1,0 +1,44 @@
+/**
+ * Keeps a spec that can't start out of a slot whose old task crashes. The slot goes back to the spec
+ * that worked, whether the crash comes before or after the update's failure.
+ */
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isTerminal } from "../../shared/domain/task-state.ts";
+import { hasRun } from "../volumes/home.ts";
+import type { Plan } from "./context.ts";
+import { hasUpdateEnded } from "./history.ts";
+import { isJob, isPaused, shouldRestart } from "./policy.ts";
+
+/**
+ * Returns the slot's last task that has started, if an unfinished update has yet to replace it. A
+ * task that had ended before the update does not count: the update may be the repair.
+ */
+export function lastWorking({ view, context }: Plan, slotKey: string): Task | undefined {
+  const { service } = view;
+  if (service === undefined || isJob(view.mode) || hasUpdateEnded(service)) return undefined;
+  const task = view.slots.get(slotKey)?.tasks.findLast(hasRun);
+  if (task === undefined || task.desiredState === "remove") return undefined;
+  if (!view.isDirty(task, context.nodes)) return undefined;
+  if (!isTerminal(task.status.state)) return task;
+  const updateIndex = view.revisions.get(service.specVersion)?.meta.versionIndex ?? 0;
+  const isDone =
+    task.status.state === "complete" && !shouldRestart(task, [], view.restartRules(service, task));
+  return task.meta.versionIndex > updateIndex && !isDone ? task : undefined;
+}
+
+/** Returns the task whose spec the replacement of `ended` gets, if that is not the service's. */
+export function fallbackFor(plan: Plan, service: Service, ended: Task): Task | undefined {
+  const { view, context } = plan;
+  const key = view.slotKey(ended);
+  const isOld = (task: Task): boolean => view.isDirty(task, context.nodes);
+  const working = lastWorking(plan, key);
+  const task = working ?? (isPaused(service) && isOld(ended) ? ended : undefined);
+  if (task === undefined || task.specVersion <= (service.spentVersion ?? 0)) return undefined;
+  // The spec may run on other nodes, and lack a path or a device on this one.
+  const wasRejected = view.slots
+    .get(key)
+    ?.tasks.some(
+      (one) => one.status.state === "rejected" && one.specVersion === service.specVersion,
+    );
+  return wasRejected === true || plan.isUntried ? task : undefined;
+}
