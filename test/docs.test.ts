@@ -3,6 +3,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { programFor } from "../cli/program.ts";
+import { CONTEXT } from "./generate/skep-reference.ts";
+import { blocksOf } from "./lib/manual.ts";
 import { projectFiles } from "./lib/project-files.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -51,4 +54,50 @@ test("every page is in one of the manual's parts, and the index links to it", ()
     .filter((file) => file !== "docs/README.md" && !RELEASED_PATHS.includes(file))
     .map((file) => file.slice("docs/".length));
   expect(pages.filter((page) => !isListed(page))).toEqual([]);
+});
+
+const program = programFor(CONTEXT);
+
+/** Returns the first word of a `skep` command line that is no command or flag of skep. */
+function unknownWord(line: string): string | undefined {
+  const path = [program];
+  const words = line.replaceAll(/'[^']*'|"[^"]*"/g, "TEXT").split(/ +/);
+  for (let at = 1; at < words.length; at++) {
+    const word = words[at] ?? "";
+    const command = path.at(-1) ?? program;
+    // The rest is for the shell, or for the command that `skep plan` or `skep exec` runs.
+    if (/^(#|--$|[<>|&])/.test(word) || ["plan", "exec"].includes(command.name())) break;
+    if (/^-./.test(word)) {
+      const options = path.flatMap((one) => one.options);
+      const option = options.find(({ long, short }) => [long, short].includes(word.split("=")[0]));
+      if (option === undefined) return word;
+      if (option.required && !word.includes("=")) at++;
+    } else if (word !== "" && command.commands.length > 0) {
+      const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+      if (next !== undefined) path.push(next);
+      else if (command.registeredArguments.length === 0) return word;
+    }
+  }
+  return undefined;
+}
+
+test("the manual's examples use only commands and flags that skep has", () => {
+  const pages = projectFiles(root).filter((file) =>
+    /^(README|docs\/(start|guides)\/.*)\.md$/.test(file),
+  );
+  const lines = pages.flatMap(
+    (page) =>
+      blocksOf(page)
+        .join("")
+        .match(/(?<=^ *(?:\$ |npx )?)skep .*/gm) ?? [],
+  );
+  expect(lines.length).toBeGreaterThan(50);
+  expect(lines.filter((line) => unknownWord(line) !== undefined)).toEqual([]);
+});
+
+test.each([
+  ["skep volume mend data", "mend"],
+  ["skep -H ssh://ops@host migrate back --anyway", "--anyway"],
+])("the check of examples reports the mistake in `%s`", (line, word) => {
+  expect(unknownWord(line)).toBe(word);
 });

@@ -40,12 +40,7 @@ services:
     image: redis:7-alpine
     networks: [back]
     volumes:
-      - data:/data
-    # Its volume is on one node, so it stays there: give one node the label.
-    #   docker node update --label-add store=yes NODE
-    deploy:
-      placement:
-        constraints: ["node.labels.store == yes"]
+      - data:/data # Skep keeps this service on the node that has its volume.
 
 networks:
   front:

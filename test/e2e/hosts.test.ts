@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
+import { formFirstCluster, useFirstCluster } from "../lib/first-cluster.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
@@ -18,7 +19,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
   beforeAll(async () => {
     hosts = await startHosts({ count: 3, engine: "docker-28" });
     hosts.image();
-    await hosts.init();
+    await formFirstCluster(hosts);
   }, 600_000);
   afterAll(() => hosts?.stop());
 
@@ -34,6 +35,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
       );
       return lines.split("\n").includes(`${host.name} Ready`);
     });
+
+  test("run the commands of the manual's start pages as they are written", () =>
+    useFirstCluster(hosts));
 
   test("each have their own engine, which limits memory", async () => {
     for (const host of hosts.nodes) {

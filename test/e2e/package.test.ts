@@ -15,6 +15,7 @@ import { StockMachine } from "../lib/hosts/stock-machine.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { expectToRunCluster } from "../lib/installed-skep.ts";
 import { unavailable } from "../lib/machine.ts";
+import { blocksOf } from "../lib/manual.ts";
 import { eventually } from "../lib/wait.ts";
 
 const BUILD_TIMEOUT_MS = 900_000;
@@ -101,6 +102,11 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
   };
   const install = (...files: readonly string[]): Promise<string> =>
     machine.runOk("apt-get", "install", "--yes", ...files);
+  /** Runs a section's commands of the page on installing, beside the shared files. */
+  const follow = (heading: string, more = ""): Promise<string> => {
+    const script = blocksOf("docs/start/installing.md", heading).join("") + more;
+    return machine.runOk("env", "-C", machine.folder, "-u", "DOCKER_HOST", "sh", "-ec", script);
+  };
   const answers = (): Promise<true> =>
     eventually("the service answers", 60_000, async () => {
       expect(await machine.station.curl(`http://${machine.station.address}:8080/`)).toBe("skep");
@@ -158,21 +164,21 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await machine.runOk("apt-get", "purge", "--yes", "skep");
     expect([await has(CONFIG), await has(STATE)]).toEqual([false, false]);
   });
+  test("the manual's commands install the deb package", async () => {
+    const state = await follow("The Debian package", "skep info");
+    expect(state).toContain(SKEP_VERSION);
+    await machine.runOk("apt-get", "purge", "--yes", "skep");
+  });
 
   test("the container image runs skepd", { timeout: BUILD_TIMEOUT_MS }, async () => {
     expect(await built).toEqual([0, null]);
     const engine = (...args: readonly string[]): Promise<string> =>
       machine.runOk("docker", "-H", "unix:///var/run/docker.sock", ...args);
-    await engine("load", "-i", share(`skep-${SKEP_VERSION}-image.tar.gz`));
+    share(`skep-${SKEP_VERSION}-image.tar.gz`);
+    await follow("The image");
+
     const licences = ["--entrypoint=cat", `skep:${SKEP_VERSION}`, "/usr/share/doc/skep/copyright"];
     expect(await engine("run", "--rm", ...licences)).toContain("@grpc/grpc-js");
-    const volumes = [
-      "--volume=/var/run/docker.sock:/var/run/docker.sock",
-      "--volume=/var/lib/skep:/var/lib/skep",
-      "--volume=/run/skep:/run/skep:rshared",
-    ];
-    const host = ["--privileged", "--network=host", "--pid=host", ...volumes];
-    await engine("run", "--detach", "--name=skepd", ...host, `skep:${SKEP_VERSION}`);
     await eventually("skepd answers", 60_000, () => machine.runOk("docker", "version"));
     await machine.runOk("mkdir", "-p", "/srv/only-on-the-host");
     const ask = ["--silent", "--unix-socket", "/run/skep/skep.sock"];

@@ -19,6 +19,7 @@ import { runCommand } from "../lib/cluster.ts";
 import { type Engine, startEngine } from "../lib/engine.ts";
 import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
 import { isRoot, unavailable } from "../lib/machine.ts";
+import { blocksOf } from "../lib/manual.ts";
 import { DOWN_MS, Quickstart, UP_MS } from "../lib/quickstart.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -242,12 +243,24 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
           ...readdirSync("/run/netns").filter((name) => name === tunnels),
         ].filter(Boolean);
 
+      /** Runs the README's commands that follow `npm start`, at this cluster's socket. */
+      const followReadme = async (cluster: Quickstart): Promise<void> => {
+        const [, block = ""] = blocksOf("README.md", "Try it");
+        const [printed = ""] = /export DOCKER_HOST=\S+/.exec(cluster.text) ?? [];
+        expect(printed).toMatch(/\/manager-1\/skep\.sock$/);
+        const script = block.replace(/export DOCKER_HOST=\S+/, printed);
+        const result = await runCommand("env", ["-C", ROOT, "sh", "-ec", script]);
+        expect(result, result.stderr).toMatchObject({ code: 0 });
+        expect(result.stdout).toContain("5 of 5 replicas running");
+      };
+
       test("runs replicas as containers of a locally built image, and removes them", async () => {
         const first = up("--engine", engine.address);
         await first.isUp();
         expect(first.text).toContain("replicas are containers");
         await answers(first.urls);
         expect(containers().split("\n")).toHaveLength(3);
+        await followReadme(first);
         const network = await overlayWithService(first);
         expect(tracesOf(network)).not.toEqual([]);
         first.signal("SIGINT");

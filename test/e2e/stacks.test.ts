@@ -37,7 +37,6 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("stacks", () => {
       .replace("target: 80", "target: 8080")
       .replace("127.0.0.1:80/", "127.0.0.1:8080/");
     writeFileSync(file, text);
-    await world.docker("node", "update", "--label-add", "store=yes", "worker-1");
     await deploy("hello", file);
     const tasks = await world.running("hello_web", 3);
     const [store] = await world.running("hello_store", 1);
@@ -53,7 +52,7 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("stacks", () => {
       "hello 2",
     );
     const ps = await world.docker("stack", "ps", "--format", "{{.Name}} {{.Node}}", "hello");
-    expect(ps).toContain("hello_store.1 worker-1");
+    expect(ps).toMatch(/^hello_store\.1 (manager|worker)-1$/m);
 
     await deploy("hello", file);
     const ids = [...tasks, store].map((task) => task?.ID).sort();

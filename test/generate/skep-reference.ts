@@ -21,7 +21,8 @@ function noAction(): never {
   throw new Error("the reference only reads the commands' declarations");
 }
 
-const CONTEXT: CliContext = {
+/** For a program whose commands are only read, and never run. */
+export const CONTEXT: CliContext = {
   api: noAction,
   dockerFlags: noAction,
   write: noAction,
