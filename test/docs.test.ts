@@ -12,15 +12,15 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 /** Without blocks of code. */
 const proseOf = (file: string): string => read(file).replaceAll(/^```[\s\S]*?^```/gm, "");
+const anchorOf = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replaceAll(/[^\w\- ]/g, "")
+    .replaceAll(" ", "-");
 
 test("links lead to files and headings that exist", () => {
   const anchorsOf = (file: string): readonly string[] =>
-    [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
-      heading
-        .toLowerCase()
-        .replaceAll(/[^\w\- ]/g, "")
-        .replaceAll(" ", "-"),
-    );
+    [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => anchorOf(heading));
   const isDead = (page: string, link: string): boolean => {
     const [path = "", anchor] = link.split("#");
     const file = path === "" ? page : normalize(join(dirname(page), path));
@@ -100,4 +100,17 @@ test.each([
   ["skep -H ssh://ops@host migrate back --anyway", "--anyway"],
 ])("the check of examples reports the mistake in `%s`", (line, word) => {
   expect(unknownWord(line)).toBe(word);
+});
+
+test("the README's figures are those of the sections that it links to", () => {
+  const rows = [...read("README.md").matchAll(/^\| \[.*?\]\((.+?)#(.+?)\).*\| (.*\d.*) \|$/gm)];
+  const figures = rows.filter(([, page]) => page === "docs/design/benchmarks.md");
+  expect(figures).not.toEqual([]);
+  for (const [, page = "", anchor, cell = ""] of figures) {
+    const sections = read(page).split(/^## /m);
+    const section = sections.find((one) => anchorOf(one.split("\n")[0] ?? "") === anchor);
+    for (const figure of cell.match(/\b\d[\d.]*(?: (?:ms|s|MiB)\b)?/g) ?? []) {
+      expect(section, anchor).toContain(`| ${figure} |`);
+    }
+  }
 });
