@@ -115,28 +115,18 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   ],
 };
 
-/** Imports that run upward, as "folder imports path", with their reasons. */
+/** The imports that run upward, each with its reason. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
-  "manager/api imports manager/control/control-server.ts": "not yet turned round",
-  "manager/api imports manager/dispatcher/log-broker/log-types.ts": "not yet turned round",
-  "manager/api imports manager/features/problems/source.ts": "not yet turned round",
-  "manager/api imports manager/gateway/render-swarm.ts": "not yet turned round",
-  "manager/api imports manager/telemetry/recent-usage.ts": "not yet turned round",
-  "manager/api imports manager/telemetry/swarm-event.ts": "not yet turned round",
-  "manager/cluster-backup imports manager/control/node-writes.ts": "not yet turned round",
-  "manager/cluster-backup imports manager/process/lock-loop.ts": "not yet turned round",
-  "manager/control imports manager/features/image-volumes/removal.ts": "not yet turned round",
-  "manager/control imports manager/features/secret-rollouts/in-use.ts": "not yet turned round",
-  "manager/control imports manager/features/secret-rollouts/undeployed.ts": "not yet turned round",
-  "manager/control imports manager/features/secret-rollouts/versions.ts": "not yet turned round",
-  "manager/features imports manager/process/features.ts": "not yet turned round",
-  "manager/gateway imports manager/features/cron/render-schedule.ts": "not yet turned round",
-  "manager/gateway imports manager/features/secret-rollouts/versions.ts": "not yet turned round",
-  "manager/gateway imports manager/features/start-order/shown-tasks.ts": "not yet turned round",
-  "manager/orchestrator imports manager/features/cron/labels.ts": "not yet turned round",
-  "manager/orchestrator imports manager/features/cron/schedule.ts": "not yet turned round",
-  "manager/orchestrator imports manager/features/cron/scheduled-job.ts": "not yet turned round",
-  "manager/raft imports manager/store/format.ts": "not yet turned round",
+  "manager/raft imports manager/store/format.ts":
+    "Raft's thread checks entries and snapshots, and a thread can't be given functions",
+  "manager/orchestrator imports manager/features/cron/labels.ts":
+    "a scheduled job has other rules for restarts and failover",
+  "manager/orchestrator imports manager/features/cron/schedule.ts":
+    "a new spec and its schedule are one write",
+  "manager/orchestrator imports manager/features/cron/scheduled-job.ts":
+    "one plan starts a run and makes its tasks, so that no new leader starts it twice",
+  "manager/gateway imports manager/features/cron/render-schedule.ts":
+    "the docker CLI would wait for a scheduled job unless its update status says when it runs",
 };
 
 describe.each(Object.entries(LAYERS))("the folders of %s", (program, rows) => {
@@ -178,6 +168,13 @@ describe.each(Object.entries(LAYERS))("the folders of %s", (program, rows) => {
     });
     expect(inCycle.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
   });
+});
+
+test("the architecture lists each feature by the name of its folders", () => {
+  const names = new Set(files.flatMap((file) => /^\w+\/features\/([^/]+)/.exec(file)?.[1] ?? []));
+  const table = read("docs/design/architecture.md").split("| feature | is |")[1] ?? "";
+  const listed = [...table.matchAll(/^\| `([a-z-]+)` \|/gm)].map((match) => match[1]);
+  expect(listed.sort()).toEqual([...names].sort());
 });
 
 const CLIENTS = [

@@ -1,4 +1,5 @@
 /** The parts of `docker events` that features contribute. */
+import type { Instant } from "../../shared/util/clock.ts";
 import type { EventTable } from "../store/types.ts";
 
 export type EventAttributes = Readonly<Record<string, string>>;
@@ -21,4 +22,11 @@ export function changeOf(
     ...(before !== "" && { [`${name}.old`]: String(before) }),
     [`${name}.new`]: String(after),
   };
+}
+
+export interface SwarmEvent extends FeatureEvent {
+  readonly id: string;
+  readonly timeMs: Instant;
+  /** Below the millisecond. */
+  readonly timeNanos: number;
 }

@@ -11,17 +11,17 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import type { ProblemSource } from "../features/problems/source.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
-import type { UsageReader } from "../telemetry/recent-usage.ts";
 import type { DutyViews, ViewReader } from "../topics/duty-views.ts";
 import type { LeaderTopics } from "../topics/leader-topic.ts";
 import type { ClusterAction, ServiceAction } from "./action.ts";
 import type { EventAttributes, FeatureEvent } from "./event.ts";
 import type { GatewayPorts } from "./ports.ts";
+import type { ProblemSource } from "./problem-source.ts";
 import type { Route } from "./route.ts";
+import type { UsageReader } from "./usage.ts";
 
 export interface ManagerFeature {
   /** The manager validates these labels, and the feature reads them with `labelOf`. */
@@ -54,6 +54,8 @@ export interface ManagerFeature {
     services: readonly ServiceId[],
     now: Instant,
   ) => readonly ServiceId[];
+  /** Runs in the transaction that removes a service, while the store still has it. */
+  readonly beforeRemove?: (tx: WriteTx, service: Service) => void;
   /** Throws a ClusterError to refuse a secret's first or next data, or its removal. */
   readonly checkSecret?: (tx: ReadTx, write: SecretWrite) => void;
   /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */

@@ -1,19 +1,18 @@
-/** What the gateway needs from the rest of the manager. */
+/** What the handler of a route gets from the rest of the manager. */
 
 import type { Instant } from "../../shared/util/clock.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { ApiAnswer } from "../api/route.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
-import type { Control } from "../control/control-server.ts";
-import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
-import type { IssuerInfo } from "../gateway/render-swarm.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
 import type { Store } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
-import type { SwarmEvent } from "../telemetry/swarm-event.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
+import type { SwarmEvent } from "./event.ts";
 import type { ManagerFeature } from "./feature.ts";
+import type { LogLine } from "./log-types.ts";
+import type { LeaderRequests } from "./requests.ts";
 
 export interface LogSelector {
   readonly serviceIds: readonly string[];
@@ -75,7 +74,7 @@ export interface GatewayPorts extends MemoryOption {
   readonly store: Store;
   readonly consensus: Consensus;
   readonly features: readonly ManagerFeature[];
-  readonly control: Control;
+  readonly control: LeaderRequests;
   readonly logs: LogReader;
   readonly events: EventSource;
   /** A plan has no views. */
@@ -92,4 +91,10 @@ export interface GatewayPorts extends MemoryOption {
   readonly issuerOf: (rootCertPem: string) => IssuerInfo;
   readonly logger: Logger;
   readonly now: () => Instant;
+}
+
+/** As DER. */
+export interface IssuerInfo {
+  readonly certIssuerSubject: Uint8Array;
+  readonly certIssuerPublicKey: Uint8Array;
 }

@@ -121,3 +121,13 @@ function oneOf<const Value extends string>(
   const found = values.find((one) => one === value);
   return found ?? refuse(field, `${value}: expected one of ${values.join(", ")}`);
 }
+
+/** Any manager takes these requests, and the leader answers them. */
+export interface LeaderRequests {
+  create(request: CreateRequest, signal: AbortSignal): Promise<CreateResult>;
+  update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult>;
+  remove(request: RemoveRequest, signal: AbortSignal): Promise<void>;
+  actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<ServiceActionResult>;
+  actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<ClusterActionResult>;
+  usage(request: UsageRequest, signal: AbortSignal): Promise<Uint8Array>;
+}

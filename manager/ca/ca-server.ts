@@ -25,6 +25,7 @@ import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { WritePace } from "../store/write-pace.ts";
 import { settleAddresses } from "./address-claim.ts";
@@ -35,7 +36,6 @@ import {
   type Issuance,
   isRemoved,
   roleOfToken,
-  theCluster,
 } from "./issuance.ts";
 import { type NodeAddresses, nodeAddresses } from "./node-address.ts";
 import { signingRoot, trustedRoots } from "./root-rotation.ts";

@@ -1,4 +1,5 @@
 /** Decides who gets which certificate. Pure: the server signs and writes. */
+
 import type { Caller } from "../../shared/domain/caller.ts";
 import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import type { Cluster, Node, NodeRole } from "../../shared/domain/objects.ts";
@@ -6,6 +7,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import { show } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { NodeAddresses } from "./node-address.ts";
 
@@ -132,11 +134,6 @@ export function dropExpired(
 }
 
 /** Undefined before this manager has applied it. */
-export function theCluster(tx: Pick<ReadTx, "all">): Cluster | undefined {
-  for (const cluster of tx.all("cluster")) return cluster;
-  return undefined;
-}
-
 function refused(code: ClusterError["code"], message: string): Issuance {
   return { kind: "refused", error: new ClusterError(code, message) };
 }

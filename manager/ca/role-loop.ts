@@ -2,8 +2,9 @@ import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { Change, ReadTx, WriteTx } from "../store/types.ts";
-import { dropExpired, theCluster } from "./issuance.ts";
+import { dropExpired } from "./issuance.ts";
 import {
   isPlainWorker,
   planRoles,

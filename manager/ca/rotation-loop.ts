@@ -3,9 +3,9 @@
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { newRootFacts } from "./bootstrap.ts";
-import { theCluster } from "./issuance.ts";
 import {
   endRotation,
   type NextTokens,

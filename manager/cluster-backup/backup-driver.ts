@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { encodeBackup } from "../../shared/node/backup-file.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { onlyCluster } from "../control/node-writes.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
+import { onlyCluster } from "../store/the-cluster.ts";
 import type { Store } from "../store/types.ts";
 
 export interface BackupSource {

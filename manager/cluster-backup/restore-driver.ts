@@ -15,9 +15,9 @@ import { newId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import { certifyFirst, type FirstCluster } from "../ca/bootstrap.ts";
 import { newNode } from "../ca/issuance.ts";
-import { sealingKeyOf } from "../process/lock-loop.ts";
 import { NodeDisk } from "../raft/log/adapters/node-disk.ts";
 import { foundFromImage } from "../raft/log/found-from-image.ts";
+import { sealingKeyOf } from "../raft/options.ts";
 import { imageChunks, readImage } from "../store/image.ts";
 import { adoptState, clusterOf } from "./restored-state.ts";
 

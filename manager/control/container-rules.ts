@@ -10,7 +10,7 @@ import type {
 } from "../../shared/domain/spec.ts";
 import { checkLabels, refuse, show } from "../../shared/util/document.ts";
 import { parseIp } from "../../shared/util/ip.ts";
-import type { FileKind } from "../features/secret-rollouts/versions.ts";
+import type { FileKind } from "./file-versions.ts";
 
 const AT = "TaskTemplate.ContainerSpec";
 const MS = 1_000_000;

@@ -14,6 +14,7 @@ import type {
   CreateRequest,
   CreateResult,
   DecodedRequest,
+  LeaderRequests,
   LiveUsageRequest,
   ReachTaskRequest,
   RemoveRequest,
@@ -55,7 +56,7 @@ const NO_LEADER =
   "The swarm does not have a leader. It's possible that too few managers are online. " +
   "Make sure more than half of the managers are online.";
 
-export class Control {
+export class Control implements LeaderRequests {
   /** These writes skip the search for the leader, and fail on another manager. */
   readonly writes: LeaderWrites;
   readonly #ports: ControlPorts;

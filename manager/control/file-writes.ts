@@ -11,7 +11,8 @@ import {
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
 import type { ManagerFeature, SecretWrite } from "../api/feature.ts";
 import type { UpdateRequest } from "../api/requests.ts";
-import { refuseInUse } from "../features/secret-rollouts/in-use.ts";
+import { newMeta } from "../store/new-meta.ts";
+import type { WriteTx } from "../store/types.ts";
 import {
   addVersion,
   DEPLOY_DELAY_MS,
@@ -20,10 +21,9 @@ import {
   type NewVersion,
   ROLLOUT_DELAY_MS,
   versionsOf,
-} from "../features/secret-rollouts/versions.ts";
-import { newMeta } from "../store/new-meta.ts";
-import type { WriteTx } from "../store/types.ts";
+} from "./file-versions.ts";
 import { find } from "./find.ts";
+import { refuseInUse } from "./in-use.ts";
 import { checkFileName } from "./name-rules.ts";
 
 export interface FileSpec {

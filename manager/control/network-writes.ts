@@ -12,10 +12,10 @@ import { parseIpAddress } from "../../shared/util/ip.ts";
 import { joinsIngress } from "../allocator/needs.ts";
 import { type NetworkPlan, planNetwork } from "../allocator/network-plan.ts";
 import { newMeta } from "../store/new-meta.ts";
+import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
 import { networkWarnings } from "./network-rules.ts";
-import { onlyCluster } from "./node-writes.ts";
 
 export const INGRESS_SPEC: NetworkSpec = {
   Name: "ingress",

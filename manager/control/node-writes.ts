@@ -2,7 +2,7 @@
 
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
-import type { Cluster, Node } from "../../shared/domain/objects.ts";
+import type { Node } from "../../shared/domain/objects.ts";
 import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import { EDGE_LABEL } from "../../shared/features/sites/edge-nodes.ts";
@@ -10,9 +10,9 @@ import type { Instant } from "../../shared/util/clock.ts";
 import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { parseSwitch } from "../../shared/util/typed-text.ts";
-import { theCluster } from "../ca/issuance.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
+import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
@@ -130,8 +130,4 @@ export function leaveNode(tx: WriteTx, id: NodeId, now: Instant): void {
     status: { ...node.status, state: "down", message: DOWN_BECAUSE.left },
     downSinceMs: now,
   });
-}
-
-export function onlyCluster(tx: ReadTx): Cluster {
-  return theCluster(tx) ?? refuse("", "cluster default not found", "NOT_FOUND");
 }

@@ -1,8 +1,8 @@
 /** Orphans the tasks of removed nodes, because no agent will report on them. */
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { theCluster } from "../ca/issuance.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
 
 /** More than a machine runs, so that a removal is usually one write. */

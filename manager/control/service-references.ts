@@ -16,9 +16,9 @@ import { refuse } from "../../shared/util/document.ts";
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/util/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { isPredefined, joinsIngress } from "../allocator/needs.ts";
-import type { FileKind } from "../features/secret-rollouts/versions.ts";
 import type { ReadTx } from "../store/types.ts";
 import { type FileReference, idAndName } from "./container-rules.ts";
+import type { FileKind } from "./file-versions.ts";
 
 export function checkReferences(tx: ReadTx, spec: ServiceSpec): void {
   const container = spec.TaskTemplate?.ContainerSpec;

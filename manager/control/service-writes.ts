@@ -14,9 +14,6 @@ import {
   type ServiceWrite,
 } from "../api/feature.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
-import { noteLastingVolumes } from "../features/image-volumes/removal.ts";
-import { withoutUndeployed } from "../features/secret-rollouts/undeployed.ts";
-import { keepVersions } from "../features/secret-rollouts/versions.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
   changedService,
@@ -29,9 +26,11 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { decidedOn } from "./decided-on.ts";
+import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
+import { withoutUndeployed } from "./undeployed.ts";
 
 const MAX_CLIENT_CHARACTERS = 100;
 
@@ -117,8 +116,13 @@ export function admitted(
   return service;
 }
 
-export function removeService(tx: WriteTx, id: ServiceId): void {
-  noteLastingVolumes(tx, find(tx, "service", id).spec);
+export function removeService(
+  tx: WriteTx,
+  id: ServiceId,
+  features: readonly ManagerFeature[],
+): void {
+  const service = find(tx, "service", id);
+  for (const { beforeRemove } of features) beforeRemove?.(tx, service);
   tx.remove("service", id);
 }
 

@@ -11,8 +11,8 @@ import {
 } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { choice, conform, integer, object, refuse, string } from "../../shared/util/document.ts";
+import { onlyCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
-import { onlyCluster } from "./node-writes.ts";
 
 const MAX_TOKENS = 1000;
 

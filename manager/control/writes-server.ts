@@ -195,7 +195,7 @@ export class LeaderWrites {
   #remove(tx: WriteTx, request: RemoveRequest): void {
     switch (request.kind) {
       case "service":
-        removeService(tx, request.id as ServiceId);
+        removeService(tx, request.id as ServiceId, this.#ports.features);
         break;
       case "secret":
       case "config":

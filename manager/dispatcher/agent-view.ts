@@ -3,9 +3,9 @@ import type { skep } from "../../proto/messages.ts";
 import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../../shared/util/is-same.ts";
-import { theCluster } from "../ca/issuance.ts";
 import { trustedRoots } from "../ca/root-rotation.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { Store } from "../store/types.ts";
 
 type Peer = skep.v1.ManagerPeer.$Properties;

@@ -20,11 +20,8 @@ import {
 import { refuse } from "../../shared/util/document.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { plainLine, plainText } from "../../shared/util/plain-text.ts";
-import type {
-  HealthRecord,
-  NodeUsageSample,
-  TaskUsageSample,
-} from "../telemetry/telemetry-store.ts";
+import type { TaskUsageSample } from "../api/usage.ts";
+import type { HealthRecord, NodeUsageSample } from "../telemetry/telemetry-store.ts";
 import { type ParsedDescription, parseDescription } from "./parse-description.ts";
 import type { ReportedStatus } from "./statuses.ts";
 

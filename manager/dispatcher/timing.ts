@@ -2,7 +2,7 @@
  * Derives timeouts from the cluster's HeartbeatPeriod (default 5 s). In Swarm a node is down after
  * three periods; agents here beat five times as often, so that it takes 3 s.
  */
-import { theCluster } from "../ca/issuance.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export interface Timing {

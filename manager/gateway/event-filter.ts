@@ -1,7 +1,7 @@
 /** Encodes and filters Swarm's events for the API. Pure. */
 
 import type { Filters } from "../../shared/node/docker-query.ts";
-import type { SwarmEvent } from "../telemetry/swarm-event.ts";
+import type { SwarmEvent } from "../api/event.ts";
 
 /** Swarm's events never match these. */
 const LOCAL_FILTERS = ["container", "image", "plugin", "daemon"] as const;

@@ -14,7 +14,7 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import type { FileKind } from "../features/secret-rollouts/versions.ts";
+import type { FileKind } from "../control/file-versions.ts";
 import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
 import { renderConfig, renderSecret } from "./render-file.ts";
 

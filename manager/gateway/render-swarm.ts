@@ -1,13 +1,9 @@
 /** Renders the cluster for GET /swarm and GET /info. */
+
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { renderMeta, toBase64 } from "../api/json.ts";
-
-/** As DER. */
-export interface IssuerInfo {
-  readonly certIssuerSubject: Uint8Array;
-  readonly certIssuerPublicKey: Uint8Array;
-}
+import type { IssuerInfo } from "../api/ports.ts";
 
 const DEFAULTS = {
   taskHistory: 5,

@@ -5,9 +5,9 @@ import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
-import { holdExplainer } from "../features/start-order/shown-tasks.ts";
 import { absenceExplainer } from "../orchestrator/failover.ts";
 import type { FrozenTx } from "../store/types.ts";
+import { holdExplainer } from "./held-tasks.ts";
 import { vniOptions } from "./render-network.ts";
 import { renderPort, renderTaskSpec } from "./render-service.ts";
 

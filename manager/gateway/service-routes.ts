@@ -24,9 +24,9 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import { comingTasks } from "../features/start-order/shown-tasks.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import type { ReadTx } from "../store/types.ts";
+import { comingTasks } from "./held-tasks.ts";
 import {
   checkServiceFilters,
   checkTaskFilters,

@@ -9,6 +9,7 @@ import {
   logRangeOf,
   refuse,
 } from "../../shared/node/docker-query.ts";
+import type { LogLine } from "../api/log-types.ts";
 import { lookUp, lookUpTask } from "../api/lookup.ts";
 import type { GatewayPorts, LogOptions, LogSelector } from "../api/ports.ts";
 import {
@@ -19,7 +20,6 @@ import {
   type Route,
   read,
 } from "../api/route.ts";
-import type { LogLine } from "../dispatcher/log-broker/log-types.ts";
 import { encodeEvent, eventMatches } from "./event-filter.ts";
 import { specOf } from "./render-task.ts";
 

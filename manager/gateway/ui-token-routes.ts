@@ -5,7 +5,7 @@ import { ClusterError } from "../../shared/util/errors.ts";
 import { timestamp } from "../api/json.ts";
 import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
-import { onlyCluster } from "../control/node-writes.ts";
+import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** skepd asks every few seconds while somebody uses the page. */

@@ -100,3 +100,7 @@ export function servedTo(view: ServiceView, service: Service, replaced?: Task): 
   }
   return { ...service, spec, specVersion: service.previousSpecVersion ?? service.specVersion };
 }
+
+export function placeOf(task: Task): string {
+  return task.slot === 0 ? task.nodeId : String(task.slot);
+}

@@ -5,8 +5,8 @@ import { SerialQueue } from "../../shared/node/slots.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { theCluster } from "../ca/issuance.ts";
 import type { RunningConsensus } from "../raft/options.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { Store } from "../store/types.ts";
 import type { ManagerIdentity } from "./identity-driver.ts";
 

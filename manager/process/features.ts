@@ -7,7 +7,7 @@ import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import { labelsOf, type ManagerFeature } from "../api/feature.ts";
 import { ADDRESSES } from "../features/addresses/feature.ts";
-import { READ_API } from "../features/api-sockets/feature.ts";
+import { API_SOCKETS } from "../features/api-sockets/feature.ts";
 import { AUTOSCALE } from "../features/autoscale/feature.ts";
 import { CRON } from "../features/cron/feature.ts";
 import { DEVICES } from "../features/devices/feature.ts";
@@ -19,7 +19,7 @@ import { REBALANCE } from "../features/rebalance/feature.ts";
 import { SECRET_ROLLOUTS } from "../features/secret-rollouts/feature.ts";
 import { SETTINGS } from "../features/settings/feature.ts";
 import { CERTIFICATES } from "../features/sites/certificates/feature.ts";
-import { HTTP } from "../features/sites/feature.ts";
+import { SITES } from "../features/sites/feature.ts";
 import { STACKS } from "../features/stacks/feature.ts";
 import { START_ORDER } from "../features/start-order/feature.ts";
 import { VOLUME_BACKUPS } from "../features/volume-backups/feature.ts";
@@ -39,9 +39,9 @@ const CORE: ManagerFeature = {
 export const FEATURES: readonly ManagerFeature[] = [
   CORE,
   ADDRESSES,
-  HTTP,
+  SITES,
   CERTIFICATES,
-  READ_API,
+  API_SOCKETS,
   DEVICES,
   CRON,
   REBALANCE,

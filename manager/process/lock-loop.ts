@@ -7,9 +7,10 @@ import { Reconciler } from "../../shared/node/reconciler.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { theCluster } from "../ca/issuance.ts";
-import type { RunningConsensus, SealingKey } from "../raft/options.ts";
+import type { RunningConsensus } from "../raft/options.ts";
+import { sealingKeyOf } from "../raft/options.ts";
 import { onChange } from "../store/on-change.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { Store } from "../store/types.ts";
 
 export interface LockLoopOptions {
@@ -23,10 +24,6 @@ export interface LockLoopOptions {
 }
 
 const RETRY_MS = 5_000;
-
-export function sealingKeyOf(unlockKey: Uint8Array): SealingKey {
-  return unlockKey.length === 0 ? { kind: "local" } : { kind: "unlock-key", key: unlockKey };
-}
 
 /** Returns a function to call when the certificate is encrypted with a key; empty for none. */
 export function followUnlockKey(

@@ -1,9 +1,9 @@
 /** Applies the spec's settings for snapshots to Raft. */
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { isSame } from "../../shared/util/is-same.ts";
-import { theCluster } from "../ca/issuance.ts";
 import { DEFAULT_LOG_POLICY, type LogPolicy, type RunningConsensus } from "../raft/options.ts";
 import { onChange } from "../store/on-change.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { Store } from "../store/types.ts";
 
 export function policyOf(spec: Pick<SwarmSpec, "Raft">): LogPolicy {

@@ -10,7 +10,6 @@ import { messageOf } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import { theCluster } from "../ca/issuance.ts";
 import { LiveFeed } from "../features/live/live-feed-driver.ts";
 import type {
   ConsensusOptions,
@@ -19,8 +18,10 @@ import type {
   StartMode,
   StopCause,
 } from "../raft/options.ts";
+import { sealingKeyOf } from "../raft/options.ts";
 import { onChange } from "../store/on-change.ts";
 import { RaftStore } from "../store/store.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ManagerMetrics } from "../telemetry/metrics/metrics-loop.ts";
 import { serveApis } from "./api-server.ts";
 import { CertificateReloads } from "./certificate-loop.ts";
@@ -28,7 +29,7 @@ import { type ControlPort, openControlPort } from "./control-port-server.ts";
 import { runDutiesWhileLeading } from "./duties-loop.ts";
 import { SERVICE_LABELS } from "./features.ts";
 import { establishIdentity, type ManagerIdentity } from "./identity-driver.ts";
-import { followUnlockKey, sealingKeyOf } from "./lock-loop.ts";
+import { followUnlockKey } from "./lock-loop.ts";
 import { followLogPolicy } from "./log-policy-loop.ts";
 import { type ManagerBase, openServices } from "./services-driver.ts";
 

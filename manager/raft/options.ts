@@ -130,3 +130,7 @@ export interface RunningConsensus extends Consensus {
   setLogPolicy(policy: LogPolicy): void;
   details(): RaftDetails;
 }
+
+export function sealingKeyOf(unlockKey: Uint8Array): SealingKey {
+  return unlockKey.length === 0 ? { kind: "local" } : { kind: "unlock-key", key: unlockKey };
+}

@@ -1,10 +1,12 @@
 /** Sends requests to a plan, which runs the managers' own gateway, control and duties. */
+
 import { expect, onTestFinished, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { replicated, SMALL_HEAP, type Stored, worldOf } from "../../test/lib/leader-world.ts";
 import { node } from "../../test/lib/objects.ts";
 import { PlannedCluster } from "../features/plan/planned-cluster-driver.ts";
+import { FEATURES } from "../process/features.ts";
 
 const LIMIT = "/skep/v1/task-limit";
 
@@ -22,6 +24,7 @@ async function clusterOf(stored: Stored) {
   const plan = await PlannedCluster.open(
     { ...origin, hostNetworks: [], memory: SMALL_HEAP },
     chunks(),
+    FEATURES,
   );
   onTestFinished(() => plan.close());
   const call = async (method: string, url: string, document?: object): Promise<Answer> => {

@@ -3,7 +3,7 @@ import { RANGE_LABEL, rangeOf } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { conform, integer, object, refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { theCluster } from "../ca/issuance.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { demandsOf, isSurelyWithin, sumOf, taskCounter } from "./demand.ts";
 import { howToRaise, limitText, type ManagersMemory, taskLimitOf } from "./limit.ts";

@@ -1,6 +1,6 @@
 /** Says how many tasks a cluster may have: as set, or what its smallest manager can hold. */
 import type { NodeId } from "../../shared/util/ids.ts";
-import { theCluster } from "../ca/issuance.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Subscription } from "../store/types.ts";
 
 /** What a manager's process may use, in bytes. */

@@ -3,7 +3,7 @@
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { ItemQueue } from "../../shared/util/item-queue.ts";
-import type { SwarmEvent } from "./swarm-event.ts";
+import type { SwarmEvent } from "../api/event.ts";
 import type { EventRange } from "./telemetry-store.ts";
 
 const MAX_BEHIND = 20_000;

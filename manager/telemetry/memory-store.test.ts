@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { type TaskUsageSample } from "../api/usage.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
-import { DEFAULT_RETENTION, type TaskUsageSample } from "./telemetry-store.ts";
+import { DEFAULT_RETENTION } from "./telemetry-store.ts";
 
 const NODE = "n1" as NodeId;
 

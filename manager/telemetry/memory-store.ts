@@ -1,7 +1,8 @@
 /** Telemetry in this process's memory, the default. */
 import type { Instant } from "../../shared/util/clock.ts";
+import type { SwarmEvent } from "../api/event.ts";
+import { type TaskUsageSample } from "../api/usage.ts";
 import { LiveEvents } from "./live-events.ts";
-import type { SwarmEvent } from "./swarm-event.ts";
 import {
   DEFAULT_RETENTION,
   type EventRange,
@@ -9,7 +10,6 @@ import {
   isWithin,
   type NodeUsageSample,
   type Retention,
-  type TaskUsageSample,
   type TelemetryState,
   type TelemetryStore,
   type TimeRange,

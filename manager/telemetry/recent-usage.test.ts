@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import type { TaskUsageSample } from "../api/usage.ts";
 import { RecentUsage } from "./recent-usage.ts";
-import type { TaskUsageSample } from "./telemetry-store.ts";
 
 function reported(): RecentUsage {
   const usage = new RecentUsage((taskId) => ({ a1: "a", a2: "a", b1: "b" })[taskId as string]);

@@ -4,22 +4,14 @@ import type { Usage, UsageTotals } from "../../shared/features/live/protocol.ts"
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import type { TaskUsageSample, UsageBatch } from "./telemetry-store.ts";
+import type { TaskUsageSample, UsageReader } from "../api/usage.ts";
+import type { UsageBatch } from "./telemetry-store.ts";
 
 interface NodeReport {
   readonly atMs: Instant;
   readonly node: Usage;
   /** The samples of each service's tasks on the node. */
   readonly services: ReadonlyMap<string, readonly TaskUsageSample[]>;
-}
-
-export interface UsageReader {
-  /**
-   * Returns the last sample of each of the service's tasks, in no order. A task has none if its
-   * node has been silent for a minute, or has not yet reported to this leader. In a plan no task
-   * has one. So a duty must not take a missing sample for an idle task.
-   */
-  ofService(id: ServiceId, now: Instant): readonly TaskUsageSample[];
 }
 
 export const NO_USAGE: UsageReader = { ofService: () => [] };

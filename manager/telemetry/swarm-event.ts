@@ -4,17 +4,11 @@ import type { Node, Service } from "../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isSame } from "../../shared/util/is-same.ts";
+import type { SwarmEvent } from "../api/event.ts";
 import { changeOf, type EventAttributes, type FeatureEvent } from "../api/event.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import { hasEvents } from "../store/schema.ts";
 import type { Change, EventTable } from "../store/types.ts";
-
-export interface SwarmEvent extends FeatureEvent {
-  readonly id: string;
-  readonly timeMs: Instant;
-  /** Below the millisecond. */
-  readonly timeNanos: number;
-}
 
 type Features = readonly ManagerFeature[];
 

@@ -6,12 +6,14 @@ import type { Clock, Instant } from "../../shared/util/clock.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { LiveUsageRequest } from "../api/requests.ts";
+import type { TaskUsageSample } from "../api/usage.ts";
+import { type UsageReader } from "../api/usage.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { ReadTx, Store } from "../store/types.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
-import { RecentUsage, type UsageReader } from "./recent-usage.ts";
+import { RecentUsage } from "./recent-usage.ts";
 import { eventsOf } from "./swarm-event.ts";
-import type { TaskUsageSample, TelemetryStore } from "./telemetry-store.ts";
+import type { TelemetryStore } from "./telemetry-store.ts";
 
 const MAX_TASKS = 200;
 

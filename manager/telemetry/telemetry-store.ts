@@ -5,26 +5,11 @@
  * Recording never blocks or throws; an outage costs only history. Reading may reject with
  * UNAVAILABLE.
  */
+
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
-import type { SwarmEvent } from "./swarm-event.ts";
-
-export interface TaskUsageSample {
-  readonly taskId: TaskId;
-  readonly nodeId: NodeId;
-  readonly timestampMs: Instant;
-  /** Since the container's start. */
-  readonly cpuSeconds: number;
-  /** Cores in use since the previous sample. */
-  readonly cpuRatio: number;
-  readonly memoryBytes: number;
-  readonly memoryLimitBytes: number;
-  readonly networkRxBytes: number;
-  readonly networkTxBytes: number;
-  readonly ioReadBytes: number;
-  readonly ioWriteBytes: number;
-  readonly pids: number;
-}
+import type { SwarmEvent } from "../api/event.ts";
+import type { TaskUsageSample } from "../api/usage.ts";
 
 export interface NodeUsageSample {
   readonly nodeId: NodeId;

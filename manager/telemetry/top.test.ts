@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
+import type { TaskUsageSample } from "../api/usage.ts";
 import { storeForTest } from "../store/testing.ts";
-import type { TaskUsageSample } from "./telemetry-store.ts";
 import { topOf } from "./top.ts";
 
 function sample(taskId: string, nodeId: string, cpuRatio: number, at = 1_000): TaskUsageSample {

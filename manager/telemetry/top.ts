@@ -1,6 +1,8 @@
 /** Sums current usage by service, task or node, for `skep top`. */
+
+import type { TaskUsageSample } from "../api/usage.ts";
 import type { ReadTx } from "../store/types.ts";
-import type { TaskUsageSample, UsageHistory } from "./telemetry-store.ts";
+import type { UsageHistory } from "./telemetry-store.ts";
 
 export const TOP_KINDS = ["service", "task", "node"] as const;
 export type TopKind = (typeof TOP_KINDS)[number];

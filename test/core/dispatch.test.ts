@@ -1,7 +1,7 @@
 /** Dispatcher, session, tasks and logs on virtual time. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { LogItem } from "../../manager/dispatcher/log-broker/log-types.ts";
+import type { LogItem } from "../../manager/api/log-types.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import type { Change } from "../../manager/store/types.ts";
 import type { Secret, Task } from "../../shared/domain/objects.ts";

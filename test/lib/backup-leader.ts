@@ -1,7 +1,7 @@
 /** The leader's side of backups, on virtual time. A test answers the orders in the nodes' place. */
 import { parseAction } from "../../manager/api/action.ts";
+import { addVersion } from "../../manager/control/file-versions.ts";
 import { backupFindings } from "../../manager/features/problems/backups.ts";
-import { addVersion } from "../../manager/features/secret-rollouts/versions.ts";
 import { VOLUME_BACKUPS } from "../../manager/features/volume-backups/feature.ts";
 import { backupMetrics } from "../../manager/features/volume-backups/metrics.ts";
 import { newMeta } from "../../manager/store/new-meta.ts";

@@ -1,7 +1,6 @@
 /** A manager's parts besides Raft, as in manager/process/services-driver.ts. */
 
 import { startActing } from "../../manager/api/feature.ts";
-import { theCluster } from "../../manager/ca/issuance.ts";
 import { startRoleLoop } from "../../manager/ca/role-loop.ts";
 import { Control, type LeaderControl } from "../../manager/control/control-server.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
@@ -11,6 +10,7 @@ import { followLeadership } from "../../manager/process/leader-loop.ts";
 import type { RaftMember } from "../../manager/raft/consensus.ts";
 import type { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
+import { theCluster } from "../../manager/store/the-cluster.ts";
 import { RecentUsage } from "../../manager/telemetry/recent-usage.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
 import type { Clock } from "../../shared/util/clock.ts";

@@ -17,11 +17,11 @@ import { ItemQueue } from "../../../shared/util/item-queue.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
+import type { LogItem, LogOptions, LogSelector, ReadLogs } from "../../api/log-types.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { LeaderLoop } from "../dispatcher-loop.ts";
 import { decodeItem, decodeLine, encodeItem } from "./log-codec.ts";
-import type { LogItem, LogOptions, LogSelector, ReadLogs } from "./log-types.ts";
 import { asksFor, Reading, tasksToRead } from "./reading.ts";
 
 type ReadStream = MessageStream<

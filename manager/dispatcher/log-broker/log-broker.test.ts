@@ -3,8 +3,8 @@ import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { ItemQueue } from "../../../shared/util/item-queue.ts";
 import { task } from "../../../test/lib/objects.ts";
+import type { LogLine } from "../../api/log-types.ts";
 import { storeForTest } from "../../store/testing.ts";
-import type { LogLine } from "./log-types.ts";
 import { Reading, tasksToRead } from "./reading.ts";
 
 const n1 = "n1" as NodeId;

@@ -1,8 +1,8 @@
 /** Answers an allowed request with the gateway's handlers, and keeps only the allowed fields. */
 import { ClusterError } from "../../../shared/util/errors.ts";
+import type { SwarmEvent } from "../../api/event.ts";
 import type { EventSource, GatewayPorts } from "../../api/ports.ts";
 import { createRouter } from "../../gateway/router.ts";
-import type { SwarmEvent } from "../../telemetry/swarm-event.ts";
 import { EVENT_FIELDS, type Fields, keepFields } from "./allowed-fields.ts";
 import type { AllowedRequest } from "./allowed-requests.ts";
 

@@ -3,7 +3,7 @@ import { API_LABEL } from "../../../shared/domain/api-access.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { checkApiAccess } from "./service-check.ts";
 
-export const READ_API: ManagerFeature = {
+export const API_SOCKETS: ManagerFeature = {
   labels: [API_LABEL],
   check: (_tx, spec, stored) => {
     checkApiAccess(spec, stored?.spec);

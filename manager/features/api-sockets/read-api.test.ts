@@ -5,9 +5,9 @@ import type { ClusterError } from "../../../shared/util/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
 import { META, node, revision, service, task } from "../../../test/lib/objects.ts";
+import type { SwarmEvent } from "../../api/event.ts";
 import type { EventSource } from "../../api/ports.ts";
 import { gatewayForTest } from "../../gateway/testing/gateway.ts";
-import type { SwarmEvent } from "../../telemetry/swarm-event.ts";
 import { keepFields, SERVICE_FIELDS } from "./allowed-fields.ts";
 import { MAX_CALLS, ReadApi } from "./read-api-server.ts";
 

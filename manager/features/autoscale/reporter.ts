@@ -7,8 +7,8 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { Question } from "../../../shared/features/autoscale/signals-topic.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { SecretWrite } from "../../api/feature.ts";
+import { refuseInUse } from "../../control/in-use.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { refuseInUse } from "../secret-rollouts/in-use.ts";
 import { policyOf, type Query } from "./policy.ts";
 
 const MAX_PASSWORD_BYTES = 8_192;

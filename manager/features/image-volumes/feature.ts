@@ -1,4 +1,5 @@
 /** Keeps the data in an image's `VOLUME`, and in a file's anonymous volume, across deploys. */
+
 import {
   firstNameOf,
   IMAGE_VOLUMES_LABEL,
@@ -7,6 +8,7 @@ import {
 import { mountsOf, targetOf } from "../../../shared/features/migration/kept-mounts.ts";
 import type { ManagerFeature, ServiceCheck } from "../../api/feature.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
+import { noteLastingVolumes } from "./removal.ts";
 
 const leftVolumes: ServiceCheck = (_tx, spec, stored) => {
   const names = mountsOf(spec).map(firstNameOf);
@@ -23,4 +25,5 @@ export const IMAGE_VOLUMES: ManagerFeature = {
   labels: [IMAGE_VOLUMES_LABEL],
   complete: withLastingMounts,
   check: leftVolumes,
+  beforeRemove: (tx, { spec }) => noteLastingVolumes(tx, spec),
 };

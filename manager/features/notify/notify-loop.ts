@@ -1,7 +1,7 @@
 /** The leader's duty: tells each receiver of the cluster's problems and deploys. */
 import type { Receiver } from "../../../shared/domain/objects.ts";
+import type { ProblemSource } from "../../api/problem-source.ts";
 import { onChange } from "../../store/on-change.ts";
-import type { ProblemSource } from "../problems/source.ts";
 import { type CourierPorts, startCourier } from "./courier-loop.ts";
 import { isLostQuorum } from "./lost-quorum.ts";
 import type { Situation } from "./outbox.ts";

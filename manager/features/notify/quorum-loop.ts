@@ -7,7 +7,7 @@ import { decodeOutbox, encodeOutbox } from "../../../shared/domain/gen/objects.t
 import type { Outbox, Receiver } from "../../../shared/domain/objects.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { ProblemSource } from "../problems/source.ts";
+import type { ProblemSource } from "../../api/problem-source.ts";
 import { type CourierPorts, type Outboxes, startCourier } from "./courier-loop.ts";
 import { isLostQuorum, isSpeaker } from "./lost-quorum.ts";
 import { emptyOutbox } from "./outbox.ts";

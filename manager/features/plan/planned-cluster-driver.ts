@@ -12,6 +12,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { LogIndex, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { labelsOf, type ManagerFeature } from "../../api/feature.ts";
 import type { GatewayPorts, PlanQuestion } from "../../api/ports.ts";
 import { refusalOf } from "../../api/refusal.ts";
 import { type ApiAnswer, json } from "../../api/route.ts";
@@ -19,7 +20,6 @@ import { Control } from "../../control/control-server.ts";
 import { startDeciding } from "../../duties/deciding-duties.ts";
 import { createRouter } from "../../gateway/router.ts";
 import { canaryWaitMs } from "../../orchestrator/canary.ts";
-import { FEATURES, SERVICE_LABELS } from "../../process/features.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { LoopbackConsensus } from "../../raft/host/loopback-consensus.ts";
 import { NO_DETAILS } from "../../raft/node/loop-counters.ts";
@@ -63,6 +63,7 @@ const UNDER_WAY: ReadonlySet<UpdateStatus["state"]> = new Set(["updating", "roll
 export class PlannedCluster {
   readonly #store: RaftStore;
   readonly #clock: JumpingClock;
+  readonly #features: readonly ManagerFeature[];
   readonly #memory: PlanOrigin["memory"];
   readonly #answer: (question: PlanQuestion & { readonly kind: "request" }) => Promise<ApiAnswer>;
   readonly #life = new AbortController();
@@ -73,20 +74,30 @@ export class PlannedCluster {
   #isDeploying = false;
   readonly #questions = new SerialQueue();
 
-  static async open(origin: PlanOrigin, image: AsyncIterable<Uint8Array>): Promise<PlannedCluster> {
+  static async open(
+    origin: PlanOrigin,
+    image: AsyncIterable<Uint8Array>,
+    features: readonly ManagerFeature[],
+  ): Promise<PlannedCluster> {
     const clock = new JumpingClock(origin.now);
-    const store = new RaftStore({ labels: SERVICE_LABELS, clock });
+    const store = new RaftStore({ labels: labelsOf(features), clock });
     await store.restore(origin.index as LogIndex, image);
-    return new PlannedCluster(origin, clock, store);
+    return new PlannedCluster(origin, clock, store, features);
   }
 
-  private constructor(origin: PlanOrigin, clock: JumpingClock, store: RaftStore) {
+  private constructor(
+    origin: PlanOrigin,
+    clock: JumpingClock,
+    store: RaftStore,
+    features: readonly ManagerFeature[],
+  ) {
     const consensus = new LoopbackConsensus(store, origin);
     store.attach(consensus);
     this.#store = store;
     this.#clock = clock;
+    this.#features = features;
     this.#memory = origin.memory;
-    const find = createRouter(portsOf(origin, clock, store, consensus));
+    const find = createRouter(portsOf(origin, clock, store, consensus, features));
     this.#answer = async ({ method, url, registryAuth, body }) => {
       const header = (name: string): string | undefined =>
         name === "x-registry-auth" ? registryAuth : undefined;
@@ -135,7 +146,7 @@ export class PlannedCluster {
       rng: systemRng(),
       logger: silentLogger,
       memory: this.#memory,
-      features: FEATURES,
+      features: this.#features,
       usage: NO_USAGE,
     };
     startDeciding(common, signal);
@@ -234,6 +245,7 @@ function portsOf(
   clock: JumpingClock,
   store: RaftStore,
   consensus: LoopbackConsensus,
+  features: readonly ManagerFeature[],
 ): GatewayPorts {
   const now = (): Instant => clock.now();
   const unable = (what: string) => (): never => {
@@ -242,7 +254,7 @@ function portsOf(
   const control = new Control({
     ...{ store, consensus, rng: systemRng(), now },
     memory: origin.memory,
-    features: FEATURES,
+    features,
     leader: { call: unable("leads itself") },
     freshSecrets: () => ({ workerSecret: "", managerSecret: "", unlockKey: new Uint8Array() }),
     prepareRotation: unable("cannot rotate the root certificate"),
@@ -254,7 +266,7 @@ function portsOf(
   return {
     ...{ store, consensus, control, now, logger: silentLogger },
     memory: origin.memory,
-    features: FEATURES,
+    features,
     logs: { read: unable("has no logs") },
     events: { events: unable("has no events") },
     details: () => NO_DETAILS,

@@ -6,6 +6,7 @@ import { node, revision, service, task } from "../../../test/lib/objects.ts";
 import type { PlanQuestion } from "../../api/ports.ts";
 import type { ApiAnswer } from "../../api/route.ts";
 import { clusterForTest, NODE_ID, nodeForTest } from "../../gateway/testing/gateway.ts";
+import { FEATURES } from "../../process/features.ts";
 import type { StateImage } from "../../raft/consensus.ts";
 import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
@@ -42,7 +43,7 @@ async function storeOf({ nodes = [], services = [], tasks = [] }: Given): Promis
 function openPlan(store: RaftStore): Promise<PlannedCluster> {
   const image = store.image();
   const origin = { now: NOW, index: image.index, raftId: 1, nodeId: NODE_ID, members: [] };
-  return PlannedCluster.open({ ...origin, hostNetworks: [] }, chunksOf(image));
+  return PlannedCluster.open({ ...origin, hostNetworks: [] }, chunksOf(image), FEATURES);
 }
 
 const call = (method: string, url: string, body?: object): PlanQuestion => ({

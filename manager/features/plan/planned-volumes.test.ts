@@ -4,6 +4,7 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { on, withDb } from "../../../test/lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../../test/lib/volume-cluster.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
+import { FEATURES } from "../../process/features.ts";
 import { PlannedCluster } from "./planned-cluster-driver.ts";
 
 /** Plans the creation of these services. */
@@ -16,7 +17,11 @@ async function plan(
   async function* chunks(): AsyncGenerator<Uint8Array> {
     yield* image.chunks();
   }
-  const copy = await PlannedCluster.open({ ...origin, members: [], hostNetworks: [] }, chunks());
+  const copy = await PlannedCluster.open(
+    { ...origin, members: [], hostNetworks: [] },
+    chunks(),
+    FEATURES,
+  );
   for (const spec of specs) {
     const body = new TextEncoder().encode(JSON.stringify(spec));
     const url = "/services/create";

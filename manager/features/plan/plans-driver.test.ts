@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
+import { FEATURES } from "../../process/features.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { PlanThreads } from "./plans-driver.ts";
 
@@ -9,6 +10,7 @@ test("a manager limits its open plans, and closes idle ones", async () => {
   const clock = new HandClock();
   const { store, consensus } = storeForTest();
   const plans = new PlanThreads({
+    features: FEATURES,
     ...{ consensus, clock, rng: seededRng(1), nodeId: "m" as NodeId },
     image: () => store.image(),
   });
@@ -29,6 +31,7 @@ test("a plan is closed if its client is gone before it has the ID", async () => 
   const { store, consensus } = storeForTest();
   const client = new AbortController();
   const plans = new PlanThreads({
+    features: FEATURES,
     ...{ consensus, clock: new HandClock(), rng: seededRng(1), nodeId: "m" as NodeId },
     image: () => {
       client.abort();

@@ -2,6 +2,7 @@
  * A manager's open plans. Each has a thread of its own, so that neither its work nor its memory
  * delays the manager, which only encodes its state, a little at a time.
  */
+
 import { Worker } from "node:worker_threads";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
@@ -10,12 +11,12 @@ import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
 import type { PlanQuestion, Plans } from "../../api/ports.ts";
 import type { ApiAnswer } from "../../api/route.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus, StateImage } from "../../raft/consensus.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
-import type { FromPlan, ToPlan } from "./plan-thread-main.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 
 export interface PlansOptions extends MemoryOption {
@@ -24,7 +25,18 @@ export interface PlansOptions extends MemoryOption {
   readonly nodeId: NodeId;
   readonly clock: Clock;
   readonly rng: Rng;
+  readonly features: readonly ManagerFeature[];
 }
+
+export type ToPlan =
+  /** Undefined after the image's last chunk. */
+  | { readonly kind: "chunk"; readonly chunk: Uint8Array | undefined }
+  | { readonly kind: "ask"; readonly seq: number; readonly question: PlanQuestion };
+
+export type FromPlan =
+  | { readonly kind: "pull" | "open" }
+  | { readonly kind: "failed"; readonly message: string }
+  | { readonly kind: "answer"; readonly seq: number; readonly answer: ApiAnswer };
 
 /** Each takes as much memory as the manager's own state. */
 const MAX_OPEN = 4;
@@ -54,7 +66,7 @@ export class PlanThreads implements Plans {
   }
 
   async open(signal: AbortSignal): Promise<string> {
-    const { consensus, image, rng } = this.#options;
+    const { consensus, image, rng, features } = this.#options;
     await consensus.readBarrier(withTimeout(signal, REQUEST_TIMEOUT_MS));
     if (this.#open.size >= MAX_OPEN) {
       const message = `this manager has ${MAX_OPEN} open plans already: try again when one is done`;
@@ -62,7 +74,7 @@ export class PlanThreads implements Plans {
     }
     const state = image();
     const origin = this.#originAt(state.index);
-    const plan = IS_BUILT ? openThread(origin, state) : openHere(origin, state);
+    const plan = IS_BUILT ? openThread(origin, state) : openHere(origin, state, features);
     const id = newId<string>(rng);
     this.#open.set(id, { plan, idle: this.#closeLater(id) });
     try {
@@ -115,15 +127,19 @@ export class PlanThreads implements Plans {
   }
 }
 
-async function openHere(origin: PlanOrigin, image: StateImage): Promise<OpenPlan> {
+async function openHere(
+  origin: PlanOrigin,
+  image: StateImage,
+  features: readonly ManagerFeature[],
+): Promise<OpenPlan> {
   async function* chunks(): AsyncGenerator<Uint8Array> {
     yield* image.chunks();
   }
-  return await PlannedCluster.open(origin, chunks());
+  return await PlannedCluster.open(origin, chunks(), features);
 }
 
 function openThread(origin: PlanOrigin, image: StateImage): Promise<OpenPlan> {
-  const program = packageFile("dist/manager/features/plan/plan-thread-main.js");
+  const program = packageFile("dist/manager/process/plan-thread-main.js");
   const worker = new Worker(program, { workerData: origin, name: "plan" });
   const post = (message: ToPlan): void => worker.postMessage(message);
   const chunks = image.chunks()[Symbol.iterator]();

@@ -6,7 +6,7 @@ import type { CertificateStatus } from "../../../shared/features/sites/certifica
 import { formatMinute } from "../../../shared/util/age.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { theCluster } from "../../ca/issuance.ts";
+import { theCluster } from "../../store/the-cluster.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { gistOf, hashOf, namesOf, sentence, shellWord } from "./wording.ts";
 

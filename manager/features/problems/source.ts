@@ -1,23 +1,11 @@
-/** How the rest of a manager reads the list of problems. */
+/** What a manager keeps of the problems, and how it gets them from the leader. */
 
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { ProblemList } from "../../../shared/features/problems/problem.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import type { Subscription } from "../../store/types.ts";
+import type { ProblemSource } from "../../api/problem-source.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { Ledger } from "./ledger.ts";
-
-/** Every manager has one, also a follower and a manager without a quorum. */
-export interface ProblemSource {
-  list(): ProblemList;
-  /**
-   * False for some seconds after a start and around an election. The list may then lack a problem,
-   * or hold one that has healed.
-   */
-  isSettled(): boolean;
-  /** Calls the listener after each change of the list or of `isSettled`. It must not throw. */
-  onChange(listener: () => void): Subscription;
-}
 
 /** The leader's answer to a follower. */
 export interface LedgerCopy {

@@ -5,9 +5,6 @@ import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { rollbackOf } from "../../orchestrator/next-spec.ts";
-import { isOneOffJob } from "../../orchestrator/policy.ts";
-import type { ReadTx } from "../../store/types.ts";
 import {
   DEPLOY_DELAY_MS,
   dataVersionOf,
@@ -16,7 +13,10 @@ import {
   fileIds,
   ROLLOUT_DELAY_MS,
   replacedVersions,
-} from "./versions.ts";
+} from "../../control/file-versions.ts";
+import { rollbackOf } from "../../orchestrator/next-spec.ts";
+import { isOneOffJob } from "../../orchestrator/policy.ts";
+import type { ReadTx } from "../../store/types.ts";
 
 /** A file whose newest version has not reached its services. */
 export interface Rollout {

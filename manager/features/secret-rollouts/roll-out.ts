@@ -4,12 +4,12 @@ import type { Service } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
+import { withFiles } from "../../control/file-versions.ts";
+import { UNDEPLOYED, withoutUndeployed } from "../../control/undeployed.ts";
 import { keepRevision, withRoomInHistory } from "../../orchestrator/history.ts";
 import { changedService } from "../../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { awaitedDeploy, type Follower, followersOf, type Rollout, rolloutsOf } from "./due.ts";
-import { UNDEPLOYED, withoutUndeployed } from "./undeployed.ts";
-import { withFiles } from "./versions.ts";
 
 /** The store refuses a much larger entry. The next write does the rest. */
 const MAX_BYTES = 2 << 20;

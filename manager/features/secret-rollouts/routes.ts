@@ -7,8 +7,8 @@ import { specRevisionId } from "../../../shared/util/ids.ts";
 import { renderMeta } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import { dataVersionOf, type FileKind, fileIds, versionsOf } from "../../control/file-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { dataVersionOf, type FileKind, fileIds, versionsOf } from "./versions.ts";
 
 /** Lists the versions of a file, newest first, and the services and tasks that use each. */
 function history(kind: FileKind): Handler {

@@ -1,8 +1,8 @@
 /** Finds what people call the objects that a spec names by id. */
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
+import { dataVersionOf, type FileId, type FileKind } from "../../control/file-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { dataVersionOf, type FileId, type FileKind } from "../secret-rollouts/versions.ts";
 
 export interface Names {
   network(id: string): string;

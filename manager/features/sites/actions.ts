@@ -1,7 +1,7 @@
 /** The leader's actions behind the routes below /skep/v1/http. */
 import { boolean, conform, object, refuse } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";
-import { onlyCluster } from "../../control/node-writes.ts";
+import { onlyCluster } from "../../store/the-cluster.ts";
 import { reportHttp } from "./report.ts";
 
 /** Only the leader has the edges' reports. This action writes nothing. */

@@ -11,7 +11,7 @@ import { startSites } from "./sites-loop.ts";
 
 const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
 
-export const HTTP: ManagerFeature = {
+export const SITES: ManagerFeature = {
   labels: HTTP_LABELS,
   check: checkSite,
   admit: grantPlaces,

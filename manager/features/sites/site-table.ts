@@ -14,8 +14,8 @@ import {
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { theCluster } from "../../ca/issuance.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
+import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import { planSite } from "./site-order.ts";
 

@@ -5,13 +5,13 @@ import { differences } from "../../../shared/domain/same-spec.ts";
 import { SECRET_SPEC } from "../../../shared/domain/spec.ts";
 import { filesOf } from "../../../shared/domain/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { createFile, type FileSpec, updateFile } from "../../control/file-writes.ts";
 import {
   dataVersionOf,
   type FileId,
   ROLLOUT_DELAY_MS,
   versionsOf,
-} from "../secret-rollouts/versions.ts";
+} from "../../control/file-versions.ts";
+import { createFile, type FileSpec, updateFile } from "../../control/file-writes.ts";
 import { membersOf, nameOf, stackOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 

@@ -9,6 +9,7 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { checkService } from "../../control/service-checks.ts";
 import { admitted, askedBy, removeService } from "../../control/service-writes.ts";
+import { withoutUndeployed } from "../../control/undeployed.ts";
 import { keepRevision, withRoomInHistory } from "../../orchestrator/history.ts";
 import { yieldPorts } from "../../orchestrator/hold.ts";
 import {
@@ -19,7 +20,6 @@ import {
 import { withStatus } from "../../orchestrator/update-status.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { withinTaskLimit } from "../../task-limit/limit-writes.ts";
-import { withoutUndeployed } from "../secret-rollouts/undeployed.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 
@@ -47,7 +47,7 @@ interface Planned {
 export function removeServices(write: StackWrite, isUnwanted: (service: Service) => boolean): void {
   const { tx, stack, outcome } = write;
   for (const service of membersOf(tx, "service", stack).filter(isUnwanted)) {
-    removeService(tx, service.id);
+    removeService(tx, service.id, write.features);
     outcome.note("remove", "service", nameOf(service), service.id);
   }
 }

@@ -18,12 +18,12 @@ import {
   withForceUpdateOf,
 } from "../../../shared/domain/spec-parts.ts";
 import { type NetworkId, specRevisionId } from "../../../shared/util/ids.ts";
+import { dataVersionOf, type FileId } from "../../control/file-versions.ts";
+import { isUndeployed } from "../../control/undeployed.ts";
 import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { isUndeployed } from "../secret-rollouts/undeployed.ts";
-import { dataVersionOf, type FileId } from "../secret-rollouts/versions.ts";
 import { hasMembers, membersOf, nameOf, stackOf } from "./members.ts";
 
 const FOUND = "found running";

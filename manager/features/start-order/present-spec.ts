@@ -6,12 +6,13 @@ import type { StartCondition } from "../../../shared/domain/start-condition.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
+import { placeOf } from "../../orchestrator/hold.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import { endedByItself, restartRulesOf, shouldRestart } from "../../orchestrator/policy.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { isMetBy, placeOf } from "./start-order.ts";
+import { isMetBy } from "./start-order.ts";
 
 /** Returns each slot's tasks of the present spec, but none from before a run of another spec. */
 function presentSlots(tx: ReadTx, service: Service): readonly (readonly Task[])[] {

@@ -9,6 +9,7 @@ import { rangeOf, wantedReplicas } from "../../../shared/domain/replica-range.ts
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Dependency, StartCondition } from "../../../shared/domain/start-condition.ts";
 import { isWanted, type TaskState } from "../../../shared/domain/task-state.ts";
+import { placeOf } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
@@ -67,10 +68,6 @@ function neededOf(service: Service, condition: StartCondition, tasks: number): n
   if (isJob(modeOf(service.spec)) && condition !== "completed") return 1;
   // Tasks that the load has added may still start, or find no room.
   return Math.min(replicasOf(service, tasks), rangeOf(service.spec)?.min ?? Infinity);
-}
-
-export function placeOf(task: Task): string {
-  return task.slot === 0 ? task.nodeId : String(task.slot);
 }
 
 /** Names the services that would wait for each other if this spec were stored: `a → b → a`. */

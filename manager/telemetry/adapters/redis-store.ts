@@ -7,9 +7,9 @@
  */
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import type { SwarmEvent } from "../../api/event.ts";
 import { LiveEvents } from "../live-events.ts";
 import type { RedisWrite } from "../redis-write.ts";
-import type { SwarmEvent } from "../swarm-event.ts";
 import {
   DEFAULT_RETENTION,
   type EventRange,

@@ -1,6 +1,6 @@
 /** Tests that every TelemetryStore must pass. */
 import { describe, expect, test } from "vitest";
-import type { SwarmEvent } from "../../../manager/telemetry/swarm-event.ts";
+import type { SwarmEvent } from "../../../manager/api/event.ts";
 import type {
   HealthRecord,
   Retention,

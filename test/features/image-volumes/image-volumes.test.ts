@@ -77,7 +77,7 @@ async function shopIn(policy?: "anywhere") {
     deploy: (spec = db()) => act(deployStack, { Spec: { Services: [spec] } }),
     rollBack: () => act(rollBackStack, {}),
     remove: async () => {
-      await cluster.store.update((tx) => removeService(tx, service().id));
+      await cluster.store.update((tx) => removeService(tx, service().id, FEATURES));
       await cluster.run(4);
     },
     volumes: (name?: string) => mountsOf(service(name).spec).map(firstNameOf),

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { networkFor } from "../../../manager/allocator/testing.ts";
 import { removeFile } from "../../../manager/control/file-writes.ts";
-import { comingTasks, holdExplainer } from "../../../manager/features/start-order/shown-tasks.ts";
+import { comingTasks, holdExplainer } from "../../../manager/gateway/held-tasks.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { NOT_RUN_AGAIN } from "../../../shared/domain/start-condition.ts";

@@ -3,8 +3,8 @@
 import type { Secret } from "../../../../shared/domain/objects.ts";
 import type { HostName } from "../../../../shared/features/sites/host-name.ts";
 import { cached } from "../../../../shared/util/cached.ts";
+import { versionsOf } from "../../../control/file-versions.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { versionsOf } from "../../secret-rollouts/versions.ts";
 import { type BadBundle, type Bundle, covers, namesOf, readBundle } from "./pem-bundle.ts";
 
 export interface OwnCertificate {

@@ -8,9 +8,8 @@ import type {
   LocalCa,
 } from "../../../../shared/domain/objects.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
-import { theCluster } from "../../../ca/issuance.ts";
-import { onlyCluster } from "../../../control/node-writes.ts";
 import { newMeta } from "../../../store/new-meta.ts";
+import { onlyCluster, theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import type { ServedCertificate } from "./pem-bundle.ts";
 

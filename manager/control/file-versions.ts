@@ -1,15 +1,15 @@
 /**
- * Keeps the versions of secrets and configs, which this folder calls files. New data becomes a new
+ * Keeps the versions of secrets and configs, which control calls files. New data becomes a new
  * object with the same name. A service's spec names its files by id, so a rollback brings the data
  * back with the spec.
  */
 
-import type { Config, Secret } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { Instant } from "../../../shared/util/clock.ts";
-import type { ConfigId, SecretId } from "../../../shared/util/ids.ts";
-import { newMeta } from "../../store/new-meta.ts";
-import type { ReadTx, Tables, WriteTx } from "../../store/types.ts";
+import type { Config, Secret } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { ConfigId, SecretId } from "../../shared/util/ids.ts";
+import { newMeta } from "../store/new-meta.ts";
+import type { ReadTx, Tables, WriteTx } from "../store/types.ts";
 
 export type FileKind = "secret" | "config";
 export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];

@@ -1,13 +1,13 @@
 /** Shows a held update where Docker's clients look for a reason: in the errors of tasks. */
 
-import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
-import { cached } from "../../../shared/util/cached.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
-import { isUpToDate } from "../../orchestrator/up-to-date.ts";
-import type { FrozenTx, ReadTx } from "../../store/types.ts";
-import { placeOf } from "./start-order.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { placeOf } from "../orchestrator/hold.ts";
+import { isUpToDate } from "../orchestrator/up-to-date.ts";
+import type { FrozenTx, ReadTx } from "../store/types.ts";
 
 /** For `docker service ps`: a task that serves during a hold says what its successor waits for. */
 export function holdExplainer(tx: FrozenTx): (task: Task) => Task {

@@ -1,8 +1,8 @@
 /** Requests for logs, and their lines. */
 
-import type { ReadLogsRequest } from "../../../shared/domain/gen/objects.ts";
-import type { Instant } from "../../../shared/util/clock.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import type { ReadLogsRequest } from "../../shared/domain/gen/objects.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 
 export type ReadLogs = ReadLogsRequest;
 export type LogSelector = Omit<ReadLogs, "options">;

@@ -1,5 +1,5 @@
 /** Words the refusal to remove a secret or a config that services use, as Docker does. */
-import { refuse } from "../../../shared/util/document.ts";
+import { refuse } from "../../shared/util/document.ts";
 
 /** Returns a text like `services: db, web`. */
 export function listOfServices(names: readonly string[]): string {

@@ -2,12 +2,12 @@
  * Keeps a spec that nobody deployed from becoming the target of a rollback. A service gets such a
  * spec when it takes a deploy's new data by itself, without the settings that belong to them.
  */
-import type { Service } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { specRevisionId } from "../../../shared/util/ids.ts";
-import type { ServiceWithRevision } from "../../orchestrator/next-spec.ts";
-import { changedFields } from "../../orchestrator/spec-changes.ts";
-import type { ReadTx } from "../../store/types.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
+import type { ServiceWithRevision } from "../orchestrator/next-spec.ts";
+import { changedFields } from "../orchestrator/spec-changes.ts";
+import type { ReadTx } from "../store/types.ts";
 
 /** The cause of such a spec's revision. */
 export const UNDEPLOYED = "new secrets or configs of an unfinished deploy";

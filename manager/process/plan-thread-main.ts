@@ -1,21 +1,12 @@
 /** Entry point of a plan's thread. */
+
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
-import { messageOf } from "../../../shared/util/errors.ts";
-import type { PlanQuestion } from "../../api/ports.ts";
-import type { ApiAnswer } from "../../api/route.ts";
-import { ChunkQueue } from "../../raft/host/chunk-queue.ts";
-import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
-
-export type ToPlan =
-  /** Undefined after the image's last chunk. */
-  | { readonly kind: "chunk"; readonly chunk: Uint8Array | undefined }
-  | { readonly kind: "ask"; readonly seq: number; readonly question: PlanQuestion };
-
-export type FromPlan =
-  | { readonly kind: "pull" | "open" }
-  | { readonly kind: "failed"; readonly message: string }
-  | { readonly kind: "answer"; readonly seq: number; readonly answer: ApiAnswer };
+import { messageOf } from "../../shared/util/errors.ts";
+import { PlannedCluster, type PlanOrigin } from "../features/plan/planned-cluster-driver.ts";
+import type { FromPlan, ToPlan } from "../features/plan/plans-driver.ts";
+import { ChunkQueue } from "../raft/host/chunk-queue.ts";
+import { FEATURES } from "./features.ts";
 
 /** The manager's own threads go first. */
 const NICE = 5;
@@ -27,7 +18,7 @@ const post = (message: FromPlan): void => port.postMessage(message);
 // Of this thread only. Raising it would need a privilege.
 setPriority(0, Math.max(getPriority(), NICE));
 const image = new ChunkQueue(() => post({ kind: "pull" }));
-const opening = PlannedCluster.open(workerData as PlanOrigin, image);
+const opening = PlannedCluster.open(workerData as PlanOrigin, image, FEATURES);
 opening.then(
   () => post({ kind: "open" }),
   (error: unknown) => post({ kind: "failed", message: messageOf(error) }),

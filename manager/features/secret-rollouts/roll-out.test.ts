@@ -2,13 +2,13 @@ import { beforeEach, describe, expect, test } from "vitest";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { updateRequest } from "../../api/requests.ts";
+import { versionsOf } from "../../control/file-versions.ts";
 import { createFile, parseFile, removeFile, updateFile } from "../../control/file-writes.ts";
 import { createService, updateService } from "../../control/service-writes.ts";
 import { FEATURES } from "../../process/features.ts";
 import { storeForTest } from "../../store/testing.ts";
 import type { Store, WriteTx } from "../../store/types.ts";
 import { rollOut } from "./roll-out.ts";
-import { versionsOf } from "./versions.ts";
 
 const NO_AUTH = new Uint8Array(0);
 const CONTEXT = { now: 0, features: FEATURES };

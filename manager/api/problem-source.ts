@@ -1,0 +1,15 @@
+/** How a feature reads the list of problems. */
+import type { ProblemList } from "../../shared/features/problems/problem.ts";
+import type { Subscription } from "../store/types.ts";
+
+/** Every manager has one, also a follower and a manager without a quorum. */
+export interface ProblemSource {
+  list(): ProblemList;
+  /**
+   * False for some seconds after a start and around an election. The list may then lack a problem,
+   * or hold one that has healed.
+   */
+  isSettled(): boolean;
+  /** Calls the listener after each change of the list or of `isSettled`. It must not throw. */
+  onChange(listener: () => void): Subscription;
+}
