@@ -99,6 +99,7 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ["main.ts"],
   ],
   agent: [
+    ["programs"],
     ["config", "engine", "health", "http", "membership", "sockets", "supervisor"],
     ["runtime"],
     ["network"],
@@ -204,6 +205,13 @@ test("only files named for side effects import clients of other systems", () => 
         .map((specifier) => `${file} imports ${specifier}`),
     );
   expect(wrong).toEqual([]);
+});
+
+test("the agent starts programs only through agent/programs, which asks for a bound", () => {
+  const starters = product
+    .filter((file) => /^(agent|shared)\//.test(file))
+    .filter((file) => importsOf(file).some((one) => /^(node:)?child_process$/.test(one)));
+  expect(starters).toEqual(["agent/programs/run-driver.ts", "agent/programs/start-driver.ts"]);
 });
 
 test("cores read no clock and no random source", () => {

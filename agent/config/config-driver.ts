@@ -1,8 +1,8 @@
 /** Reads the files that skepd's options name, and checks them before skepd changes anything. */
-import { spawnSync } from "node:child_process";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { BRIEF, runProgramSync } from "../programs/run-driver.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
 import { ConfigRefusal, refusal } from "./config-values.ts";
 import { pemOf } from "./saved-text.ts";
@@ -66,8 +66,8 @@ export function socketGroup(config: SkepdConfig): number {
 
 function groupId(group: string): number {
   if (/^\d+$/.test(group)) return Number(group);
-  const { status, stdout } = spawnSync("getent", ["group", group], { encoding: "utf8" });
-  if (status === 0) return Number(stdout.split(":")[2]);
+  const { code, stdout } = runProgramSync(["getent", "group", group], BRIEF);
+  if (code === 0) return Number(stdout.split(":")[2]);
   throw new ClusterError("INVALID_ARGUMENT", `group: no group "${group}" on this machine`);
 }
 

@@ -1,12 +1,10 @@
 /** Holds skepd's calls to its host, and opens the sockets that skepd listens on. */
-import { execFile } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { connect } from "node:net";
 import { arch, cpus, hostname, machine, networkInterfaces, release, totalmem } from "node:os";
 import { dirname } from "node:path";
-import { promisify } from "node:util";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { socketGroup } from "../config/config-driver.ts";
@@ -17,6 +15,7 @@ import { limitConnections } from "../http/connection-limit-driver.ts";
 import { listen } from "../http/listen-driver.ts";
 import { HTTP_LIMITS } from "../http/messages-driver.ts";
 import type { InterfaceAddress } from "../node/addresses.ts";
+import { outputOf } from "../programs/run-driver.ts";
 import { TASKS_SHARE_USER } from "../runtime/choose-driver.ts";
 
 const ROUTE_TIMEOUT_MS = 5_000;
@@ -73,7 +72,7 @@ export function routeTo(host: string, port: number): Promise<string> {
  */
 export async function notifyReady(env: NodeJS.ProcessEnv): Promise<void> {
   if (env["NOTIFY_SOCKET"] === undefined) return;
-  await promisify(execFile)("systemd-notify", ["--ready"], { env, timeout: NOTIFY_TIMEOUT_MS });
+  await outputOf(["systemd-notify", "--ready"], { env, limitMs: NOTIFY_TIMEOUT_MS });
 }
 
 /** Writes the file, unless a live process owns it. Returns a function that removes the file. */

@@ -1,10 +1,10 @@
 /** Starts a name server's process, and ends those that other agents have left. */
-import { type ChildProcess, spawn } from "node:child_process";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { namespaceInode } from "../network/network-namespace-driver.ts";
+import { type StartedProgram, startProgram } from "../programs/start-driver.ts";
 import { endProcesses } from "../supervisor/leftovers-driver.ts";
 import type { Child, ChildEvents } from "../supervisor/supervisor-loop.ts";
 import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
@@ -31,16 +31,16 @@ export interface NameServerProcessOptions {
 export class NameServerProcess implements Child {
   /** The host's end of the server's link, once it listens. Empty if the server did not start. */
   readonly device: Promise<string>;
-  readonly #child: ChildProcess;
+  readonly #child: StartedProgram;
   readonly #logger: Logger;
 
   /** @param events is told of the exit with a text such as "SIGKILL" or "exit code 1" */
   constructor(options: NameServerProcessOptions, events: ChildEvents<string>) {
     const { nodeId, namespace, logger, onMessage } = options;
     const node = [process.execPath, "--max-old-space-size=256", PROGRAM, MARK, nodeId];
-    const [file = "", ...args] =
-      namespace === undefined ? node : ["nsenter", `--net=${namespace}`, "--", ...node];
-    const child = spawn(file, args, {
+    const words = namespace === undefined ? node : ["nsenter", `--net=${namespace}`, "--", ...node];
+    const child = startProgram(words, {
+      isOwned: true,
       detached: true,
       // The server outlives the agent. If it inherited the agent's pipes, their readers would hang.
       stdio: ["ignore", "ignore", "ignore", "ipc"],

@@ -1,8 +1,8 @@
 /** Asks the init system and the engine why skepd is stopping. */
-import { execFile } from "node:child_process";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { StopReason } from "../membership/lifecycle.ts";
+import { outputOf } from "../programs/run-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { endsTasks } from "./stop-reason.ts";
 
@@ -13,19 +13,16 @@ export async function findStopReason(
   logger: Logger,
 ): Promise<Extract<StopReason, "restart" | "shutdown">> {
   const [jobs, runlevel, answers] = await Promise.all([
-    outputOf("systemctl", ["list-jobs", "--no-legend", "--no-pager"]),
-    outputOf("runlevel", []),
+    answerOf("systemctl", "list-jobs", "--no-legend", "--no-pager"),
+    answerOf("runlevel"),
     engineAnswers(runtime, logger),
   ]);
   return answers && !endsTasks({ jobs, runlevel }) ? "restart" : "shutdown";
 }
 
-function outputOf(command: string, args: readonly string[]): Promise<string> {
-  return new Promise((resolve) => {
-    execFile(command, args, { timeout: TIMEOUT_MS }, (error, stdout) =>
-      resolve(error === null ? stdout : ""),
-    );
-  });
+/** Empty if the program is missing or fails, as under another init system. */
+function answerOf(...words: readonly string[]): Promise<string> {
+  return outputOf(words, { limitMs: TIMEOUT_MS }).catch(() => "");
 }
 
 /** A slow engine still runs its containers. */

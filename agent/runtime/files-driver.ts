@@ -1,5 +1,4 @@
 /** Writes tasks' secrets and configs to a tmpfs, which containers mount read-only. */
-import { execFile } from "node:child_process";
 import {
   chmod,
   chown,
@@ -12,11 +11,11 @@ import {
   writeFile,
 } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { mountAround } from "../../shared/domain/mount-table.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
+import { outputOf } from "../programs/run-driver.ts";
 import type { PlacedFile } from "./docker/file-mounts.ts";
 import type { RunnableFile, RunnableTask } from "./runtime.ts";
 
@@ -102,7 +101,7 @@ async function ensureExecutable(folder: string): Promise<void> {
 }
 
 async function mount(...args: readonly string[]): Promise<void> {
-  await promisify(execFile)("mount", args, { timeout: COMMAND_BOUND_MS });
+  await outputOf(["mount", ...args], { limitMs: COMMAND_BOUND_MS });
 }
 
 export async function isMemory(folder: string): Promise<boolean> {

@@ -1,9 +1,6 @@
 /** Runs commands beside process tasks, as `docker exec` does in containers. */
-import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
-import { promisify } from "node:util";
-import { atNormalPriority } from "../../shared/node/thread-priority.ts";
 import {
   boolean,
   conform,
@@ -15,6 +12,8 @@ import {
 } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import { BRIEF, outputOf } from "../programs/run-driver.ts";
+import { type StartedProgram, startProgram } from "../programs/start-driver.ts";
 import { SIGNALLED } from "../runtime/process/launch.ts";
 import { besideCommand, launchEnv } from "../runtime/process/launch-command.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
@@ -47,11 +46,13 @@ export interface ExecConfig {
   readonly WorkingDir?: string;
 }
 
+type Command = StartedProgram<["pipe", "pipe", "pipe"]>;
+
 export interface ExecSession {
   readonly id: string;
   readonly taskId: TaskId;
   readonly config: ExecConfig;
-  child: ChildProcessWithoutNullStreams | undefined;
+  child: Command | undefined;
   exitCode: number | null;
 }
 
@@ -85,7 +86,7 @@ export class ExecSessions {
   }
 
   /** Resolves when the command runs. Its shell reports a command that does not exist. */
-  async start(session: ExecSession, task: RunningTask): Promise<ChildProcessWithoutNullStreams> {
+  async start(session: ExecSession, task: RunningTask): Promise<Command> {
     if (session.child !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `exec ${session.id} has already been started`);
     }
@@ -123,7 +124,7 @@ export class ExecSessions {
 export function spawnBeside(
   { launch, started, place, env }: RunningTask,
   config: ExecConfig,
-): ChildProcessWithoutNullStreams {
+): Command {
   const init = launch.namespaces ? namespaceInit(started.pid) : null;
   if (launch.namespaces && (init === null || !isSetUp(place.folder))) {
     throw new ClusterError("FAILED_PRECONDITION", "the task is still starting: please try again");
@@ -142,10 +143,14 @@ export function spawnBeside(
   // script(1) gives the command a terminal.
   const inTerminal = ["/usr/bin/script", "-qefc", argv.map(quote).join(" "), "/dev/null"];
   const run = config.Tty ? inTerminal : argv;
-  const [command = "", ...args] = besideCommand(own, place, init, run);
-  return atNormalPriority(() =>
-    spawn(command, args, { cwd: "/", detached: true, env: launchEnv(own, env) }),
-  );
+  return startProgram(besideCommand(own, place, init, run), {
+    stdio: ["pipe", "pipe", "pipe"],
+    cwd: "/",
+    detached: true,
+    env: launchEnv(own, env),
+    hasNormalPriority: true,
+    isOwned: true,
+  });
 }
 
 /** Sets the size of the terminal that script(1) has opened. */
@@ -159,7 +164,7 @@ export async function resizeTerminal(
     throw new ClusterError("FAILED_PRECONDITION", "the command has no terminal yet");
   }
   const size = ["rows", String(rows), "cols", String(columns)];
-  await promisify(execFile)("stty", ["-F", `/proc/${pid}/fd/0`, ...size]);
+  await outputOf(["stty", "-F", `/proc/${pid}/fd/0`, ...size], BRIEF);
 }
 
 function processWithTerminal(pid: number): number | undefined {

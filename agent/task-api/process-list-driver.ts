@@ -1,7 +1,6 @@
 /** Lists a task's processes with ps(1), as `docker top` shows them. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { BRIEF, outputOf } from "../programs/run-driver.ts";
 import { childrenOf } from "../runtime/process/task-folder-driver.ts";
 
 export interface ProcessList {
@@ -11,11 +10,9 @@ export interface ProcessList {
 
 /** @param options of ps(1); the output needs a column PID */
 export async function processList(root: number, options: string): Promise<ProcessList> {
-  const { stdout } = await promisify(execFile)("ps", options.split(/\s+/)).catch(
-    (error: unknown) => {
-      throw new ClusterError("INVALID_ARGUMENT", `ps_args: ${messageOf(error)}`);
-    },
-  );
+  const stdout = await outputOf(["ps", ...options.split(/\s+/)], BRIEF).catch((error: unknown) => {
+    throw new ClusterError("INVALID_ARGUMENT", `ps_args: ${messageOf(error)}`);
+  });
   return chooseProcesses(stdout, new Set(treeOf(root)));
 }
 

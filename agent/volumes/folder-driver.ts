@@ -1,6 +1,5 @@
 /** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it. */
 
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import {
   access,
@@ -15,9 +14,9 @@ import {
   statfs,
 } from "node:fs/promises";
 import { dirname } from "node:path";
-import { promisify } from "node:util";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { followLinks } from "../../shared/node/host-root.ts";
+import { outputOf } from "../programs/run-driver.ts";
 import type { Disk } from "./disk.ts";
 import { measure } from "./measure-driver.ts";
 
@@ -69,7 +68,7 @@ export async function isEmpty(path: string): Promise<boolean> {
 
 /** Writes all changes of the folder's file system to its disk, including those made by `mmap`. */
 export async function flush(path: string, signal: AbortSignal): Promise<void> {
-  await promisify(execFile)("sync", ["-f", "--", path], { signal });
+  await outputOf(["sync", "-f", "--", path], { signal });
 }
 
 async function moveFolder(from: string, to: string): Promise<void> {

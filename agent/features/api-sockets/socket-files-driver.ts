@@ -5,7 +5,6 @@
  * file as a slave of a shared mount. A later skepd covers the file with a bind mount of its own
  * socket, and the kernel repeats that mount inside the task.
  */
-import { execFile } from "node:child_process";
 import {
   chmodSync,
   chownSync,
@@ -21,8 +20,8 @@ import {
 } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
+import { outputOf } from "../../programs/run-driver.ts";
 
 export interface SocketOwner {
   readonly uid: number;
@@ -124,6 +123,6 @@ export class SocketFiles {
   }
 }
 
-async function run(command: string, ...args: readonly string[]): Promise<string> {
-  return (await promisify(execFile)(command, args, { timeout: COMMAND_BOUND_MS })).stdout;
+function run(...words: readonly string[]): Promise<string> {
+  return outputOf(words, { limitMs: COMMAND_BOUND_MS });
 }

@@ -5,11 +5,11 @@
  * these times only if its page was clean, so a file can change after the first pass has read it,
  * and keep its times. But after a flush all pages are clean, so its time is later than the flush.
  */
-import { execFile, spawn } from "node:child_process";
 import { constants, open } from "node:fs/promises";
-import { promisify } from "node:util";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { ProgramError, runProgram } from "../../programs/run-driver.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 
 /** File systems round their times down, some to a whole second. */
 const COARSE_TIME_MS = 1_100;
@@ -35,13 +35,10 @@ export async function findWhileWritten(
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<string> {
-  try {
-    return (await promisify(execFile)("find", args, { signal, maxBuffer: Infinity })).stdout;
-  } catch (error) {
-    const { code, stdout } = error as { readonly code?: unknown; readonly stdout: string };
-    if (code !== 1) throw error;
-    return stdout;
-  }
+  const words = ["find", ...args];
+  const outcome = await runProgram(words, { signal });
+  if (outcome.code !== 0 && outcome.code !== 1) throw new ProgramError(words, outcome);
+  return outcome.stdout;
 }
 
 /** Call this while no task writes the folder. It changes nothing but the files' `ctime`. */
@@ -50,7 +47,7 @@ export async function markChangedFiles(
   flushedMs: Instant,
   signal: AbortSignal,
 ): Promise<void> {
-  const find = spawn("find", [folder, ...changedSince(flushedMs), "-print0"], {
+  const find = startProgram(["find", folder, ...changedSince(flushedMs), "-print0"], {
     signal,
     stdio: ["ignore", "pipe", "pipe"],
   });

@@ -5,7 +5,6 @@
  * dies or the time is up, skepd does when the guard dies, and the next skepd does when both have.
  */
 
-import { spawn } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { overlap, parseFolderName } from "../../../shared/domain/folders.ts";
@@ -19,6 +18,7 @@ import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 import { thaw } from "../../runtime/pause/freeze-driver.ts";
 import { GUARD_EXIT } from "../../runtime/pause/guard-exit.ts";
 import type { PausableTask, PauseTarget } from "../../runtime/pause/pauses.ts";
@@ -119,8 +119,10 @@ export class Pauser {
     const json = JSON.stringify(targets);
     await writeFileAtomic(this.#file, json, 0o600);
     // In a session of its own, the guard gets no signal that is meant for skepd's group.
-    const guard = spawn(process.execPath, [packageFile(GUARD), String(limitMs), json], {
+    const guard = startProgram([process.execPath, packageFile(GUARD), String(limitMs), json], {
       detached: true,
+      stdio: ["pipe", "pipe", "pipe"],
+      isOwned: true,
     });
     let complaint = "";
     guard.stderr.on("data", (part) => {

@@ -4,18 +4,17 @@
  * INVARIANT: secrets reach restic only in its environment and in unnamed files, and no error that
  * leaves this file quotes one.
  */
-import { execFile, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { promisify } from "node:util";
 import {
   type RepositoryAccess,
   withoutSecrets,
 } from "../../../shared/features/volume-backups/repository.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
-import { atNormalPriority } from "../../../shared/node/thread-priority.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { outputOf } from "../../programs/run-driver.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 import { killGroup } from "../../runtime/process/task-folder-driver.ts";
 import {
   complaintIn,
@@ -77,11 +76,11 @@ export class Restic {
 
   /** Throws if the node lacks a program that the repository needs. */
   static async open(host: ResticHost, access: RepositoryAccess): Promise<Restic> {
-    const version = parseVersion(await outputOf("restic", ["version"], "restic"));
+    const version = parseVersion(await versionOf(["restic", "version"], "restic"));
     if (version < OLDEST_VERSION) {
       throw new ResticError(`its restic is older than 0.${OLDEST_VERSION}. Install a newer one`);
     }
-    if (access.ssh !== undefined) await outputOf("ssh", ["-V"], "openssh-client");
+    if (access.ssh !== undefined) await versionOf(["ssh", "-V"], "openssh-client");
     const root = access.location.startsWith("/") ? hostRoot() : "";
     return new Restic(host, { ...access, location: root + access.location }, version);
   }
@@ -134,14 +133,14 @@ export class Restic {
   ): Promise<void> {
     const { clock } = this.#host;
     // The kernel ends restic when skepd dies.
-    const child = atNormalPriority(() =>
-      spawn("setpriv", ["--pdeathsig", "KILL", "restic", ...args], {
-        cwd,
-        detached: true,
-        env: { ...env, PATH: process.env["PATH"], PWD: cwd, RESTIC_PROGRESS_FPS: "2" },
-        stdio: ["ignore", "pipe", "pipe"],
-      }),
-    );
+    const child = startProgram(["setpriv", "--pdeathsig", "KILL", "restic", ...args], {
+      cwd,
+      detached: true,
+      env: { ...env, PATH: process.env["PATH"], PWD: cwd, RESTIC_PROGRESS_FPS: "2" },
+      stdio: ["ignore", "pipe", "pipe"],
+      hasNormalPriority: true,
+      isOwned: true,
+    });
     const complaints: string[] = [];
     let isEnding = false;
     let timer = clock.after(patienceMs, giveUp);
@@ -184,13 +183,13 @@ export class Restic {
   }
 }
 
-async function outputOf(program: string, args: readonly string[], from: string): Promise<string> {
+async function versionOf(words: readonly string[], from: string): Promise<string> {
   try {
-    return (await promisify(execFile)(program, args, { timeout: SHORT_CALL.patienceMs })).stdout;
+    return await outputOf(words, { limitMs: SHORT_CALL.patienceMs });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
     throw new ResticError(
-      `${program} is not installed. Install it, as with \`apt install ${from}\``,
+      `${words[0]} is not installed. Install it, as with \`apt install ${from}\``,
     );
   }
 }

@@ -1,9 +1,8 @@
 /** Fills a staging area from a snapshot. ../../volumes then makes it the volume. */
-import { execFile } from "node:child_process";
 import { chmod, lstat, readdir, rename, rm, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { outputOf } from "../../programs/run-driver.ts";
 import { NO_SETTINGS } from "../../runtime/runtime-volumes.ts";
 import type { FillerOf } from "../../volumes/filler.ts";
 import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";
@@ -42,7 +41,7 @@ export function snapshotFiller(host: ResticHost): FillerOf<"snapshot"> {
       // Without a lock, read-only keys are enough, and a dead home's lock is no obstacle.
       const args = ["restore", "--json", "--no-lock", ...sparse, "--target", target, snapshot.id];
       await restic.run(args, { patienceMs, onLine }, signal);
-      await unwrap(target, staging.path);
+      await unwrap(target, staging.path, signal);
       return { bytes: snapshot.bytes, settings: NO_SETTINGS };
     },
   };
@@ -59,7 +58,7 @@ function below(folder: string, name: Buffer): Buffer {
 }
 
 /** A snapshot holds the volume's folder. The staging area takes its content and its attributes. */
-async function unwrap(target: string, staging: string): Promise<void> {
+async function unwrap(target: string, staging: string, signal: AbortSignal): Promise<void> {
   const [name = "", ...others] = await readdir(target);
   const folder = join(target, name);
   const stats = await lstat(folder);
@@ -71,7 +70,7 @@ async function unwrap(target: string, staging: string): Promise<void> {
     await rename(below(folder, entry), below(staging, entry));
   }
   // Node.js can't copy extended attributes and ACLs.
-  await promisify(execFile)("cp", ["--archive", "--no-target-directory", "--", folder, staging]);
+  await outputOf(["cp", "--archive", "--no-target-directory", "--", folder, staging], { signal });
   await rm(target, { recursive: true });
   await chmod(staging, stats.mode);
   await utimes(staging, stats.atime, stats.mtime);

@@ -1,5 +1,4 @@
 /** Answers `POST /containers/NAME/forward?port=N`: the connection then leads to that port. */
-import { spawn } from "node:child_process";
 import { readlink } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
@@ -9,6 +8,7 @@ import { parsePort } from "../../../shared/domain/network/values.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 import { readUpgradeBody } from "../upgrade-body-driver.ts";
 import { join } from "../upgrade-driver.ts";
 import { dialHere } from "./dial-driver.ts";
@@ -43,12 +43,12 @@ async function sharesNetwork(pid: number): Promise<boolean> {
 
 function dialIn(pid: number, port: number): Promise<Socket | undefined> {
   const command = [`--net=/proc/${pid}/ns/net`, "--", process.execPath, PROGRAM, String(port)];
-  const child = spawn("nsenter", command, {
+  const child = startProgram(["nsenter", ...command], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
-    timeout: DIAL_TIMEOUT_MS,
+    limitMs: DIAL_TIMEOUT_MS,
   });
   let complaint = "";
-  child.stderr?.on("data", (part: Buffer) => {
+  child.stderr.on("data", (part: Buffer) => {
     complaint += part.toString();
   });
   return new Promise((resolve, reject) => {

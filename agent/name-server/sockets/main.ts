@@ -2,11 +2,10 @@
  * Runs in a new network namespace: links it to the host, opens port 53 in it, passes the sockets to
  * the parent process, and ends. The namespace and its link last as long as those sockets.
  */
-import type { SendHandle } from "node:child_process";
-import { createSocket } from "node:dgram";
+import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { identifier } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
@@ -15,7 +14,7 @@ import { linkLines, TAKE_QUERIES } from "../../network/kernel/plan-name-sockets.
 const DNS_PORT = 53;
 const NO_IPV6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6";
 
-function pass(transport: "udp" | "tcp", socket: SendHandle): Promise<void> {
+function pass(transport: "udp" | "tcp", socket: Socket | Server): Promise<void> {
   return new Promise((resolve, reject) => {
     process.send?.(transport, socket, {}, (error) => (error === null ? resolve() : reject(error)));
   });

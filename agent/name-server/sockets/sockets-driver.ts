@@ -2,7 +2,6 @@
  * Gives this process sockets on port 53 of a network namespace of their own. A socket stays in the
  * namespace that it was opened in, so the process itself can still ask the host's resolvers.
  */
-import { spawn } from "node:child_process";
 import { Socket } from "node:dgram";
 import { once } from "node:events";
 import { Server } from "node:net";
@@ -10,6 +9,7 @@ import { packageFile } from "../../../shared/node/package-file.ts";
 import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { namesDevice } from "../../network/kernel/names.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 
 const PROGRAM = packageFile("dist/agent/name-server/sockets/main.js");
 
@@ -21,12 +21,12 @@ export interface SocketUsers {
 /** Returns the name of the host's end of the link. */
 export async function openSockets(users: SocketUsers, signal: AbortSignal): Promise<string> {
   const device = namesDevice(process.pid);
-  const child = spawn("unshare", ["--net", "--", process.execPath, PROGRAM, device], {
+  const child = startProgram(["unshare", "--net", "--", process.execPath, PROGRAM, device], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
     signal,
   });
   let complaint = "";
-  child.stderr?.on("data", (part: Buffer) => {
+  child.stderr.on("data", (part: Buffer) => {
     complaint += part.toString();
   });
   child.on("message", (_transport, socket) => {

@@ -97,8 +97,7 @@ export class KernelNetwork implements NodeNetwork {
         : ["nsenter", `--net=/proc/${process.pid}/fd/${openSync(`/proc/${pid}/ns/net`, "r")}`];
     this.#dialer = new Dialer({ enter, clock, logger });
     this.#changes = new OwnChanges(options.runFolder, options.nodeId);
-    const spareNft = { clock, signal: this.#end.signal };
-    this.#commands = new NetCommands(enter, { ...this.#changes.options, spareNft });
+    this.#commands = new NetCommands(enter, this.#changes.options);
     this.#engines = new EngineNetworks(engine, this.#commands, logger);
     this.#tunnels = new Tunnels({
       ...options.wireguard,

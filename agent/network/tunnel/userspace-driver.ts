@@ -2,11 +2,11 @@
  * Runs wireguard-go: one process per device, controlled through a socket named after the device. It
  * outlives its agent and ends with its device.
  */
-import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 import { endProcesses } from "../../supervisor/leftovers-driver.ts";
 import { USERSPACE } from "./ability-driver.ts";
 
@@ -21,10 +21,10 @@ export async function startUserspace(
   signal: AbortSignal,
 ): Promise<void> {
   await endUserspace(device);
-  const [file = "", ...args] = [...enter, USERSPACE, "--foreground", device];
-  const child = spawn(file, args, {
+  const child = startProgram([...enter, USERSPACE, "--foreground", device], {
+    isOwned: true,
     detached: true,
-    stdio: "ignore",
+    stdio: ["ignore", "ignore", "ignore"],
     env: { ...process.env, LOG_LEVEL: "silent", PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` },
   });
   let ended = "";

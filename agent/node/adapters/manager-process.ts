@@ -1,9 +1,9 @@
 /** Runs the skep-manager child process, and talks to it over IPC. */
-import { type ChildProcess, fork } from "node:child_process";
 import type { FromManager, ManagerStart, ToManager } from "../../../shared/domain/manager-ipc.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
 import { ClusterError, isErrorCode } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
+import { type StartedProgram, startProgram } from "../../programs/start-driver.ts";
 import type { Child, ChildEvents } from "../../supervisor/supervisor-loop.ts";
 import { notePid } from "./orphan.ts";
 
@@ -32,7 +32,7 @@ export interface ManagerProcessOptions {
 }
 
 export class ManagerProcess implements Child {
-  readonly #child: ChildProcess;
+  readonly #child: StartedProgram;
   readonly #log: Logger;
   /** Rejects if the process exits first. */
   readonly ready: Promise<ManagerReady>;
@@ -41,12 +41,13 @@ export class ManagerProcess implements Child {
     this.#log = options.log;
     const { heapMib, start } = options;
     const heap = heapMib === undefined ? [] : [`--max-old-space-size=${heapMib}`];
+    const node = [process.execPath, ...(options.execArgv ?? process.execArgv), ...heap];
     // Not detached, so that a `kill` of the process group reaches both. The argument is for `ps`
     // and orphan.ts.
-    this.#child = fork(options.modulePath, [options.start.stateDir], {
+    this.#child = startProgram([...node, options.modulePath, options.start.stateDir], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       serialization: "json",
-      execArgv: [...(options.execArgv ?? process.execArgv), ...heap],
+      isOwned: true,
     });
     if (this.#child.pid !== undefined) notePid(options.start.stateDir, this.#child.pid);
     let failure: ManagerExit["failure"];

@@ -1,7 +1,6 @@
 /** Runs one health probe of a process task, or another command beside it. */
-import { spawn } from "node:child_process";
-import { atNormalPriority } from "../../../shared/node/thread-priority.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 import type { Launch, StartedRecord } from "./launch.ts";
 import { besideCommand, launchEnv } from "./launch-command.ts";
 import { isSetUp, killGroup, namespaceInit } from "./task-folder-driver.ts";
@@ -27,16 +26,16 @@ export function runProbe(
   if (launch.namespaces && (init === null || !isSetUp(place.folder))) {
     return Promise.resolve({ exitCode: -1, output: "the process is not confined yet" });
   }
-  const [command = "", ...args] = besideCommand(launch, place, init, argv);
+  const words = besideCommand(launch, place, init, argv);
   return new Promise((resolve) => {
-    const child = atNormalPriority(() =>
-      spawn(command, args, {
-        cwd: "/",
-        detached: true,
-        env: launchEnv(launch, env),
-        stdio: ["ignore", "pipe", "pipe"],
-      }),
-    );
+    const child = startProgram(words, {
+      cwd: "/",
+      detached: true,
+      env: launchEnv(launch, env),
+      stdio: ["ignore", "pipe", "pipe"],
+      hasNormalPriority: true,
+      isOwned: true,
+    });
     let output = "";
     const collect = (part: Buffer): void => {
       if (output.length < MAX_OUTPUT_BYTES) output += part.toString("utf8");

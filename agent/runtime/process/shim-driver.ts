@@ -1,12 +1,11 @@
 /** The agent's client for the shim. */
-import { spawn } from "node:child_process";
 import { closeSync, constants, mkdirSync, openSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { join } from "node:path";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { atNormalPriority } from "../../../shared/node/thread-priority.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import { startProgram } from "../../programs/start-driver.ts";
 import { DEFAULT_PATH, type StartedRecord } from "./launch.ts";
 import {
   receive,
@@ -98,14 +97,14 @@ export class ShimLink {
       mkdirSync(root, { recursive: true, mode: 0o700 });
       const log = openSync(join(root, SHIM_LOG), "a", 0o600);
       // Tasks inherit the shim's priority.
-      const shim = atNormalPriority(() =>
-        spawn(process.execPath, ["--max-old-space-size=128", program, root], {
-          detached: true,
-          cwd: root,
-          env: { PATH: DEFAULT_PATH },
-          stdio: ["ignore", log, log],
-        }),
-      );
+      const shim = startProgram([process.execPath, "--max-old-space-size=128", program, root], {
+        detached: true,
+        cwd: root,
+        env: { PATH: DEFAULT_PATH },
+        stdio: ["ignore", log, log],
+        hasNormalPriority: true,
+        isOwned: true,
+      });
       shim.on("error", () => {});
       shim.unref();
       closeSync(log);

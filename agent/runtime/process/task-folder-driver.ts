@@ -2,11 +2,10 @@
  * Reads and writes DATA_ROOT/process/<task>/: `launch.json` (what to run), `state.json` (it runs),
  * `exit.json` (it ended), `health`, `log` and `log.1`. Renames make each document appear whole.
  */
-import { execFile } from "node:child_process";
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
+import { outputOf } from "../../programs/run-driver.ts";
 import { type ExitRecord, type Launch, SET_UP, type StartedRecord } from "./launch.ts";
 
 export interface Documents {
@@ -40,9 +39,12 @@ export function writeDocument<Name extends DocumentName>(
   }
 }
 
+/** For a program that visits every file of a volume. */
+export const WHOLE_TREE: { readonly limitMs: number } = { limitMs: 24 * 3_600_000 };
+
 /** A task may create paths that are too long for Node.js. */
 export async function removeTree(path: string): Promise<void> {
-  await promisify(execFile)("rm", ["-rf", "--", path]);
+  await outputOf(["rm", "-rf", "--", path], WHOLE_TREE);
 }
 
 export function bootId(): string {

@@ -1,11 +1,10 @@
 /** Finds, makes and removes the volumes of process tasks, which are plain folders. */
-import { execFile } from "node:child_process";
 import { existsSync, lstatSync, statSync } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { createdIdentity, MISSING, UNMARKED } from "../../../shared/domain/volume-identity.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
+import { outputOf } from "../../programs/run-driver.ts";
 import {
   type NamedVolume,
   NO_SETTINGS,
@@ -14,7 +13,7 @@ import {
   type VolumeUser,
 } from "../runtime-volumes.ts";
 import { isTaskFolderName } from "./shim/shim-protocol.ts";
-import { readDocument, removeTree } from "./task-folder-driver.ts";
+import { readDocument, removeTree, WHOLE_TREE } from "./task-folder-driver.ts";
 
 export class ProcessVolumes implements RuntimeVolumes {
   readonly root = "";
@@ -72,7 +71,7 @@ export class ProcessVolumes implements RuntimeVolumes {
     const folder = join(this.#folder, name);
     // Only root may delete files in a folder without the permission to write.
     if (process.getuid?.() !== 0 && lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
-      await promisify(execFile)("chmod", ["-R", "u+rwX", "--", folder]);
+      await outputOf(["chmod", "-R", "u+rwX", "--", folder], WHOLE_TREE);
     }
     await removeTree(folder);
     return true;

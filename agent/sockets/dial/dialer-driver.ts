@@ -2,11 +2,11 @@
  * Connects to tasks from the engine's network namespace, which has the only routes to them. Node.js
  * can't open a socket in another namespace, so a child process does that while there is need.
  */
-import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
+import { type StartedProgram, startProgram } from "../../programs/start-driver.ts";
 import { type Dial, dialDirectly } from "./dial-driver.ts";
 
 export interface DialerOptions {
@@ -17,7 +17,7 @@ export interface DialerOptions {
 }
 
 interface Helper {
-  readonly child: ChildProcess;
+  readonly child: StartedProgram;
   readonly waiting: Map<number, (socket: Socket | undefined) => void>;
 }
 
@@ -58,11 +58,13 @@ export class Dialer {
 
   #start(): Helper {
     const { enter, logger } = this.#options;
-    const [command = "", ...words] = [...enter, process.execPath, PROGRAM];
-    const child = spawn(command, words, { stdio: ["ignore", "ignore", "pipe", "ipc"] });
+    const child = startProgram([...enter, process.execPath, PROGRAM], {
+      isOwned: true,
+      stdio: ["ignore", "ignore", "pipe", "ipc"],
+    });
     const helper: Helper = { child, waiting: new Map() };
     let complaint = "";
-    child.stderr?.on("data", (part: Buffer) => {
+    child.stderr.on("data", (part: Buffer) => {
       complaint += part.toString();
     });
     child.on("error", ({ message }) => {

@@ -2,13 +2,11 @@
  * Finds the system's HAProxy and starts it as a daemon, which outlives skepd. Its folder has the
  * socket, the jail and, only during a start, the configuration and the keys.
  */
-import { execFile } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chmod, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { readFileIfAny } from "../../../../shared/node/atomic-file.ts";
 import {
   distinguishedName,
@@ -19,6 +17,7 @@ import {
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { findCommand } from "../../../network/installed-driver.ts";
+import { outputOf, ProgramError } from "../../../programs/run-driver.ts";
 import { ensureMemory, isMemory } from "../../../runtime/files-driver.ts";
 import { isAnyPortTaken } from "../../../sockets/listening-driver.ts";
 import { type EndStep, endProcesses } from "../../../supervisor/leftovers-driver.ts";
@@ -41,7 +40,6 @@ export interface ProgramOptions {
   readonly programFolders?: readonly string[];
 }
 
-const run = promisify(execFile);
 /** HAProxy needs a few seconds for a thousand certificates. */
 const START_BOUND_MS = 120_000;
 const VERSION_BOUND_MS = 10_000;
@@ -122,7 +120,7 @@ export class Program {
     const { size, mtimeMs } = await stat(program);
     const programId = `${program} ${size} ${mtimeMs}`;
     if (this.#known?.programId === programId) return this.#known;
-    const { stdout } = await run(program, ["-v"], { timeout: VERSION_BOUND_MS, env: ENV });
+    const stdout = await outputOf([program, "-v"], { limitMs: VERSION_BOUND_MS, env: ENV });
     this.#known = { programId, version: /version (\d[\d.]*)/.exec(stdout)?.[1] ?? "0" };
     return this.#known;
   }
@@ -140,13 +138,13 @@ export class Program {
     const enter = namespacePid === undefined ? [] : ["nsenter", "-t", namespacePid, "-n", "--"];
     const handover = oldPid === undefined ? [] : ["-x", this.adminSocket, "-sf", String(oldPid)];
     const options = ["-D", "-f", CONFIGURATION_FILE, "-p", this.#pidFile, ...handover];
-    const [file = "", ...args] = [...enter, program, ...options];
+    const words = [...enter, program, ...options];
     await ensureMemory(this.#staging);
     try {
       for (const [name, text] of filesOf(frame, content, await fallbackPem(now))) {
         await writeFile(join(this.#staging, name), text, { mode: 0o600 });
       }
-      await run(file, args, { cwd: this.#staging, env: ENV, timeout: START_BOUND_MS }).catch(
+      await outputOf(words, { cwd: this.#staging, env: ENV, limitMs: START_BOUND_MS }).catch(
         (error: unknown) => {
           throw new ClusterError("UNAVAILABLE", `HAProxy does not start: ${alertsOf(error)}`);
         },
@@ -160,7 +158,8 @@ export class Program {
   /** A skepd that was killed during a start has left keys there. */
   async removeStaging(): Promise<void> {
     const isMounted = (await isMemory(this.#staging)) && !(await isMemory(this.#options.folder));
-    if (isMounted) await run("umount", ["--lazy", this.#staging], { timeout: VERSION_BOUND_MS });
+    if (isMounted)
+      await outputOf(["umount", "--lazy", this.#staging], { limitMs: VERSION_BOUND_MS });
     await rm(this.#staging, { recursive: true, force: true });
   }
 
@@ -199,7 +198,7 @@ async function fallbackPem(now: Instant): Promise<string> {
 }
 
 function alertsOf(error: unknown): string {
-  const { stderr = "" } = error as { readonly stderr?: string };
+  const stderr = error instanceof ProgramError ? error.outcome.stderr : "";
   // An alert may go on in lines without a level. HAProxy ends with alerts that only sum up.
   const alerts = stderr
     .split(/^(?=\[[A-Z]+\])/m)

@@ -1,9 +1,8 @@
 /** Runs programs in a sandbox (sandbox-command.ts), and checks that this machine can. */
-import { execFile, spawn } from "node:child_process";
 import type { Duplex, Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { promisify } from "node:util";
-import { atNormalPriority } from "../../../../shared/node/thread-priority.ts";
+import { outputOf } from "../../../programs/run-driver.ts";
+import { startProgram } from "../../../programs/start-driver.ts";
 import { childrenOf, sendSignal } from "../../../runtime/process/task-folder-driver.ts";
 import { refusal } from "../../../volumes/volume-store-driver.ts";
 import { OLDEST_RSYNC, type Outcome, parseVersion } from "./rsync-command.ts";
@@ -51,8 +50,7 @@ export class Sandbox {
    * @param hostPath any folder of the host, which the trial does not read
    */
   static async open(host: SandboxHost, hostPath: string, signal: AbortSignal): Promise<Sandbox> {
-    const [program = "", ...args] = listFilesCommand(host);
-    const { stdout } = await promisify(execFile)(program, args, { env: environment(), signal });
+    const stdout = await outputOf(listFilesCommand(host), { env: environment(), signal });
     const { files, missing } = parseFiles(stdout);
     const where = host.isInContainer ? " on the host, outside skepd's container" : "";
     if (missing.length > 0) {
@@ -82,16 +80,15 @@ export class Sandbox {
     isHarmless: (line: string) => boolean = () => false,
   ): Confined {
     const plan = { ...this.host, files: this.#files, hostPath, access };
-    const [program = "", ...args] = sandboxCommand(plan, command);
-    const child = atNormalPriority(() =>
-      spawn(program, args, {
-        env: environment(),
-        cwd: "/",
-        // A signal to its own process group would otherwise reach skepd.
-        detached: true,
-        stdio: ["pipe", "pipe", "pipe", "pipe"],
-      }),
-    );
+    const child = startProgram(sandboxCommand(plan, command), {
+      env: environment(),
+      cwd: "/",
+      // A signal to its own process group would otherwise reach skepd.
+      detached: true,
+      stdio: ["pipe", "pipe", "pipe", "pipe"],
+      hasNormalPriority: true,
+      isOwned: true,
+    });
     const socket = child.stdio[3] as Duplex;
     // A program that ends early breaks its pipes. Its outcome says why.
     for (const pipe of [child.stdin, socket]) pipe.on("error", () => {});

@@ -1,8 +1,6 @@
-import { expect, onTestFinished, test } from "vitest";
-import { HandClock } from "../../../../test/lib/hand-clock.ts";
+import { expect, test } from "vitest";
 import { cmd } from "./command-text.ts";
 import { NetCommands } from "./commands-driver.ts";
-import { SPARE_AFTER_MS } from "./spare-program.ts";
 
 const { signal } = new AbortController();
 
@@ -30,19 +28,11 @@ test.each([
   await expect(run).rejects.toThrow(message);
 });
 
-test("a spare nft gets the next script, and its refusal is that script's", async () => {
-  const [clock, end] = [new HandClock(), new AbortController()];
-  onTestFinished(() => end.abort());
+test("nft reads the script from its input, and its refusal is the error", async () => {
   const pids: number[] = [];
-  const fake = [
-    "sh",
-    "-c",
-    'read -r line; [ "$line" = good ] || { echo "$$: $line" >&2; exit 1; }',
-  ];
-  const spareNft = { clock, signal: end.signal };
-  const commands = new NetCommands(fake, { spareNft, onStart: (pid) => pids.push(pid) });
+  const script = 'read -r line; [ "$line" = good ] || { echo "$$: $line" >&2; exit 1; }';
+  const commands = new NetCommands(["sh", "-c", script], { onStart: (pid) => pids.push(pid) });
   await commands.nft(cmd`good`, signal);
-  await clock.advance(SPARE_AFTER_MS);
-  const [, spare] = pids;
-  await expect(commands.nft(cmd`bad`, signal)).rejects.toThrow(`nft -f -: ${spare}: bad`);
+  const refused = commands.nft(cmd`bad`, signal);
+  await expect(refused).rejects.toThrow(`nft -f -: ${pids[1]}: bad`);
 });

@@ -1,16 +1,22 @@
 /** Runs the system's network commands in one network namespace. */
-import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { WireguardKey } from "../../../../shared/domain/network/values.ts";
-import { ClusterError } from "../../../../shared/util/errors.ts";
+import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
+import { type Outcome, runProgram } from "../../../programs/run-driver.ts";
+import { startProgram } from "../../../programs/start-driver.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
-import { type CommandOutcome, ENV, Program } from "./program-driver.ts";
-import { type SpareOptions, SpareProgram } from "./spare-program.ts";
 
-export type { CommandOutcome };
+/** Its code is 127 if the program is not installed, as with `nsenter`. */
+export type CommandOutcome = Outcome;
 
 const BOUND_MS = 30_000;
-const FROM_INPUT = ["-f", "-"];
+const MAX_ERROR_LENGTH = 4000;
+
+const ENV: NodeJS.ProcessEnv = {
+  ...process.env,
+  LC_ALL: "C",
+  PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`,
+};
 
 type Input = CommandText | WireguardKey | "";
 
@@ -21,30 +27,20 @@ export interface NetCommandsOptions {
   readonly nft?: string;
   /** A command is ended after this time; 30 s by default. */
   readonly boundMs?: number;
-  /** After a script, an nft waits for the next. `enter` must always lead to the same namespace. */
-  readonly spareNft?: SpareOptions;
 }
 
 export class NetCommands {
   /** These words precede each command to enter the namespace, such as `nsenter --net=…`. */
   readonly enter: readonly string[];
   readonly #options: NetCommandsOptions;
-  readonly #spareNft: SpareProgram<Program> | undefined;
 
   constructor(enter: readonly string[], options: NetCommandsOptions = {}) {
     this.enter = enter;
     this.#options = options;
-    const { spareNft } = options;
-    this.#spareNft = spareNft && new SpareProgram(() => this.#start("nft", FROM_INPUT), spareNft);
   }
 
   async nft(script: CommandText, signal: AbortSignal): Promise<void> {
-    if (script === "") return;
-    signal.throwIfAborted();
-    const write = async (program: Program): Promise<void> => {
-      outputOf(["nft", ...FROM_INPUT], await this.#finish("nft", program, script));
-    };
-    await (this.#spareNft?.use(write) ?? write(this.#start("nft", FROM_INPUT)));
+    if (script !== "") await this.must("nft", ["-f", "-"], signal, script);
   }
 
   /** Returns nft's listing of the chain, or an empty string if there is no such chain. */
@@ -118,8 +114,7 @@ export class NetCommands {
     onLine: (line: string) => void,
     signal: AbortSignal,
   ): Promise<void> {
-    const [first = "", ...rest] = [...this.enter, command, ...args];
-    const child = spawn(first, rest, {
+    const child = startProgram([...this.enter, command, ...args], {
       stdio: ["ignore", "pipe", "ignore"],
       env: ENV,
       signal,
@@ -128,6 +123,7 @@ export class NetCommands {
     await new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
   }
 
+  /** The signal only keeps a command from starting, so that none is left half done. */
   async run(
     command: string,
     args: readonly string[],
@@ -135,20 +131,16 @@ export class NetCommands {
     input: Input = "",
   ): Promise<CommandOutcome> {
     signal.throwIfAborted();
-    return this.#finish(command, this.#start(command, args), input);
-  }
-
-  #start(command: string, args: readonly string[]): Program {
-    const { nft = "nft", onStart } = this.#options;
-    const program = new Program([...this.enter, command === "nft" ? nft : command, ...args]);
-    if (program.pid !== undefined) onStart?.(program.pid);
-    return program;
-  }
-
-  async #finish(command: string, program: Program, input: Input): Promise<CommandOutcome> {
-    const outcome = await program.finish(input, this.#options.boundMs ?? BOUND_MS);
-    if (outcome instanceof Error) throw failed(command, outcome.message);
-    return outcome;
+    const { nft = "nft", boundMs: limitMs = BOUND_MS, onStart } = this.#options;
+    const words = [...this.enter, command === "nft" ? nft : command, ...args];
+    try {
+      const outcome = await runProgram(words, { input, env: ENV, limitMs, onStart });
+      return { ...outcome, stderr: outcome.stderr.slice(0, MAX_ERROR_LENGTH) };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT")
+        throw failed(command, messageOf(error));
+      return { code: 127, stdout: "", stderr: `${words[0]}: command not found` };
+    }
   }
 }
 

@@ -2,13 +2,13 @@
  * Elects the owner: the agent that programs the network host. A helper process holds a file lock
  * and ends with the agent, so that the next one takes over at once.
  */
-import { spawn } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
+import { startProgram } from "../../../programs/start-driver.ts";
 import { type Child, type ChildEvents, Supervisor } from "../../../supervisor/supervisor-loop.ts";
 import { SHARED_FOLDER } from "../../shared-file-driver.ts";
 
@@ -89,8 +89,9 @@ export class Ownership {
   #hold(flags: readonly string[], events: ChildEvents<ExitCode>): Child {
     // Descriptor 3 is the locked file. The script checks that no leaving owner has removed it.
     const script = `[ /proc/self/fd/3 -ef "$0" ] || exit ${FILE_GONE}; echo owned; exec cat > /dev/null`;
-    const holder = spawn("flock", [...flags, this.#file, "sh", "-c", script, this.#file], {
+    const holder = startProgram(["flock", ...flags, this.#file, "sh", "-c", script, this.#file], {
       stdio: ["pipe", "pipe", "ignore"],
+      isOwned: true,
     });
     holder.stdin.on("error", () => {});
     holder.stdout.once("data", () => events.ready());

@@ -2,8 +2,6 @@
  * The shim: the parent of all process tasks, so that they survive the agent. It logs their output,
  * records their exit, and ends when it has no tasks and no client.
  */
-import type { ChildProcess } from "node:child_process";
-import { spawn, spawnSync } from "node:child_process";
 import {
   closeSync,
   constants,
@@ -18,6 +16,8 @@ import { constants as os } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { closeInheritedFiles } from "../../../../shared/node/inherited-files.ts";
+import { BRIEF, runProgramSync } from "../../../programs/run-driver.ts";
+import { type StartedProgram, startProgram } from "../../../programs/start-driver.ts";
 import {
   cgroupFolders,
   ensureCgroup,
@@ -55,7 +55,7 @@ const IDLE_MS = 10_000;
 
 interface Kept {
   readonly launch: Launch;
-  readonly child: ChildProcess;
+  readonly child: StartedProgram;
   readonly pid: number;
 }
 
@@ -127,10 +127,11 @@ class Shim {
     for (const [name, text] of Object.entries(setupFiles(launch, place))) {
       writeFileSync(join(folder, name), text, { mode: 0o600 });
     }
-    const [command = "", ...args] = launchCommand(launch, place);
+    const words = launchCommand(launch, place);
     const writer = new TaskLogWriter(folder, launch.logMaxBytes);
     const outputs = openOutputs(folder);
-    const child = spawn(command, args, {
+    const child = startProgram(words, {
+      isOwned: true,
       // The whole group can be killed, and no terminal reaches it.
       detached: true,
       cwd: folder,
@@ -169,7 +170,7 @@ class Shim {
 
   #follow(
     launch: Launch,
-    child: ChildProcess,
+    child: StartedProgram,
     writer: TaskLogWriter,
     folder: string,
     outputs: Outputs,
@@ -258,8 +259,8 @@ interface Outputs {
 /** Node's own pipes are sockets, which programs can't open as /dev/stdout. Named pipes work. */
 function openOutputs(folder: string): Outputs {
   const paths = [join(folder, "stdout"), join(folder, "stderr")] as const;
-  const made = spawnSync("mkfifo", ["-m", "666", ...paths]);
-  if (made.status !== 0) throw new Error(`mkfifo: ${made.stderr}`);
+  const made = runProgramSync(["mkfifo", "-m", "666", ...paths], BRIEF);
+  if (made.code !== 0) throw new Error(`mkfifo: ${made.stderr}`);
   const open = (path: string): Output => {
     const read = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const write = openSync(path, constants.O_WRONLY);
@@ -269,7 +270,7 @@ function openOutputs(folder: string): Outputs {
   return { stdout: open(paths[0]), stderr: open(paths[1]) };
 }
 
-function spawned(child: ChildProcess): Promise<void> {
+function spawned(child: StartedProgram): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once("spawn", resolve);
     child.once("error", reject);
