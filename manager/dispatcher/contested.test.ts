@@ -62,7 +62,7 @@ test.each([
 
 test("reports a node address that lies inside an overlay network", async () => {
   expect((await settled({}, {}, "10.0.0.9")).contested).toBe(
-    "advertise_addr: 10.0.0.9 lies within network net: no node sends there",
+    "advertise_addr: 10.0.0.9 is within network net: no node sends there",
   );
   expect((await settled({}, {}, "192.0.2.9")).contested).toBe("");
 });

@@ -45,7 +45,7 @@ export function settle(
   for (const network of tx.all("network")) {
     if (!isInside(address, subnetsOf(network))) continue;
     const name = network.spec.Name ?? network.id;
-    reasons.push(`advertise_addr: ${address} lies within network ${name}: no node sends there`);
+    reasons.push(`advertise_addr: ${address} is within network ${name}: no node sends there`);
   }
   return { description, contested: reasons.join("; ") };
 }

@@ -116,7 +116,7 @@ export function planWaitingCanary(
 function messageOf({ spec }: Service, tasks: number, all: number): string {
   const wait = spec.Labels?.[CANARY_WAIT_LABEL.name];
   const waitsForUser = canaryWaitMs(spec) === undefined;
-  const alone = waitsForUser ? "" : `; it goes on by itself after ${wait} of health`;
+  const alone = waitsForUser ? "" : `; it continues automatically after ${wait} of health`;
   const has = tasks === 1 ? "has" : "have";
   return (
     `the canary waits: ${tasks} of ${all} tasks ${has} the new spec${alone}. ` +

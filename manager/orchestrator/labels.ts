@@ -45,7 +45,7 @@ export const CANARY_WAIT_LABEL: Label<number> = {
   name: "skep.update.canary.wait",
   ...DURATION,
   misplaced: (spec) => needsUpdates(spec) ?? lacks(spec, CANARY_LABEL.name),
-  about: "The update goes on by itself when the canary has been healthy for that long.",
+  about: "The update continues automatically when the canary has been healthy for that long.",
 };
 
 export const UPDATE_TIMEOUT_LABEL: Label<number> = {

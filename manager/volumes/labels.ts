@@ -7,5 +7,5 @@ export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow"> = {
   ...oneOf("home", "anywhere", "shared", "follow"),
   about:
     "Says whether tasks wait for [the node that has their volumes](../guides/volumes.md), " +
-    "whether several may write them at once, and whether the volumes move by themselves.",
+    "whether several may write them at once, and whether the volumes move automatically.",
 };

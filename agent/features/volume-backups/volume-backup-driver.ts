@@ -80,7 +80,7 @@ export class VolumeBackup {
     const path = await findFolder(host, volume, signal);
     const { location } = volume.access;
     if (location.startsWith("/") && isAtOrIn(hostRoot() + location, path)) {
-      throw refusal(`the repository lies inside ${titleOf(volume.name)}. Choose another place`);
+      throw refusal(`the repository is inside ${titleOf(volume.name)}. Choose another place`);
     }
     const backup = new VolumeBackup(host, volume, await Restic.open(host, volume.access), path);
     backup.#folderId = await folderIdOf(path);

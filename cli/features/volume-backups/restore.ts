@@ -69,7 +69,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     .argument("<volume...>")
     .option("--snapshot <id>", "One for each volume, in their order. Default: the newest", gather)
     .option("--node <node>", "The new home. Default: the present one, or the best for the services")
-    .option("--home-is-off", "You vouch that the home, which is down, runs no task any more")
+    .option("--home-is-off", "You confirm that the home, which is down, runs no task any more")
     .option("--dry-run", "Check the repository and the node; stop nothing")
     .option("-d, --detach", "Return at once; the restore runs in the background")
     .option("--json", "Print the restore's last state as JSON");

@@ -44,7 +44,7 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .summary("Make a node's copy of a volume the current one")
     .description(
       "Stop the volume's tasks, and start them with a copy that the node has. The present data " +
-        "become an old copy. If the home is down, you vouch that it runs no task any more.",
+        "become an old copy. If the home is down, you confirm that it runs no task any more.",
     )
     .usage("[options] <volume...> <node>")
     .argument("<words...>", "One or more volumes, and then the node")

@@ -53,7 +53,7 @@ export function registerVolume(program: Command, context: CliContext): void {
     .command("forget")
     .summary("Let a volume's tasks start without its data")
     .description(
-      "Let a volume's tasks start on any node, without its data. You vouch that its last task " +
+      "Let a volume's tasks start on any node, without its data. You confirm that its last task " +
         "has ended. Nothing is deleted. A folder's name is its path.",
     )
     .argument("<volume...>")

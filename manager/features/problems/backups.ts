@@ -127,7 +127,7 @@ function failureFindings({ tx, now }: Scene): readonly Finding[] {
       evidence: printedIn(error),
       consequences: records.map(lastBackupOf),
       next: {
-        text: "Mend the cause, then try again.",
+        text: "Fix the cause, then try again.",
         command: `skep volume backup ${shellWord(first.id)}`,
       },
       services: [],

@@ -62,7 +62,10 @@ export function siteCertificateFindings(
       startedMs: scene.now - SITE_MS,
       next:
         Secret === undefined
-          ? { text: "Mend the cause. The leader tries again by itself.", command: "skep http ls" }
+          ? {
+              text: "Fix the cause. The leader tries again automatically.",
+              command: "skep http ls",
+            }
           : {
               text: "Put a new certificate with its key into the secret.",
               command: `skep secret set ${shellWord(Secret)} certificate.pem`,

@@ -72,7 +72,7 @@ export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
     says: [isJob(mode) ? "has failed" : "has failed and is not restarted"],
     cause: `${cause.cause} Its restart policy allows ${allowed}.`,
     sinceMs: failure.atMs,
-    next: { text: "Mend the cause, then start it again.", command: `skep service restart ${word}` },
+    next: { text: "Fix the cause, then start it again.", command: `skep service restart ${word}` },
   };
 }
 
@@ -103,6 +103,6 @@ export function scheduleTrouble(scene: ServiceScene): Trouble | undefined {
     return { ...base, says, cause: "Its task failed.", next: readLogs(scene, "Read its log.") };
   }
   const { sharedKey: _, ...cause } = causeOf(scene, tasks.lastFailure);
-  const next = { text: "Mend the cause, then run it again.", command };
+  const next = { text: "Fix the cause, then run it again.", command };
   return { ...cause, ...base, says, next };
 }

@@ -155,7 +155,7 @@ export function edgeFindings(
       title: alike.length === 1 ? `The edge ${names} is broken` : `The edges ${names} are broken`,
       cause: sentence(alike[0]?.Problem || "the edge has not reported since its failure"),
       consequences: isOut ? [noSite] : [],
-      next: { text: `Mend that on ${names}. The edge then recovers.`, command: "skep http edges" },
+      next: { text: `Fix that on ${names}. The edge then recovers.`, command: "skep http edges" },
       services: isOut ? services : [],
       nodes: alike.map(({ node }) => nodeSubject(node)),
     };

@@ -94,7 +94,7 @@ export function quorumLost(tx: ReadTx, status: RaftStatus, startedMs: Instant): 
     ],
     next: {
       text: isMinority
-        ? `Start ${names} again, or mend the network. Ask there too: this manager may be the one that is cut off.`
+        ? `Start ${names} again, or fix the network. Ask there too: this manager may be the one that is cut off.`
         : "Look at each manager's disk and log.",
       command: "skep raft status",
     },

@@ -19,7 +19,7 @@ export function receiverFindings({ tx, now }: Scene): readonly Finding[] {
     evidence: {},
     consequences: [],
     next: {
-      text: "Mend the receiver, then test it.",
+      text: "Fix the receiver, then test it.",
       command: `skep notify test ${shellWord(name)}`,
     },
     services: [],

@@ -36,7 +36,7 @@ export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble
     ...base,
     sharedKey: `start ${gistOf(err)}`,
     cause: `Its task does not start on ${where}: ${reasonText(err || "no reason given")}`,
-    next: { text: "Mend what the error names.", command: showTasks(scene) },
+    next: { text: "Fix what the error names.", command: showTasks(scene) },
     evidence: { task: taskId, ...printedIn(err) },
   };
 }

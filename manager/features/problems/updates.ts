@@ -44,7 +44,7 @@ export function updateTrouble(
       says: [isBack ? "has paused its rollback" : "has paused its update"],
       next: undo
         ? {
-            text: "Go back to the version before, or deploy a mended one.",
+            text: "Go back to the version before, or deploy a fixed one.",
             command: `skep update abort ${word}`,
           }
         : { text: "Deploy a version that works.", command: `skep service history ${word}` },
@@ -60,7 +60,7 @@ export function updateTrouble(
     sinceMs: revision.meta.createdMs,
     says: ["has rolled back its update"],
     next: {
-      text: "The version before runs again. Mend the cause, then deploy again.",
+      text: "The version before runs again. Fix the cause, then deploy again.",
       command: `skep service history ${word}`,
     },
   };
@@ -114,7 +114,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
     says: [waitsFor === undefined ? "cannot go on with its update" : "cannot start yet"],
     cause: sentence(`it ${hold.reason}`),
     sinceMs: hold.sinceMs,
-    next: { text: "Mend the service that it waits for.", command: `skep why ${word}` },
+    next: { text: "Fix the service that it waits for.", command: `skep why ${word}` },
   };
 }
 

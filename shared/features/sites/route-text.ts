@@ -63,7 +63,9 @@ function readRedirect(text: string): RedirectEntry | Unclear {
   const to = target === undefined ? undefined : readHost(target);
   if (to === undefined) return { host, to };
   if (isUnclear(to)) return to;
-  return isWildcard(to) ? { problem: `a redirect can't lead to the wildcard ${to}` } : { host, to };
+  return isWildcard(to)
+    ? { problem: `a redirect can't point to the wildcard ${to}` }
+    : { host, to };
 }
 
 function readList<Entry extends { readonly host: HostName; readonly path?: RoutePath }>(

@@ -103,7 +103,7 @@ function quorum(cluster: FakeCluster, now: Instant): Staged {
       startedMs: now - 2 * MINUTE,
       consequences: [{ text: "Running tasks go on, but nothing is deployed, restarted or moved" }],
       next: {
-        text: "Start manager-1 and manager-3 again, or mend the network. Ask there too: this manager may be the one that is cut off.",
+        text: "Start manager-1 and manager-3 again, or fix the network. Ask there too: this manager may be the one that is cut off.",
         command: "skep raft status",
       },
       nodes,

@@ -33,7 +33,7 @@ function networkCautions(swarm: SwarmSnapshot, network: SwarmNetwork): readonly 
   const options = Object.keys(network.Options ?? {});
   if (network.Ingress === true) {
     const own = options.filter((name) => name === "encrypted" || name.endsWith(".mtu"));
-    const remedy = "Skep has its own ingress network: create that anew before the import";
+    const remedy = "Skep has its own ingress network: create that again before the import";
     return [own.length > 0 && `has the option ${own.join(" and ")}. ${remedy}`];
   }
   const attached = swarm.attachments.filter(
@@ -43,7 +43,7 @@ function networkCautions(swarm: SwarmSnapshot, network: SwarmNetwork): readonly 
   return [
     attached.length > 0 &&
       `has containers of \`docker run\` (${attached.length}). They stay on the Swarm's network, ` +
-        "and lose the services that move. Create them anew at skepd's socket",
+        "and lose the services that move. Create them again at skepd's socket",
     options.includes("encrypted") && "is encrypted, so its nodes need wireguard-tools",
     subnetCaution(swarm, network) ?? false,
   ];
@@ -64,7 +64,7 @@ function serviceCautions(swarm: SwarmSnapshot, service: SwarmService): readonly 
     isBusy &&
       !isJob(service) &&
       running.length < wanted &&
-      `runs ${running.length} of ${wanted} tasks. Mend it, remove it or scale it to 0`,
+      `runs ${running.length} of ${wanted} tasks. Fix it, remove it or scale it to 0`,
     constraints.some((text) => /^\s*node\.id\b/i.test(text)) &&
       "has a constraint on node.id. The import rewrites it; your stack file needs the new id too",
   ];

@@ -38,7 +38,7 @@ export function registerImport(migrate: Command, context: CliContext): void {
         const lines = [
           "these were not imported:",
           ...left.map((one) => `  ${plainLine(remarkLine(one))}`),
-          "Their groups can't move yet. Mend what is named, and run `skep migrate import` again.",
+          "Their groups can't move yet. Fix what is named, and run `skep migrate import` again.",
         ];
         throw new CliError(EXIT.failed, lines.join("\n"));
       }

@@ -112,7 +112,7 @@ export function whyNotMove(facts: Facts, member: Member): string | undefined {
   const needed = neededTasks(forgetPlaces(member), "swarm");
   if (running.length !== needed || places.length !== needed) {
     const state = stateOf(facts, forgetPlaces(member), "swarm");
-    return `in the Swarm, ${state}: mend it, remove it or scale it to 0`;
+    return `in the Swarm, ${state}: fix it, remove it or scale it to 0`;
   }
   const perSlot = perSlotSourceOf(swarm.spec);
   if (perSlot === undefined || isSamePlaces(places, renumbered(places))) return undefined;

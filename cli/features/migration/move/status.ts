@@ -82,7 +82,7 @@ export function adviceOf(rows: readonly StatusRow[]): string {
   }
   if (has("not-imported", "changed")) return "Next: `skep migrate import`.";
   if (has("swarm")) return "Next: `skep migrate move`.";
-  return rows.every(isSettled) ? "Next: `skep migrate finish`." : "Mend what is named above.";
+  return rows.every(isSettled) ? "Next: `skep migrate finish`." : "Fix what is named above.";
 }
 
 /** @param names of stacks, services or groups; none for all groups */

@@ -13,7 +13,7 @@ const SELINUX_PARTS: Readonly<Record<string, string>> = {
 };
 
 export const SHARED_NAMESPACE =
-  "each task is placed and replaced by itself, so it can share no namespace with another container";
+  "each task is placed and replaced separately, so it can share no namespace with another container";
 
 export function privilegesOf(scope: ServiceScope): Part {
   const { service } = scope;

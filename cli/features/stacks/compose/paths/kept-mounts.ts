@@ -111,7 +111,7 @@ function keptFile(
   if (kept.note !== undefined) return kept;
   const [Node] = hasOneTask(bind.service) ? nodesOf(tasks) : [];
   const note = { ...(Node !== undefined && { Node, Found: true }), Digest };
-  const message = `${kept.source} stays a bind mount until it changes, and then travels as a config`;
+  const message = `${kept.source} stays a bind mount until it changes, and is then copied as a config`;
   return { ...kept, note, remark: notice(message) };
 }
 

@@ -139,8 +139,8 @@ function whyItStays({ mount }: Bind, { Kind }: PathReport): string {
   if (Kind === "missing") return "is missing and becomes a folder of the project";
   if (Kind === "folder") return "is a folder of the project";
   if (Kind === "other") return "is a socket or a device";
-  if (mount.ReadOnly !== true) return "is writable (with :ro, a file travels to every node)";
-  return "can't travel as a config (it is too large, unreadable, or a service writes it)";
+  if (mount.ReadOnly !== true) return "is writable (with :ro, a file is copied to every node)";
+  return "can't be copied as a config (it is too large, unreadable, or a service writes it)";
 }
 
 /** Says why the service does not run on the project's machine alone. */

@@ -30,7 +30,7 @@ const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "doc
 const CONFIG = ["config", "--format", "json"];
 const STDIN = "-";
 const UNREADABLE =
-  "Compose cannot read the project. Mend what it names above, or name a file with --compose-file.";
+  "Compose cannot read the project. Fix what it names above, or name a file with --compose-file.";
 
 /** @param stack without one, Compose names the project */
 export async function resolveProject(

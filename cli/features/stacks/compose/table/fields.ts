@@ -19,7 +19,7 @@ const applied = (names: string): Fields => all(APPLIED, names);
 
 const FOR_WINDOWS = noEffect("it is for Windows containers");
 const OWN_NAMESPACE =
-  "`service:` and `container:` are refused, because each task is placed and replaced by itself";
+  "`service:` and `container:` are refused, because each task is placed and replaced separately";
 const HARDWARE_ADDRESS = lost(
   "nodes find a task by a hardware address that follows from its IP address",
   "Remove the line, or use network_mode: host",

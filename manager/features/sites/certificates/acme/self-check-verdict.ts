@@ -19,10 +19,10 @@ export function selfCheckProblem(host: HostName, probes: readonly Probe[]): stri
   const other = probes.find((probe) => probe.kind === "other");
   if (other !== undefined) {
     const answer = `another server answers on port 80 (HTTP status ${other.status})`;
-    return `${host} leads to ${other.address}, where ${answer}: point it at the edges. ${WAY_ROUND}`;
+    return `${host} resolves to ${other.address}, where ${answer}: point it at the edges. ${WAY_ROUND}`;
   }
   if (first.kind !== "silent" || probes.some(({ kind }) => kind === "edge")) return undefined;
   const silence = `nothing answers on port 80 (${first.error})`;
   const remedy = "point it at the edges, and open that port";
-  return `${host} leads to ${first.address}, where ${silence}: ${remedy}. ${WAY_ROUND}`;
+  return `${host} resolves to ${first.address}, where ${silence}: ${remedy}. ${WAY_ROUND}`;
 }

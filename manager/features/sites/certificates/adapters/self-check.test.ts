@@ -49,8 +49,8 @@ const OTHER: Probe = { address: "2001:db8::1", kind: "other", status: 404 };
 
 test.each([
   ["no address", [], /has no address in DNS/],
-  ["only a silent address", [SILENT], /leads to 192.0.2.2, .*ECONNREFUSED.*--no-self-check/],
-  ["an old server beside an edge", [EDGE, OTHER], /leads to 2001:db8::1, .*status 404/],
+  ["only a silent address", [SILENT], /resolves to 192.0.2.2, .*ECONNREFUSED.*--no-self-check/],
+  ["an old server beside an edge", [EDGE, OTHER], /resolves to 2001:db8::1, .*status 404/],
 ])("finds fault with %s", (_what, probes, problem) => {
   expect(selfCheckProblem("shop.example.com", probes)).toMatch(problem);
 });
