@@ -2,6 +2,7 @@
 
 import { keepUnchanged } from "../../shared/domain/same-spec.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { type Change, changesBetween } from "../../shared/util/changes.ts";
 import { deepEqual } from "./dirty.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -9,13 +10,15 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Without their values: the environment may have passwords. */
 export function changedFields(before: ServiceSpec, after: ServiceSpec): readonly string[] {
   const [old, current] = [flat(before), flat(keepUnchanged(before, after))];
-  const names = new Set([...Object.keys(old), ...Object.keys(current)]);
-  return [...names].flatMap((name) => {
-    const [was, is] = [old[name], current[name]];
-    // In an object, because some defaults have a field's name.
-    if (deepEqual({ [name]: was }, { [name]: is })) return [];
-    return name === "Image" || name === "Replicas" ? `${name} ${was ?? "-"} → ${is ?? "-"}` : name;
-  });
+  return changesBetween(Object.entries(old), Object.entries(current), isSame).map(
+    ({ name, from, to }) =>
+      name === "Image" || name === "Replicas" ? `${name} ${from ?? "-"} → ${to ?? "-"}` : name,
+  );
+}
+
+/** In an object, because some defaults have a field's name. */
+function isSame({ name, from, to }: Change<unknown>): boolean {
+  return deepEqual({ [name]: from }, { [name]: to });
 }
 
 function flat({ TaskTemplate: template, Mode: mode, ...spec }: ServiceSpec): Fields {

@@ -6,6 +6,7 @@
 import { taggedImage } from "../domain/image-name.ts";
 import { DEFAULTS, SERVICE_SPEC, type ServiceSpec, type Ulimit } from "../domain/spec.ts";
 import { orderOf } from "../domain/update-order.ts";
+import { type Change, changesBetween } from "../util/changes.ts";
 import type { Shape } from "../util/document.ts";
 import { formatIp, parseIp } from "../util/ip.ts";
 
@@ -58,9 +59,9 @@ export function isSameSpec(a: ServiceSpec, b: ServiceSpec): boolean {
 
 /** Names the top-level fields that differ. */
 export function differences(a: object, b: object, shape: Shape): readonly string[] {
-  return namesOf(a, b).filter(
-    (name) => !isSameValue(fieldOf(a, name), fieldOf(b, name), shapeOf(shape, name), name),
-  );
+  const isSame = ({ name, from, to }: Change<unknown>): boolean =>
+    isSameValue(from, to, shapeOf(shape, name), name);
+  return changesBetween(Object.entries(a), Object.entries(b), isSame).map(({ name }) => name);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Compares two documents of the API, field by field. */
 import type { FieldChange } from "../../../shared/domain/plan-report.ts";
+import { type Change, changesBetween } from "../../../shared/util/changes.ts";
 
 type Value = string | number | boolean;
 type Words = readonly string[];
@@ -11,19 +12,21 @@ const NAMES = ["Target", "SecretName", "ConfigName", "Name", "TargetPort"] as co
 /** For these fields, 0 or false means something else than no value. */
 const ZERO_COUNTS = /\.(?:Init|MemorySwappiness|SwapBytes)$/;
 
-/** As in Go's encoder, a zero, false, and an empty string, list or object are the same as none. */
 export function fieldChanges(before: object, after: object): readonly FieldChange[] {
-  const from = flatten(before);
-  const to = flatten(after);
-  return [...new Set([...from.keys(), ...to.keys()])].sort().flatMap((Field) => {
-    const [old, next] = [from.get(Field), to.get(Field)];
-    if (JSON.stringify(old) === JSON.stringify(next)) return [];
-    if (isNone(old) && isNone(next) && !ZERO_COUNTS.test(Field)) return [];
-    // Two lists may have the same words, split differently.
-    const isAmbiguous = shown(old) === shown(next);
-    const [From, To] = [old, next].map((one) => (isAmbiguous ? JSON.stringify(one) : shown(one)));
-    return [{ Field, ...(From !== undefined && { From }), ...(To !== undefined && { To }) }];
-  });
+  return changesBetween(flatten(before), flatten(after), isSame)
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    .map(({ name: Field, from, to }) => {
+      // Two lists may have the same words, split differently.
+      const isAmbiguous = shown(from) === shown(to);
+      const [From, To] = [from, to].map((one) => (isAmbiguous ? JSON.stringify(one) : shown(one)));
+      return { Field, ...(From !== undefined && { From }), ...(To !== undefined && { To }) };
+    });
+}
+
+/** As in Go's encoder, a zero, false, and an empty string, list or object are the same as none. */
+function isSame({ name, from, to }: Change<Value | Words>): boolean {
+  if (JSON.stringify(from) === JSON.stringify(to)) return true;
+  return isNone(from) && isNone(to) && !ZERO_COUNTS.test(name);
 }
 
 function shown(value: Value | Words | undefined): Value | undefined {
