@@ -1,9 +1,12 @@
-/** Parses and formats Docker's units. */
-import { formatAge } from "../shared/util/age.ts";
-import { parseDuration } from "../shared/util/duration.ts";
+/** Parses the values of flags, and refuses bad ones with the flag's name. */
+import {
+  formatAge,
+  parseDuration,
+  parseGoDuration,
+  respellDuration,
+} from "../shared/util/duration.ts";
 import { escapedLine } from "../shared/util/plain-text.ts";
 import { parseSize } from "../shared/util/size.ts";
-import { respellDuration } from "../shared/util/typed-duration.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 export function usageError(flag: string, value: string, expected: string): CliError {
@@ -31,12 +34,7 @@ export function parseMemory(text: string, flag: string): number {
 
 /** Converts "1m30s" to nanoseconds. */
 function nanoseconds(text: string, flag: string): number {
-  // Go also takes a sign, `.5s`, `1.s` and the Greek letter mu.
-  const plain = text
-    .replace(/^\+|\.(?!\d)/g, "")
-    .replace(/(?<!\d)\./g, "0.")
-    .replaceAll("μ", "u");
-  const ms = plain === "0" ? 0 : parseDuration(plain);
+  const ms = parseGoDuration(text);
   if (ms === undefined) {
     throw usageError(flag, text, `a duration, like 500ms, 10s or 1m30s${durationHint(text)}`);
   }

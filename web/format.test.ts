@@ -1,27 +1,5 @@
 import { expect, test } from "vitest";
-import { formatBytes, formatCores, formatCount, formatDuration, shortDigests } from "./format.ts";
-
-test.each([
-  [-5, "0 s"],
-  [999, "0 s"],
-  [59_999, "59 s"],
-  [60_000, "1 min"],
-  [7_199_000, "1 h"],
-  [3 * 86_400_000, "3 d"],
-])("%d ms are %s", (ms, text) => {
-  expect(formatDuration(ms)).toBe(text);
-});
-
-test.each([
-  [0, "0 B"],
-  [1023, "1023 B"],
-  [1024, "1 KiB"],
-  [1.5 * 1024 ** 3, "1.5 GiB"],
-  [64 * 1024 ** 3, "64 GiB"],
-  [2 ** 70, "1048576 PiB"],
-])("%d bytes are %s", (bytes, text) => {
-  expect(formatBytes(bytes)).toBe(text);
-});
+import { formatCores, formatCount, shortDigests } from "./format.ts";
 
 test.each([
   [0, "0"],

@@ -1,4 +1,4 @@
-/** Formats ages, sizes and amounts in the same way for every view. */
+/** Formats times and amounts in the same way for every view. */
 import type { Instant } from "../shared/util/clock.ts";
 
 const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit" } as const;
@@ -12,39 +12,15 @@ const DATE = new Intl.DateTimeFormat("en-GB", {
 });
 const MOMENT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", ...CLOCK });
 
-const UNITS: readonly (readonly [ms: number, name: string])[] = [
-  [86_400_000, "d"],
-  [3_600_000, "h"],
-  [60_000, "min"],
-  [1000, "s"],
-];
-
-/** Formats a duration in its largest whole unit: "45 s", "3 min", "2 h", "5 d". */
-export function formatDuration(ms: number): string {
-  const [size, name] = UNITS.find(([size]) => ms >= size) ?? [1000, "s"];
-  return `${Math.max(0, Math.floor(ms / size))} ${name}`;
-}
-
-/** Formats a size in binary units: "512 MiB", "1.5 GiB". */
-export function formatBytes(bytes: number): string {
-  const names = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
-  const power = bytes < 1024 ? 0 : Math.floor(Math.log2(bytes) / 10);
-  const index = Math.min(power, names.length - 1);
-  return `${formatNumber(bytes / 1024 ** index)} ${names[index]}`;
-}
-
 /** Formats a number of cores, with fewer decimals for larger numbers: "0.25", "3.5", "12". */
 export function formatCores(cores: number): string {
-  return cores > 0 && cores < 1 ? String(Number(cores.toFixed(2))) : formatNumber(cores);
+  if (cores > 0 && cores < 1) return String(Number(cores.toFixed(2)));
+  return String(cores < 10 ? Number(cores.toFixed(1)) : Math.round(cores));
 }
 
 /** Formats a count with its noun: "1 task", "3 tasks". */
 export function formatCount(count: number, one: string, many: string = `${one}s`): string {
   return `${count.toLocaleString("en")} ${count === 1 ? one : many}`;
-}
-
-function formatNumber(value: number): string {
-  return String(value < 10 ? Number(value.toFixed(1)) : Math.round(value));
 }
 
 /** Formats a time like "24 Dec, 03:12:07", in the browser's time zone. */

@@ -1,8 +1,9 @@
 /** Warns above the view if the connection is lost, there is no leader, or the past is shown. */
 import type { JSX } from "preact";
+import { formatDuration } from "../shared/util/duration.ts";
 import { moment, setParams } from "./address-client.ts";
 import { connection, hasLeader, now, past } from "./cluster.ts";
-import { formatDuration, formatMoment } from "./format.ts";
+import { formatMoment } from "./format.ts";
 
 export function Notices(): JSX.Element {
   return (

@@ -6,6 +6,7 @@ import {
   type Span,
   type TraceReport,
 } from "../../shared/domain/trace-report.ts";
+import { formatLatency } from "../../shared/util/duration.ts";
 import type { CliContext } from "../context.ts";
 import { escapedTexts, type OutputOptions, renderObject, table } from "../output.ts";
 
@@ -41,18 +42,16 @@ export function traceText({ resourceSpans: [{ resource, scopeSpans }] }: TraceRe
     const [from, to] = [cells(fromMs), cells(fromMs + lengthOf(hop))];
     return {
       hop: hop.name,
-      took: timeText(lengthOf(hop)).padStart(8),
+      took: formatLatency(lengthOf(hop)).padStart(8),
       bar: " ".repeat(from) + ("█".repeat(to - from) || "▏"),
       what: hop.status.message ?? MEANINGS[hop.name],
     };
   });
   const where = about.has("host.name") ? ` on ${about.get("host.name")}` : "";
-  const outcome = `${OUTCOMES[whole.status.code]} ${timeText(totalMs)}`;
+  const outcome = `${OUTCOMES[whole.status.code]} ${formatLatency(totalMs)}`;
   const columns = { hop: "HOP", took: "TOOK".padStart(8), bar: "", what: "" };
   return `${about.get("container.name")}${where}: ${outcome}\n\n${table(rows, columns)}`;
 }
 
 const msBetween = (from: string, to: string): number => Number(BigInt(to) - BigInt(from)) / 1e6;
 const lengthOf = (span: Span): number => msBetween(span.startTimeUnixNano, span.endTimeUnixNano);
-const timeText = (ms: number): string =>
-  ms < 10_000 ? `${ms} ms` : `${(ms / 1_000).toFixed(1)} s`;

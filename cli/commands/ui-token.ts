@@ -3,8 +3,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "commander";
 import { MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
-import { formatAge } from "../../shared/util/age.ts";
-import { parseDuration } from "../../shared/util/duration.ts";
+import { formatAge, parseDuration } from "../../shared/util/duration.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { factLines, type OutputOptions, type OutputRow, renderRows } from "../output.ts";
 import { formatAgo, usageError } from "../units.ts";

@@ -2,7 +2,7 @@
 import { DURATION, type Label, lacks } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
-import { respellDuration } from "../../shared/util/typed-duration.ts";
+import { respellDuration } from "../../shared/util/duration.ts";
 import type { Unclear } from "../../shared/util/typed-text.ts";
 
 export type CanarySize = { readonly tasks: number } | { readonly percent: number };

@@ -15,6 +15,7 @@ import { isHostImage } from "../../shared/domain/host-image.ts";
 import { type Platform, platformFits } from "../../shared/domain/platform.ts";
 import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
 import { GPU } from "../../shared/features/devices/node-devices.ts";
+import { formatBytesRoundedDown } from "../../shared/util/size.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
 import { levelFilter } from "./level-filter.ts";
@@ -250,7 +251,9 @@ function missingResources({ nanoCpus, memoryBytes, generic }: Room, node: Schedu
     missing.push(`${nanoCpus / 1e9} CPUs needed, ${Math.max(0, node.freeNanoCpus) / 1e9} free`);
   }
   if (memoryBytes > 0 && memoryBytes > node.freeMemoryBytes) {
-    missing.push(`${sizeOf(memoryBytes)} needed, ${sizeOf(node.freeMemoryBytes)} free`);
+    missing.push(
+      `${formatBytesRoundedDown(memoryBytes)} needed, ${formatBytesRoundedDown(node.freeMemoryBytes)} free`,
+    );
   }
   for (const need of generic.filter((one) => !hasEnough(node.freeGeneric, [one]))) {
     missing.push(`${need.kind}: ${need.value ?? need.count} needed, ${shortageOf(need, node)}`);
@@ -262,11 +265,6 @@ function shortageOf({ kind }: GenericNeed, { node }: SchedulerNode): string {
   if (node.description?.resources.generic.some((one) => one.kind === kind)) return "not free";
   const lacksCdi = kind === GPU && node.description?.devices?.hasCdi === false;
   return lacksCdi ? "and its engine has no CDI" : "and it has none";
-}
-
-function sizeOf(bytes: number): string {
-  const mib = Math.max(0, Math.floor(bytes / 2 ** 20));
-  return mib < 1024 ? `${mib} MiB` : `${Math.floor((10 * mib) / 1024) / 10} GiB`;
 }
 
 function hostPortTaken(hostPorts: readonly string[], node: SchedulerNode): boolean {

@@ -1,5 +1,6 @@
 /** Says how many tasks a cluster may have: as set, or what its smallest manager can hold. */
 import type { NodeId } from "../../shared/util/ids.ts";
+import { formatMebibytes } from "../../shared/util/size.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Subscription } from "../store/types.ts";
 
@@ -81,7 +82,7 @@ function capacityOf(manager: string, bound: Capacity["bound"], bytes: number): C
 
 /** For example "the 4144 MiB of heap on m1". */
 export function capacityText({ manager, bound, bytes }: Capacity): string {
-  return `the ${Math.round(bytes / MIB)} MiB of ${bound} on ${manager}`;
+  return `the ${formatMebibytes(bytes)} of ${bound} on ${manager}`;
 }
 
 /** For example "the cluster's limit is 5000 tasks (set with `skep task-limit`)". */

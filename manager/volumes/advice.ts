@@ -5,8 +5,7 @@
 
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { UNMARKED } from "../../shared/domain/volume-identity.ts";
-import { formatMinute } from "../../shared/util/age.ts";
-import type { Instant } from "../../shared/util/clock.ts";
+import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { awaitsSetAside, canAnswer, copiesOf } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";

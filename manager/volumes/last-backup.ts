@@ -11,8 +11,8 @@ import type {
 import type { BackupSummary } from "../../shared/features/volume-backups/backup-report.ts";
 import { shortSnapshotId } from "../../shared/features/volume-backups/backups-topic.ts";
 import { dropText } from "../../shared/features/volume-backups/size-drop.ts";
-import { formatAge, formatMinute, nextAge } from "../../shared/util/age.ts";
-import type { Instant } from "../../shared/util/clock.ts";
+import { formatMinute, type Instant } from "../../shared/util/clock.ts";
+import { formatAge, nextAge } from "../../shared/util/duration.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { VolumeRecords } from "./records.ts";
 

@@ -1,5 +1,7 @@
 /** How far a manager is with a new image, while the client that named the image waits. */
 
+import { megabytesOf } from "../util/size.ts";
+
 export const IMAGE_PROGRESS_PATH = "/skep/v1/images/progress";
 
 export interface ImageProgress {
@@ -12,13 +14,6 @@ export interface ImageProgress {
   /** Both are 0 while they are unknown. */
   readonly Bytes: number;
   readonly Size: number;
-}
-
-const MB = 1e6;
-
-export function megabytesOf(bytes: number, size: number): string {
-  const all = Math.ceil(size / MB);
-  return `${bytes >= size ? all : Math.round(bytes / MB)} of ${all} MB`;
 }
 
 export function describeProgress({ Name, Step, Node, Bytes, Size }: ImageProgress): string {

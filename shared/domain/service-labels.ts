@@ -2,10 +2,9 @@
  * Declares a `skep.*` label of services: `--label` of `docker service create`, `deploy.labels` of a
  * stack file. label-values.ts reads such labels, and unknown-labels.ts judges all others.
  */
-import { parseDuration } from "../util/duration.ts";
+import { parseDuration, respellDuration } from "../util/duration.ts";
 import { parseSize } from "../util/size.ts";
 import { lettersOf } from "../util/spelling.ts";
-import { respellDuration } from "../util/typed-duration.ts";
 import { parseSwitch, type Unclear } from "../util/typed-text.ts";
 import type { Labels, ServiceSpec } from "./spec.ts";
 

@@ -27,3 +27,10 @@ export function every(clock: Clock, periodMs: number, run: () => void): Timer {
     },
   };
 }
+
+/** Like "2026-03-01 04:00 UTC". */
+export function formatMinute(atMs: Instant): string {
+  const date = new Date(atMs);
+  if (Number.isNaN(date.getTime())) return "an unknown time";
+  return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}

@@ -7,9 +7,10 @@ import type {
   Problem,
   RecentDeploy,
 } from "../../shared/features/problems/problem.ts";
+import { formatDuration } from "../../shared/util/duration.ts";
 import { link } from "../address-client.ts";
 import { shownAt } from "../cluster.ts";
-import { formatCount, formatDuration, formatMoment, formatWhen, shortDigests } from "../format.ts";
+import { formatCount, formatMoment, formatWhen, shortDigests } from "../format.ts";
 import { pathOf } from "../verdict.ts";
 import { describeChanges } from "../views/timeline/changes.ts";
 import { Command } from "./command.tsx";

@@ -1,9 +1,10 @@
 /** The view of one node: its state, its load, its tasks and what machine it is. */
 import type { JSX } from "preact";
 import type { LiveNode } from "../../shared/features/live/protocol.ts";
+import { formatShortBytes } from "../../shared/util/size.ts";
 import { link } from "../address-client.ts";
 import { nodes, services, tasks, usageOf } from "../cluster.ts";
-import { formatBytes, formatCount, formatShare } from "../format.ts";
+import { formatCount, formatShare } from "../format.ts";
 import { nodeState, roleOf } from "../node-state.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
@@ -91,7 +92,7 @@ function Load({ node, isSilent }: { readonly node: LiveNode; readonly isSilent: 
         <Meter used={cpu} whole={node.cpus} />
       </Stat>
       <Stat name="Memory" value={formatShare(memory, node.memoryBytes)}>
-        of {formatBytes(node.memoryBytes)}
+        of {formatShortBytes(node.memoryBytes)}
         {reserved > 0 && (
           <span class="wide-only">, {formatShare(reserved, node.memoryBytes)} reserved</span>
         )}

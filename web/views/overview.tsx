@@ -1,8 +1,9 @@
 /** The overview says whether all is well. If not, it says what is wrong, why, and what to do. */
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
+import { formatShortBytes } from "../../shared/util/size.ts";
 import { nodes, services, shownAt, tasks, usageOf } from "../cluster.ts";
-import { formatBytes, formatCount, formatShare } from "../format.ts";
+import { formatCount, formatShare } from "../format.ts";
 import { Stat, Stats } from "../parts/facts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Meter } from "../parts/meter.tsx";
@@ -117,7 +118,7 @@ function Totals({ summary }: { readonly summary: Summary }): JSX.Element {
         <Meter used={cpu} whole={cpus} />
       </Stat>
       <Stat name="Memory" value={formatShare(memory, bytes)}>
-        of {formatBytes(bytes)}
+        of {formatShortBytes(bytes)}
         <Meter used={memory} whole={bytes} />
       </Stat>
     </Stats>

@@ -5,9 +5,10 @@ import type {
   HttpReport,
   RouteReport,
 } from "../../shared/features/sites/http-report.ts";
+import { formatDuration } from "../../shared/util/duration.ts";
 import { moment, query } from "../address-client.ts";
 import { now } from "../cluster.ts";
-import { formatCount, formatDuration, formatMoment } from "../format.ts";
+import { formatCount, formatMoment } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
 import { Empty } from "../parts/empty.tsx";

@@ -1,7 +1,9 @@
 /** `/volumes` lists the local volumes with their homes and backups, and their moves. */
 import type { JSX } from "preact";
 import type { MoveReport } from "../../shared/features/volume-moves/move-report.ts";
-import { formatBytes, formatCount, formatDuration } from "../format.ts";
+import { formatDuration } from "../../shared/util/duration.ts";
+import { formatShortBytes } from "../../shared/util/size.ts";
+import { formatCount } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
 import { Empty } from "../parts/empty.tsx";
@@ -91,7 +93,7 @@ function Move({ move }: { readonly move: MoveReport }): JSX.Element {
         </Badge>
         {(Step === "copying" || Step === "finishing") && Bytes > 0 && (
           <label class="progress" data-tone={tone}>
-            {formatBytes(BytesDone)} of {formatBytes(Bytes)}
+            {formatShortBytes(BytesDone)} of {formatShortBytes(Bytes)}
             <progress max={Bytes} value={BytesDone} />
           </label>
         )}

@@ -1,7 +1,7 @@
 /** Sums up how much of an image has been transferred, from the lines of the engine's answer. */
 
-import { megabytesOf } from "../../../shared/domain/image-progress.ts";
 import { PULLING } from "../../../shared/domain/successor.ts";
+import { megabytesOf } from "../../../shared/util/size.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
 
 export interface Amount {

@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import type { Schedule, ScheduledRun } from "../../../shared/domain/service-report.ts";
-import { formatAge } from "../../../shared/util/age.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { act } from "../../commands/service.ts";
 import { type CliContext, withOutput } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";

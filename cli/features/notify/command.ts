@@ -10,7 +10,7 @@ import {
   type TestReport,
 } from "../../../shared/features/notify/receiver-report.ts";
 import { SEVERITIES, type Severity } from "../../../shared/features/problems/problem.ts";
-import { formatAge } from "../../../shared/util/age.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type CliContext, withOutput } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";

@@ -12,6 +12,7 @@ import type {
 } from "../../../shared/domain/plan-report.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
+import { formatGoDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { capital, escapedTexts, table } from "../../output.ts";
 import { formatAgo } from "../../units.ts";
@@ -77,15 +78,7 @@ function valueText(field: string, value: FieldChange["From"]): string {
   if (typeof value !== "number") return String(value);
   if (field.endsWith("MemoryBytes")) return formatBytes(value);
   if (field.endsWith("NanoCPUs")) return `${value / 1e9} CPUs`;
-  return NANOSECONDS.test(field) ? durationText(value / 1e6) : String(value);
-}
-
-function durationText(ms: number): string {
-  if (ms < 1000) return `${ms}ms`;
-  const [hours, minutes] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60];
-  const seconds = (ms / 1000) % 60;
-  const part = (value: number, unit: string): string => (value > 0 ? `${value}${unit}` : "");
-  return part(hours, "h") + part(minutes, "m") + part(seconds, "s");
+  return NANOSECONDS.test(field) ? formatGoDuration(value / 1e6) : String(value);
 }
 
 function serviceText(service: PlannedService): string {
@@ -130,7 +123,7 @@ function tasks(count: number, one: string, several: string): string {
 function rulesText({ UpdateRules: rules }: PlannedService): string {
   const { Parallelism, DelayMs, Order } = rules;
   const pace = Parallelism === 0 ? "all at once" : `${Parallelism} at a time`;
-  const delay = DelayMs > 0 ? `, ${durationText(DelayMs)} apart` : "";
+  const delay = DelayMs > 0 ? `, ${formatGoDuration(DelayMs)} apart` : "";
   return `, ${pace}${delay}, ${Order}; on failure: ${rules.FailureAction}`;
 }
 

@@ -1,7 +1,7 @@
 /** Says what has changed between two looks at a cluster, for `skep status --watch`. */
 
 import type { Problem } from "../../../shared/features/problems/problem.ts";
-import { formatAge } from "../../../shared/util/age.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { problemLines, type Style } from "./problem-text.ts";
 import type { ClusterStatus } from "./read-driver.ts";

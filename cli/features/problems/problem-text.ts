@@ -1,8 +1,8 @@
 /** Words one problem: its title, and below it since when, why, the evidence and the next step. */
 
 import type { Evidence, Problem, Severity } from "../../../shared/features/problems/problem.ts";
-import { formatAge } from "../../../shared/util/age.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type Colour, paint, withoutColours } from "../../colour.ts";
 

@@ -9,7 +9,7 @@ import type {
   DeletionReport,
   UseReport,
 } from "../../../shared/features/volume-copies/copy-report.ts";
-import { formatAge } from "../../../shared/util/age.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { askPatiently } from "../../commands/follow-progress.ts";

@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import type { OldCopyReport } from "../../../shared/domain/volume-report.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
-import { formatAge } from "../../../shared/util/age.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { type CliContext, withOutput } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";

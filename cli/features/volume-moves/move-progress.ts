@@ -2,7 +2,7 @@
 
 import type { MoveStep } from "../../../shared/domain/objects.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
-import { formatAge } from "../../../shared/util/age.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 
 /** The rate is that of the last seconds, because a pass skips what is there already. */

@@ -7,6 +7,7 @@ import {
   wantedReplicas,
 } from "../../../shared/domain/replica-range.ts";
 import type { ScaleReport, SignalState } from "../../../shared/features/autoscale/scale-report.ts";
+import { formatMebibytes } from "../../../shared/util/size.ts";
 import { timestamp } from "../../api/json.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { runningTasks } from "./reporter.ts";
@@ -16,12 +17,11 @@ import { whyNotSeveral } from "./writes.ts";
 
 const short = (value: number): number =>
   value < 100 ? Number(value.toPrecision(3)) : Math.round(value);
-const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
 
 /** Each row says the load of all tasks, and the target of one. */
 const WORDS: Readonly<Record<SignalName, (total: number, target: number) => [string, string]>> = {
   cpu: (total, target) => [`${short(total)} cores in use`, `${short(target)}`],
-  memory: (total, target) => [`${mebibytes(total)} in use`, mebibytes(target)],
+  memory: (total, target) => [`${formatMebibytes(total)} in use`, formatMebibytes(target)],
   requests: (total, target) => [`${total} open`, `${target}`],
   redis: (total, target) => [`a backlog of ${total}`, `${target}`],
   promql: (total, target) => [`a result of ${short(total)}`, `${target}`],

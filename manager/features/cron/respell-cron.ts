@@ -1,6 +1,5 @@
 /** Rewrites a schedule as crontabs, Kubernetes and people spell it into one for cron-times.ts. */
-import { parseDuration } from "../../../shared/util/duration.ts";
-import { respellDuration } from "../../../shared/util/typed-duration.ts";
+import { parseDuration, respellDuration } from "../../../shared/util/duration.ts";
 import { bareText, type Unclear } from "../../../shared/util/typed-text.ts";
 import { respellFields } from "./cron-fields.ts";
 import { parseCron } from "./cron-times.ts";

@@ -2,8 +2,8 @@
 
 import type { DeployNews, EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import type { Problem, Severity } from "../../../shared/features/problems/problem.ts";
-import { formatAge } from "../../../shared/util/age.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { isLostQuorum } from "./lost-quorum.ts";
 

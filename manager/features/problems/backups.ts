@@ -4,7 +4,7 @@ import { parseFolderName } from "../../../shared/domain/folders.ts";
 import type { VolumeBackup } from "../../../shared/domain/objects.ts";
 import { acceptCommand } from "../../../shared/features/volume-backups/backup-words.ts";
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
-import { formatMinute } from "../../../shared/util/age.ts";
+import { formatMinute } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";

@@ -3,8 +3,7 @@
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
-import { formatMinute } from "../../../shared/util/age.ts";
-import type { Instant } from "../../../shared/util/clock.ts";
+import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";

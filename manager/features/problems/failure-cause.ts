@@ -1,10 +1,11 @@
 /** Says why a task failed, and what to do about that. */
 import type { NextStep } from "../../../shared/features/problems/problem.ts";
+import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { cannotStart } from "./start-errors.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { reasonText, spanOf } from "./wording.ts";
+import { reasonText } from "./wording.ts";
 
 type FailureCause = Omit<Trouble, "sinceMs">;
 
@@ -67,11 +68,14 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
       cause:
         upMs === undefined
           ? "Its health check never passes, so its task is stopped."
-          : `Its health check fails after about ${spanOf(upMs)}, so its task is stopped.`,
+          : `Its health check fails after about ${formatRoundedDuration(upMs)}, so its task is stopped.`,
       next: readLogs(scene, "Read the health check's output and the log."),
     };
   }
-  const when = (upMs ?? 0) < 1_500 ? "right after its start" : `after about ${spanOf(upMs ?? 0)}`;
+  const when =
+    (upMs ?? 0) < 1_500
+      ? "right after its start"
+      : `after about ${formatRoundedDuration(upMs ?? 0)}`;
   if (state === "complete") {
     return {
       says: ["keeps restarting"],

@@ -22,12 +22,6 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-export function spanOf(ms: number): string {
-  const seconds = Math.round(ms / 1000);
-  if (seconds < 120) return `${seconds} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
-}
-
 /** The errors of a post_start hook and of skep.backup.command end in what the command printed. */
 const PRINTED = /(?<=exited with -?\d+): (.*)$/s;
 const MAX_PRINTED_LINES = 10;

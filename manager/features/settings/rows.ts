@@ -6,7 +6,8 @@ import {
   type SettingGroup,
 } from "../../../shared/domain/settings-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { formatBytes } from "../../../shared/util/size.ts";
+import { formatExactDuration } from "../../../shared/util/duration.ts";
+import { formatTrimmedBytes } from "../../../shared/util/size.ts";
 
 /** A value that is false, 0 or empty gets no row, and neither does such an item of a list. */
 type Value = string | number | boolean | undefined | readonly (string | 0 | false | undefined)[];
@@ -72,20 +73,12 @@ function quoted(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-const UNITS = [
-  [3_600e9, "h"],
-  [60e9, "min"],
-  [1e9, "s"],
-] as const;
-
-/** Uses the largest unit that needs no rounding: "90 s", "2 min". Empty for 0. */
+/** Empty for 0. */
 export function durationText(nanos = 0): string {
-  if (nanos === 0) return "";
-  const [size, name] = UNITS.find(([size]) => nanos % size === 0) ?? [1e6, "ms"];
-  return `${nanos / size} ${name}`;
+  return nanos === 0 ? "" : formatExactDuration(nanos / 1e6);
 }
 
 /** Empty for 0. */
 export function sizeText(bytes = 0): string {
-  return bytes === 0 ? "" : formatBytes(bytes).replace(/\.0+ |(\.\d*[1-9])0+ /, "$1 ");
+  return bytes === 0 ? "" : formatTrimmedBytes(bytes);
 }

@@ -1,8 +1,9 @@
 /** Shows a tooltip for the task or node that is under the pointer or has the focus. */
 import type { ReadonlySignal } from "@preact/signals";
 import type { JSX } from "preact";
+import { formatShortBytes } from "../../../shared/util/size.ts";
 import { nodes, taskName, tasks, usageOf } from "../../cluster.ts";
-import { formatBytes, formatCores, formatCount } from "../../format.ts";
+import { formatCores, formatCount } from "../../format.ts";
 import { nodeState, roleOf } from "../../node-state.ts";
 import { problems } from "../../problems.ts";
 import { failureText } from "../service/task-words.ts";
@@ -60,8 +61,8 @@ function NodePeek({ id }: { readonly id: string }): JSX.Element | null {
       {node.message !== undefined && <div>{node.message}</div>}
       {cpus !== undefined && bytes !== undefined && (
         <div class="muted">
-          {formatCores(cpus)} of {formatCount(node.cpus, "core")}, {formatBytes(bytes)} of{" "}
-          {formatBytes(node.memoryBytes)}
+          {formatCores(cpus)} of {formatCount(node.cpus, "core")}, {formatShortBytes(bytes)} of{" "}
+          {formatShortBytes(node.memoryBytes)}
         </div>
       )}
     </>

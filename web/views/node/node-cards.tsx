@@ -6,8 +6,8 @@ import {
   type NodeDisk,
   percentUsed,
 } from "../../../shared/features/problems/disks-topic.ts";
+import { formatShortBytes } from "../../../shared/util/size.ts";
 import { moment } from "../../address-client.ts";
-import { formatBytes } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import { Fact, Facts, Stat } from "../../parts/facts.tsx";
 import { Meter } from "../../parts/meter.tsx";
@@ -52,7 +52,7 @@ function Disk({ disk, name }: { readonly disk: NodeDisk; readonly name: string }
   return (
     <Stat name={name} value={`${percentUsed(disk)}%`}>
       <span title={path}>
-        used, <span class="nowrap">{formatBytes(freeBytes)} free</span>
+        used, <span class="nowrap">{formatShortBytes(freeBytes)} free</span>
       </span>
       <Meter used={usedBytes} whole={usedBytes + freeBytes} />
     </Stat>
@@ -82,8 +82,8 @@ export function NetworkCard({ node }: NodeProps): JSX.Element {
         {inspected?.ManagerStatus && <Fact name="Manager at">{inspected.ManagerStatus.Addr}</Fact>}
         {traffic && (
           <Fact name="Tasks' traffic">
-            {formatBytes(traffic.NetworkRxBytes)} received, {formatBytes(traffic.NetworkTxBytes)}{" "}
-            sent since they started
+            {formatShortBytes(traffic.NetworkRxBytes)} received,{" "}
+            {formatShortBytes(traffic.NetworkTxBytes)} sent since they started
           </Fact>
         )}
         {top.problem !== undefined && <Fact name="Tasks' traffic">Not known: {top.problem}</Fact>}

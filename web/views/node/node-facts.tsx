@@ -1,7 +1,8 @@
 /** Lists what machine a node is. The node's view and the map's details both show it. */
 import type { JSX } from "preact";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
-import { formatBytes, formatCount } from "../../format.ts";
+import { formatShortBytes } from "../../../shared/util/size.ts";
+import { formatCount } from "../../format.ts";
 import { Fact, Facts } from "../../parts/facts.tsx";
 
 const AVAILABILITY = {
@@ -22,7 +23,7 @@ export function MachineFacts({ node }: { readonly node: LiveNode }): JSX.Element
       <Fact name="Role">{role === "manager" ? ROLES[reachability] : "Worker"}</Fact>
       <Fact name="Availability">{AVAILABILITY[availability]}</Fact>
       <Fact name="Size">
-        {formatCount(cpus, "core")}, {formatBytes(memoryBytes)} of memory
+        {formatCount(cpus, "core")}, {formatShortBytes(memoryBytes)} of memory
       </Fact>
       <Fact name="Engine">
         {engine === "processes" ? "None: tasks run as processes" : engine || "Not known yet"}

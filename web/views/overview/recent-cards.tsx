@@ -1,9 +1,10 @@
 /** Lists the last week's newest deploys, and its problems that have ended. */
 import type { JSX } from "preact";
+import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatAddress } from "../../address.ts";
 import { link } from "../../address-client.ts";
 import { shownAt } from "../../cluster.ts";
-import { formatDuration, formatMoment, shortDigests } from "../../format.ts";
+import { formatMoment, shortDigests } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { EventText } from "../timeline/event-text.tsx";

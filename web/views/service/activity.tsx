@@ -5,9 +5,10 @@ import { useRef } from "preact/hooks";
 import type { ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveService, UsageChart } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { formatShortBytes } from "../../../shared/util/size.ts";
 import { address, link, moment, setParams } from "../../address-client.ts";
 import { shownAt, usageOf } from "../../cluster.ts";
-import { formatBytes, formatCores, formatMoment, formatWhen } from "../../format.ts";
+import { formatCores, formatMoment, formatWhen } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import type { ServiceState } from "../../service-state.ts";
 import { useAnswer } from "../answer-client.ts";
@@ -172,9 +173,11 @@ function trendsOf(
       name: "Memory",
       series: memory,
       latest: bytes,
-      format: formatBytes,
+      format: formatShortBytes,
       unit: () => "",
-      summary: line ? `Peak ${formatBytes(Math.max(bytes ?? 0, highestOf(memory)))}` : NOT_MEASURED,
+      summary: line
+        ? `Peak ${formatShortBytes(Math.max(bytes ?? 0, highestOf(memory)))}`
+        : NOT_MEASURED,
     },
   ];
 }

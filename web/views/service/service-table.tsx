@@ -1,8 +1,9 @@
 /** Lists services with their state, their addresses and what they use. */
 import type { JSX } from "preact";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
+import { formatShortBytes } from "../../../shared/util/size.ts";
 import { services, shownAt, tasks, usageOf } from "../../cluster.ts";
-import { formatBytes, formatCores, shortDigests } from "../../format.ts";
+import { formatCores, shortDigests } from "../../format.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Table } from "../../parts/table.tsx";
 import { problems } from "../../problems.ts";
@@ -87,7 +88,9 @@ function Row({ service, ...state }: ServiceRow): JSX.Element {
         <Addresses of={[service]} most={2} otherwise={<None />} />
       </td>
       <td class="number nowrap wide-only">{cpu === undefined ? <None /> : formatCores(cpu)}</td>
-      <td class="number nowrap wide-only">{bytes === undefined ? <None /> : formatBytes(bytes)}</td>
+      <td class="number nowrap wide-only">
+        {bytes === undefined ? <None /> : formatShortBytes(bytes)}
+      </td>
     </tr>
   );
 }

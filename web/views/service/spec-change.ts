@@ -5,7 +5,8 @@ import { taggedImage } from "../../../shared/domain/image-name.ts";
 import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
 import type { ServiceVersion } from "../../../shared/domain/service-report.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
-import { formatCount, formatDuration } from "../../format.ts";
+import { formatDuration } from "../../../shared/util/duration.ts";
+import { formatCount } from "../../format.ts";
 
 export interface TemplateChange {
   readonly image: string;

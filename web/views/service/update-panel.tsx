@@ -1,8 +1,9 @@
 /** Shows the progress of a service's update, with buttons for the decisions that it allows. */
 import type { JSX } from "preact";
 import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
+import { formatDuration } from "../../../shared/util/duration.ts";
 import { shownAt } from "../../cluster.ts";
-import { formatDuration, shortDigests } from "../../format.ts";
+import { shortDigests } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { Icon } from "../../parts/icon.tsx";
 import { ActionButton } from "./action-button.tsx";

@@ -3,7 +3,7 @@
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { RouteReport } from "../../../shared/features/sites/http-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { formatDuration } from "../../format.ts";
+import { formatDuration } from "../../../shared/util/duration.ts";
 import type { Tone } from "../../service-state.ts";
 import { byTrouble } from "../trouble-first.ts";
 

@@ -1,9 +1,10 @@
 /** Shows what happened in an event, and for a deploy what it changed and who made it. */
 import type { JSX } from "preact";
 import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
+import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatAddress } from "../../address.ts";
 import { services } from "../../cluster.ts";
-import { formatDuration, shortDigests } from "../../format.ts";
+import { shortDigests } from "../../format.ts";
 import { describeChanges } from "./changes.ts";
 import { momentAfter } from "./window.ts";
 

@@ -1,10 +1,11 @@
 /** Draws each problem of the shown period as a bar from its start to its end. */
 import type { JSX } from "preact";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
+import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatAddress } from "../../address.ts";
 import { moment } from "../../address-client.ts";
 import { now } from "../../cluster.ts";
-import { formatDuration, formatWhen, shortDigests } from "../../format.ts";
+import { formatWhen, shortDigests } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Axis } from "./axis.tsx";

@@ -3,10 +3,11 @@ import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { UsageChart } from "../../../shared/features/live/protocol.ts";
+import { formatShortBytes } from "../../../shared/util/size.ts";
 import { address, moment, setParams } from "../../address-client.ts";
 import { api } from "../../api-client.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
-import { formatBytes, formatCores } from "../../format.ts";
+import { formatCores } from "../../format.ts";
 import { isYoung } from "../timeline/timeline-client.ts";
 import { useLineChart } from "./chart-client.ts";
 import { describeLine, type PointedLine, type Quantity } from "./chart-data.ts";
@@ -25,7 +26,7 @@ const POINTS = 240;
 const QUANTITIES = { cpu: "CPU", memoryBytes: "Memory" } as const;
 const FORMATS = {
   cpu: (value: number) => `${formatCores(value)} ${formatCores(value) === "1" ? "core" : "cores"}`,
-  memoryBytes: formatBytes,
+  memoryBytes: formatShortBytes,
 };
 
 function firstRange(): Range {
@@ -108,7 +109,7 @@ function Charts({ chart }: { readonly chart: UsageChart | undefined }): JSX.Elem
               chart={chart}
               quantity={quantity}
               names={names}
-              format={quantity === "cpu" ? formatCores : formatBytes}
+              format={quantity === "cpu" ? formatCores : formatShortBytes}
               point={(line) => {
                 pointed[quantity].value = line;
               }}

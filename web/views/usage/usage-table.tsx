@@ -1,7 +1,8 @@
 /** Shows the usage, reservations and limits of nodes, services or tasks in a sortable table. */
 import type { JSX } from "preact";
+import { formatShortBytes } from "../../../shared/util/size.ts";
 import { address, link, setParams } from "../../address-client.ts";
-import { formatBytes, formatCores } from "../../format.ts";
+import { formatCores } from "../../format.ts";
 import { Icon } from "../../parts/icon.tsx";
 import {
   type Amounts,
@@ -119,7 +120,7 @@ function Row({ row, kind }: { readonly row: UsageRow; readonly kind: UsageKind }
       </th>
       <td class="number">{tasks}</td>
       <Cells amounts={cpu} format={formatCores} />
-      <Cells amounts={memory} format={formatBytes} />
+      <Cells amounts={memory} format={formatShortBytes} />
     </tr>
   );
 }

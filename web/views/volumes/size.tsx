@@ -2,7 +2,8 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
-import { formatBytes, formatMoment } from "../../format.ts";
+import { formatShortBytes } from "../../../shared/util/size.ts";
+import { formatMoment } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { useAnswer } from "../answer-client.ts";
 import { None } from "../lists.tsx";
@@ -20,12 +21,12 @@ export function Size({ row: { volume, size } }: { readonly row: VolumeRow }): JS
   else if (value !== undefined && (value.Bytes ?? value.Error) !== undefined) setMeasured(value);
   if (isBusy) return <None>Measuring…</None>;
   if (measured?.Bytes !== undefined)
-    return <span class="nowrap">{formatBytes(measured.Bytes)}</span>;
+    return <span class="nowrap">{formatShortBytes(measured.Bytes)}</span>;
   if (measured?.Error !== undefined) return <span class="problem">{measured.Error}</span>;
   if (size !== undefined) {
     return (
       <>
-        <span class="nowrap">{formatBytes(size.bytes)}</span>
+        <span class="nowrap">{formatShortBytes(size.bytes)}</span>
         <div class="detail nowrap" title={formatMoment(Date.parse(size.at))}>
           at the last {size.source}
         </div>

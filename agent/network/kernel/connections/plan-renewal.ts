@@ -3,6 +3,8 @@
  * has gone. No rule can remove an entry, so the SYN is dropped, and its repetition begins in a
  * second zone. The sets `again_v4` and `again_v6` remember the connections in that zone.
  */
+
+import { parseDurationWithDays } from "../../../../shared/util/duration.ts";
 import { parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import { TABLE } from "../names.ts";
@@ -76,7 +78,6 @@ export function whyUnlisted(listing: string): string | undefined {
 }
 
 const ELEMENT = /(\S+) \. (\d+) \. (\S+) \. (\d+)(?: timeout \w+)? expires (\w+)/g;
-const SECONDS_IN: Readonly<Record<string, number>> = { d: 86_400, h: 3_600, m: 60, s: 1 };
 
 /**
  * Returns the commands that put the listed connections into a table that has just been replaced.
@@ -89,7 +90,8 @@ export function restoreRenewed(listing: string): CommandText {
     ([, client = "", clientPort, server = "", serverPort, expires = ""]) => {
       const [from, to] = [parseIpAddress(client), parseIpAddress(server)];
       const [fromPort, toPort] = [Number(clientPort), Number(serverPort)];
-      const seconds = Math.min(secondsOf(expires), IDLE_SECONDS);
+      const leftMs = parseDurationWithDays(expires) ?? 0;
+      const seconds = Math.min(Math.floor(leftMs / 1_000), IDLE_SECONDS);
       if (from === undefined || to === undefined || familyOf(from) !== familyOf(to)) return [];
       if (Math.max(fromPort, toPort) > MAX_PORT || seconds === 0) return [];
       const flow = joined([from, fromPort, to, toPort], " . ");
@@ -98,13 +100,4 @@ export function restoreRenewed(listing: string): CommandText {
     },
   );
   return joined(lines, "\n");
-}
-
-/** Reads a time such as `4d23h59m58s996ms`. */
-function secondsOf(text: string): number {
-  const parts = [...text.matchAll(/(\d+)([a-z]+)/g)];
-  return parts.reduce(
-    (sum, [, count, unit = ""]) => sum + Number(count) * (SECONDS_IN[unit] ?? 0),
-    0,
-  );
 }
