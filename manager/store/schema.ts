@@ -6,6 +6,7 @@
 import type { skep } from "../../proto/messages.ts";
 import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import {
+  decodeBackupRepository,
   decodeCluster,
   decodeConfig,
   decodeHostCertificate,
@@ -23,6 +24,7 @@ import {
   decodeVolumeCopy,
   decodeVolumeHome,
   decodeVolumeMove,
+  encodeBackupRepository,
   encodeCluster,
   encodeConfig,
   encodeHostCertificate,
@@ -313,6 +315,14 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     encode: encodeLastingVolume,
     decode: decodeLastingVolume,
     indexes: {},
+    events: false,
+  },
+  backupRepository: {
+    level: 4,
+    noun: "a repository of backups",
+    encode: encodeBackupRepository,
+    decode: decodeBackupRepository,
+    indexes: { place: single((repository) => repository.place) },
     events: false,
   },
 };

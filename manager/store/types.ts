@@ -4,6 +4,7 @@
  */
 
 import type {
+  BackupRepository,
   Cluster,
   Config,
   HostCertificate,
@@ -42,6 +43,7 @@ export interface Tables {
   readonly hostCertificate: HostCertificate;
   readonly receiver: Receiver;
   readonly lastingVolume: LastingVolume;
+  readonly backupRepository: BackupRepository;
 }
 
 export type TableName = keyof Tables;
@@ -73,6 +75,7 @@ export interface Indexes {
   readonly hostCertificate: never;
   readonly receiver: never;
   readonly lastingVolume: never;
+  readonly backupRepository: "place";
 }
 
 export interface ReadTx {

@@ -2947,6 +2947,65 @@ export namespace skep {
             type $Shape = skep.v1.VolumeBackup.$Properties;
         }
 
+        interface IBackupRepository extends skep.v1.BackupRepository.$Properties {
+        }
+
+        class BackupRepository {
+
+            constructor(properties?: skep.v1.BackupRepository.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            place: string;
+
+            volume: string;
+
+            series: string;
+
+            nodeId: string;
+
+            endedMs: number;
+
+            static create(properties: skep.v1.BackupRepository.$Shape): skep.v1.BackupRepository & skep.v1.BackupRepository.$Shape;
+            static create(properties?: skep.v1.BackupRepository.$Properties): skep.v1.BackupRepository;
+
+            static encode(message: skep.v1.BackupRepository.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRepository & skep.v1.BackupRepository.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace BackupRepository {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                place?: (string|null);
+
+                volume?: (string|null);
+
+                series?: (string|null);
+
+                nodeId?: (string|null);
+
+                endedMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.BackupRepository.$Properties;
+        }
+
         interface IBackupLapse extends skep.v1.BackupLapse.$Properties {
         }
 
@@ -4613,9 +4672,11 @@ export namespace skep {
 
             lastingVolume?: (skep.v1.LastingVolume.$Properties|null);
 
+            backupRepository?: (skep.v1.BackupRepository.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
             static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
@@ -4667,9 +4728,11 @@ export namespace skep {
 
                 lastingVolume?: (skep.v1.LastingVolume.$Properties|null);
 
+                backupRepository?: (skep.v1.BackupRepository.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository");
 
                 $unknowns?: Uint8Array[];
             }
@@ -4692,10 +4755,11 @@ export namespace skep {
               receiver?: skep.v1.Receiver.$Shape|null;
               volumeCopy?: skep.v1.VolumeCopy.$Shape|null;
               lastingVolume?: skep.v1.LastingVolume.$Shape|null;
+              backupRepository?: skep.v1.BackupRepository.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape })
             );
         }
 

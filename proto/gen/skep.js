@@ -10119,6 +10119,206 @@ export const skep = $root.skep = (() => {
             return VolumeBackup;
         })();
 
+        v1.BackupRepository = (function() {
+
+            const BackupRepository = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BackupRepository.prototype.id = "";
+
+            BackupRepository.prototype.meta = null;
+
+            BackupRepository.prototype.place = "";
+
+            BackupRepository.prototype.volume = "";
+
+            BackupRepository.prototype.series = "";
+
+            BackupRepository.prototype.nodeId = "";
+
+            BackupRepository.prototype.endedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            BackupRepository.create = function(properties) {
+                return new BackupRepository(properties);
+            };
+
+            BackupRepository.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place") && message.place !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.place);
+                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume") && message.volume !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.volume);
+                if (message.series != null && $Object.hasOwnProperty.call(message, "series") && message.series !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.series);
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.nodeId);
+                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs") && (typeof message.endedMs === "object" ? message.endedMs.low || message.endedMs.high : message.endedMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).int64(message.endedMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            BackupRepository.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.BackupRepository();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.place = value;
+                            else
+                                delete message.place;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.volume = value;
+                            else
+                                delete message.volume;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.series = value;
+                            else
+                                delete message.series;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.endedMs = value;
+                            else
+                                delete message.endedMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            BackupRepository.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place"))
+                    if (!$util.isString(message.place))
+                        return "place: string expected";
+                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
+                    if (!$util.isString(message.volume))
+                        return "volume: string expected";
+                if (message.series != null && $Object.hasOwnProperty.call(message, "series"))
+                    if (!$util.isString(message.series))
+                        return "series: string expected";
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                    if (!$util.isString(message.nodeId))
+                        return "nodeId: string expected";
+                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs"))
+                    if (!$util.isInteger(message.endedMs) && !(message.endedMs && $util.isInteger(message.endedMs.low) && $util.isInteger(message.endedMs.high)))
+                        return "endedMs: integer|Long expected";
+                return null;
+            };
+
+            BackupRepository.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.BackupRepository";
+            };
+
+            return BackupRepository;
+        })();
+
         v1.BackupLapse = (function() {
 
             const BackupLapse = function (properties) {
@@ -15716,13 +15916,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.lastingVolume = null;
 
+            StoreObject.prototype.backupRepository = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -15771,6 +15973,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.VolumeCopy.encode(message.volumeCopy, writer.uint32(/* id 16, wireType 2 =*/130).fork(), _depth + 1).ldelim();
                 if (message.lastingVolume != null && $Object.hasOwnProperty.call(message, "lastingVolume"))
                     $root.skep.v1.LastingVolume.encode(message.lastingVolume, writer.uint32(/* id 17, wireType 2 =*/138).fork(), _depth + 1).ldelim();
+                if (message.backupRepository != null && $Object.hasOwnProperty.call(message, "backupRepository"))
+                    $root.skep.v1.BackupRepository.encode(message.backupRepository, writer.uint32(/* id 18, wireType 2 =*/146).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -15923,6 +16127,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.lastingVolume = $root.skep.v1.LastingVolume.decode(reader, reader.size(), $undefined, _depth + 1, message.lastingVolume);
                             message.object = "lastingVolume";
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.backupRepository = $root.skep.v1.BackupRepository.decode(reader, reader.size(), $undefined, _depth + 1, message.backupRepository);
+                            message.object = "backupRepository";
                             continue;
                         }
                     case 40: {
@@ -16125,6 +16336,16 @@ export const skep = $root.skep = (() => {
                         let error = $root.skep.v1.LastingVolume.verify(message.lastingVolume, _depth + 1);
                         if (error)
                             return "lastingVolume." + error;
+                    }
+                }
+                if (message.backupRepository != null && $Object.hasOwnProperty.call(message, "backupRepository")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.BackupRepository.verify(message.backupRepository, _depth + 1);
+                        if (error)
+                            return "backupRepository." + error;
                     }
                 }
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))

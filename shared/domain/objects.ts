@@ -12,6 +12,7 @@ export type {
   AcmeOrder,
   AcmeUse,
   BackupOutcome,
+  BackupRepository,
   BackupRun,
   BackupSecrets,
   Canary,

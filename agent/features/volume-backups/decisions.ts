@@ -20,9 +20,13 @@ export function repositoryFault(
   if (heldSeries === undefined || history?.some(({ series }) => series === heldSeries)) {
     return undefined;
   }
-  const fault = history === undefined ? "is gone" : "has none of them any more";
+  return lossText(name, name, history === undefined ? "is gone" : "has none of them any more");
+}
+
+/** @param owner the volume whose repository shows the loss: this one, or a neighbour */
+export function lossText(name: string, owner: string, fault: string): string {
   return (
-    `the repository that held the backups of ${titleOf(name)} ${fault}. ` +
+    `the repository that held the backups of ${titleOf(owner)} ${fault}. ` +
     "If it is a folder, check that its disk is mounted on this node. " +
     `If the backups are lost for good, begin again with \`skep volume backup --new-repository ${name}\``
   );

@@ -21,7 +21,7 @@ import type { Runtime } from "../../runtime/runtime.ts";
 import { folderIdOf } from "../../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
 import { changedNearTop } from "./changed-files-driver.ts";
-import { judgeSnapshot, repositoryFault, type Verdict } from "./decisions.ts";
+import { judgeSnapshot, lossText, repositoryFault, type Verdict } from "./decisions.ts";
 import { FEW_RETRIES, Restic, ResticError, type ResticHost, SHORT_CALL } from "./restic-driver.ts";
 import {
   finishedTags,
@@ -99,14 +99,30 @@ export class VolumeBackup {
     try {
       history = (await restic.list(signal)).finished;
     } catch (error) {
-      if (!(error instanceof ResticError) || error.trouble !== "no repository") throw error;
+      if (!isAbsence(error)) throw error;
     }
     const fault = repositoryFault(this.#volume, history);
     if (fault !== undefined) throw refusal(fault);
-    if (history === undefined) return restic.run(["init"], SHORT_CALL, signal);
+    if (history === undefined) {
+      await this.#requirePlace(signal);
+      return restic.run(["init"], SHORT_CALL, signal);
+    }
     this.#history = history;
     this.#parent = history.findLast(({ series }) => series === this.#volume.series)?.id;
     await restic.unlock(this.#volume.deadHosts, signal);
+  }
+
+  /** A place that has lost the other volumes' repositories is most often a disk that is not mounted. */
+  async #requirePlace(signal: AbortSignal): Promise<void> {
+    const { name, access, neighbours = [] } = this.#volume;
+    for (const { location } of neighbours) {
+      const restic = await Restic.open(this.#host, { ...access, location });
+      // A neighbour may have another password or login, so only its plain absence counts.
+      if (!(await restic.list(signal).then(() => false, isAbsence))) return;
+    }
+    const [first] = neighbours;
+    if (first !== undefined)
+      throw refusal(lossText(name, first.name, "is gone from the same place"));
   }
 
   /** Call this right after the command, which began at that time. */
@@ -205,6 +221,10 @@ export class VolumeBackup {
       await this.#restic.run(["forget", ...prune, ...choice], call, signal);
     }
   }
+}
+
+function isAbsence(error: unknown): boolean {
+  return error instanceof ResticError && error.trouble === "no repository";
 }
 
 /** Throws unless the node has the volume that had the data. */

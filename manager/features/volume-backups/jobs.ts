@@ -27,7 +27,7 @@ import { needsHome } from "../../volumes/policy.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { type BackupSettings, settingsOf } from "./labels.ts";
 import { withPipefail } from "./pipefail.ts";
-import { GUARDS_LEVEL, heldBackupOf, storesGuards } from "./place.ts";
+import { GUARDS_LEVEL, heldSeriesOf, neighboursOf, storesGuards } from "./place.ts";
 
 const ALL_SNAPSHOTS = 999_999;
 
@@ -171,7 +171,8 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
       const { id: name, identity, series = "" } = home;
       const record = tx.get("volumeBackup", name);
       const last = lastBackupOf(home, record);
-      const held = heldBackupOf(tx, record, secrets);
+      const held = heldSeriesOf(tx, name, secrets);
+      const neighbours = held === undefined ? neighboursOf(tx, name, secrets, home.nodeId) : [];
       return {
         name,
         identity,
@@ -179,7 +180,8 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
         access: accessOf(tx, secrets, name),
         hasBackup: held !== undefined && last !== undefined,
         // Until then no run can store the operator's word for a new repository.
-        ...(held && storesGuards(tx) && { heldSeries: held.series }),
+        ...(held && storesGuards(tx) && { heldSeries: held }),
+        ...(neighbours.length > 0 && { neighbours }),
         ...(record?.acceptedSnapshot && { acceptedSnapshot: record.acceptedSnapshot }),
         ...(argv !== undefined && { dumps: dumpsOf(argv, targetsOf(job, name)) }),
         deadHosts: homesLostSince(tx, name, last?.endedMs ?? 0),

@@ -1,12 +1,24 @@
 /** Tells whether a backup goes to the repository that has held the earlier ones. */
 import { utf8Text } from "../../../shared/domain/json-bytes.ts";
-import type { BackupSecrets, GoodBackup, VolumeBackup } from "../../../shared/domain/objects.ts";
+import type {
+  BackupRepository,
+  BackupSecrets,
+  VolumeBackup,
+} from "../../../shared/domain/objects.ts";
+import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import { managersLevel } from "../../store/managers-level.ts";
-import type { ReadTx } from "../../store/types.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { accessOf } from "../../volumes/repository-access.ts";
 
 /** This feature level brought places, drops and lapses. */
 export const GUARDS_LEVEL = 4;
+/** More than one, because the operator may have deleted a removed volume's repository. */
+const MAX_NEIGHBOURS = 3;
+/** The managers remember this many repositories of volumes that are gone. */
+const MAX_UNUSED = 1_000;
 
 export function storesGuards(tx: ReadTx): boolean {
   return managersLevel(tx) >= GUARDS_LEVEL;
@@ -19,18 +31,63 @@ export function placeOf(tx: ReadTx, { repository = "" }: BackupSecrets): string 
 }
 
 /**
- * Returns the last backup if the repository of these secrets must still have it. The operator asks
- * for a new repository with the run's flag, or by naming another place.
+ * Returns the series that the volume's repository must still have. The operator asks for a new
+ * repository with the run's flag, or by naming another place.
  */
-export function heldBackupOf(
-  tx: ReadTx,
-  record: VolumeBackup | undefined,
-  secrets: BackupSecrets,
-): GoodBackup | undefined {
-  const { last, run } = record ?? {};
-  if (last === undefined || run?.makesRepository) return undefined;
-  if (last.place !== undefined) return last.place === placeOf(tx, secrets) ? last : undefined;
+export function heldSeriesOf(tx: ReadTx, name: string, secrets: BackupSecrets): string | undefined {
+  const { last, run } = tx.get("volumeBackup", name) ?? {};
+  if (run?.makesRepository) return undefined;
+  const place = placeOf(tx, secrets);
+  const known = tx.get("backupRepository", `${place}/${name}`);
+  if (known !== undefined || last === undefined) return known?.series;
+  if (last.place !== undefined) return last.place === place ? last.series : undefined;
   // Skep 0.3.0 stored no place.
   const [secret] = tx.by("secret", "name", secrets.repository ?? "");
-  return secret !== undefined && secret.meta.createdMs > last.endedMs ? undefined : last;
+  return secret !== undefined && secret.meta.createdMs > last.endedMs ? undefined : last.series;
+}
+
+/**
+ * Returns the other repositories in the place, of which one must exist before a first backup makes
+ * its own. A folder may be another disk on each node, so there only the node's own count.
+ */
+export function neighboursOf(
+  tx: ReadTx,
+  name: string,
+  secrets: BackupSecrets,
+  nodeId: NodeId,
+): readonly Neighbour[] {
+  if (tx.get("volumeBackup", name)?.run?.makesRepository) return [];
+  const isFolder = accessOf(tx, secrets, name).location.startsWith("/");
+  return tx
+    .by("backupRepository", "place", placeOf(tx, secrets))
+    .filter((one) => one.volume !== name && (!isFolder || one.nodeId === nodeId))
+    .sort(newestFirst)
+    .slice(0, MAX_NEIGHBOURS)
+    .map(({ volume }) => ({ name: volume, location: accessOf(tx, secrets, volume).location }));
+}
+
+/** Call this after each good backup. */
+export function noteRepository(
+  tx: WriteTx,
+  { id: volume, last }: VolumeBackup,
+  nodeId: NodeId,
+): void {
+  if (last?.place === undefined) return;
+  const { place, series, endedMs } = last;
+  const fields = { id: `${place}/${volume}`, place, volume, series, nodeId, endedMs };
+  const stored = tx.get("backupRepository", fields.id);
+  if (stored !== undefined) {
+    tx.update("backupRepository", { ...fields, meta: stored.meta });
+    return;
+  }
+  const unused = [...tx.all("backupRepository")].filter(
+    (one) => !tx.get("volumeBackup", one.volume),
+  );
+  for (const { id } of unused.sort(newestFirst).slice(MAX_UNUSED))
+    tx.remove("backupRepository", id);
+  tx.create("backupRepository", { ...fields, meta: newMeta() });
+}
+
+function newestFirst(a: BackupRepository, b: BackupRepository): number {
+  return b.endedMs - a.endedMs || (a.id < b.id ? -1 : 1);
 }

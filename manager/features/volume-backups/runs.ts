@@ -13,7 +13,7 @@ import type { WriteTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { retryAt, scheduleOf } from "./due.ts";
 import type { BackupJob } from "./jobs.ts";
-import { placeOf, storesGuards } from "./place.ts";
+import { noteRepository, placeOf, storesGuards } from "./place.ts";
 
 export type Ending =
   /** The report has a snapshot for each of the names. */
@@ -87,8 +87,12 @@ export function endRun(
     const { run, ...record } = stored;
     const next = { ...record, ...resultOf(stored, run, ending, index, now) };
     const snapshot = ending.kind === "good" && ending.report.snapshots?.[index];
-    if (!snapshot) tx.update("volumeBackup", next);
-    else tx.update("volumeBackup", withDrop(tx, next, dropIn(stored, ending.report, snapshot)));
+    if (!snapshot) {
+      tx.update("volumeBackup", next);
+      continue;
+    }
+    tx.update("volumeBackup", withDrop(tx, next, dropIn(stored, ending.report, snapshot)));
+    noteRepository(tx, next, run.nodeId);
   }
 }
 

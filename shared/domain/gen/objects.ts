@@ -1013,6 +1013,47 @@ export function decodeLastingVolume(wire: skep.v1.LastingVolume.$Properties): La
   return value;
 }
 
+/** A repository that has held a good backup. It outlives the volume, so that the repository's loss is still noticed. See manager/features/volume-backups/place.ts. */
+export interface BackupRepository {
+  /** PLACE/VOLUME */
+  readonly id: string;
+  readonly meta: Meta;
+  /** as in GoodBackup */
+  readonly place: string;
+  readonly volume: string;
+  /** of its last good backup */
+  readonly series: string;
+  /** the node that made that backup */
+  readonly nodeId: NodeId;
+  readonly endedMs: Instant;
+}
+
+export function encodeBackupRepository(value: BackupRepository): skep.v1.BackupRepository.$Properties {
+  const wire: skep.v1.BackupRepository.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    place: value.place,
+    volume: value.volume,
+    series: value.series,
+    nodeId: value.nodeId,
+    endedMs: value.endedMs,
+  };
+  return wire;
+}
+
+export function decodeBackupRepository(wire: skep.v1.BackupRepository.$Properties): BackupRepository {
+  const value: Draft<BackupRepository> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    place: wire.place ?? "",
+    volume: wire.volume ?? "",
+    series: wire.series ?? "",
+    nodeId: (wire.nodeId ?? "") as NodeId,
+    endedMs: wire.endedMs ?? 0,
+  };
+  return value;
+}
+
 export interface ReadLogsRequest {
   /** includes old tasks; with `follow` also future ones */
   readonly serviceIds: readonly string[];

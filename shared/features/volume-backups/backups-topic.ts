@@ -24,6 +24,12 @@ import type { RepositoryAccess } from "./repository.ts";
 export const KEEP_UNITS = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
 export type KeepRule = { readonly [Unit in (typeof KEEP_UNITS)[number]]?: number };
 
+/** Another volume's repository in the same place. */
+export interface Neighbour {
+  readonly name: string;
+  readonly location: string;
+}
+
 export interface VolumeToBackUp {
   readonly name: string;
   /** See volume-identity.ts. The backup fails if the node has another volume of the name. */
@@ -35,6 +41,8 @@ export interface VolumeToBackUp {
   readonly hasBackup: boolean;
   /** The backup fails unless the repository has a snapshot of this series. */
   readonly heldSeries?: string;
+  /** The backup makes no repository if all of these are gone. */
+  readonly neighbours?: readonly Neighbour[];
   /** The operator has accepted this snapshot's size. */
   readonly acceptedSnapshot?: string;
   /** The paths that the command names in the volume (see dumps.ts). */

@@ -95,6 +95,43 @@ test("a repository must stay until the operator asks for a new one, or names ano
   expect(await mustExist()).toBe(false);
 });
 
+describe("a repository that has held backups", () => {
+  async function orderFor(Name: string, request = {}) {
+    await act("back-up-volume", { Name, ...request });
+    const [volume] = ordered()[0].volumes;
+    await report({ state: "failed", message: "it is gone" });
+    return volume;
+  }
+
+  test("must stay after the volume and its record are gone", async () => {
+    await deploy();
+    await backUp();
+    await cluster.remove("db");
+    await cluster.run();
+    await cluster.forget("data");
+    await cluster.run();
+    expect(cluster.store.view((tx) => tx.get("volumeBackup", "data"))).toBeUndefined();
+    await deploy();
+    expect((await orderFor("data")).heldSeries).toBeDefined();
+    expect((await orderFor("data", { NewRepository: true })).heldSeries).toBeUndefined();
+  });
+
+  test("must exist before another volume's is made beside it on the same node", async () => {
+    const home = await deploy();
+    await backUp();
+    for (const [name, relation] of Object.entries({ near: "==", far: "!=" })) {
+      const TaskTemplate = { Placement: { Constraints: [`node.id${relation}${home}`] } };
+      await cluster.create(name, mounting([name], { Labels: LABELS, TaskTemplate }));
+    }
+    await cluster.run();
+    expect((await orderFor("near")).neighbours).toEqual([
+      { name: "data", location: "/mnt/b/data" },
+    ]);
+    expect((await orderFor("near", { NewRepository: true })).neighbours).toBeUndefined();
+    expect((await orderFor("far")).neighbours).toBeUndefined();
+  });
+});
+
 describe("a volume that is no longer backed up", () => {
   const readOnly = { Type: "volume", Source: "data", Target: "/v0", ReadOnly: true };
   const template = (...volumes) => ({ TaskTemplate: mounting(volumes).TaskTemplate });
