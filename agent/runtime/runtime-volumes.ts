@@ -14,6 +14,8 @@ export interface RuntimeVolume extends VolumeSettings {
   readonly identity: string;
   /** The folder of the volume's files, as the host names it. */
   readonly hostPath: string;
+  /** The host's folder that the volume's options bind. Its files are there, and not at `hostPath`. */
+  readonly boundPath?: string | undefined;
 }
 
 export interface NamedVolume extends RuntimeVolume {

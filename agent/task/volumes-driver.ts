@@ -9,6 +9,7 @@ import type { Mount } from "../../shared/domain/spec.ts";
 import {
   AS_AT_HOME,
   CREATOR_LABEL,
+  EXTERNAL,
   faultOf,
   faultText,
   MISSING,
@@ -114,7 +115,9 @@ export class TaskVolumes {
         ? runtime.volumeIdentity?.(check.name, signal)
         : runtime.folderIdentity?.(path, signal));
       if (identity === undefined) continue;
-      found.push({ name: check.name, identity, isNew: false });
+      const external = identity === EXTERNAL && (await runtime.volumes?.find(check.name, signal));
+      const bound = external && external.boundPath !== undefined && { isBound: true };
+      found.push({ name: check.name, identity, isNew: false, ...bound });
       const fault = faultOf(check, identity);
       // The folder never was here, so the task must try the next node instead of waiting.
       if (fault !== undefined && check.identity === AS_AT_HOME) {

@@ -152,6 +152,7 @@ function parseUpdate(wire: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus
     name: plainLine(one.name ?? "", MAX_MESSAGE),
     identity: plainLine(one.identity ?? "", MAX_CONTAINER_ID),
     isNew: one.isNew === true,
+    ...(one.isBound === true && { isBound: true }),
   }));
   const update = { taskId: (taskId ?? "") as TaskId, status: parsed, skipped };
   return volumes.length === 0 ? update : { ...update, volumes };

@@ -63,8 +63,8 @@ export function isAt(place: VolumePlace, nodeId: NodeId, nodeOf: NodeOf): boolea
   return engine !== "" && other !== undefined && engineOf(other) === engine;
 }
 
-function placeOf({ nodeId, hostname, engine, identity }: VolumePlace): VolumePlace {
-  return { nodeId, hostname, engine, identity };
+function placeOf({ nodeId, hostname, engine, identity, isBound }: VolumePlace): VolumePlace {
+  return { nodeId, hostname, engine, identity, ...(isBound && { isBound }) };
 }
 
 /** A home where no task has run yet. */

@@ -10,10 +10,12 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { BackupSummary } from "../../shared/features/volume-backups/backup-report.ts";
 import { shortSnapshotId } from "../../shared/features/volume-backups/backups-topic.ts";
+import { isBoundSeries } from "../../shared/features/volume-backups/repository.ts";
 import { dropText } from "../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { formatAge, nextAge } from "../../shared/util/duration.ts";
 import type { WriteTx } from "../store/types.ts";
+import { binds } from "./home.ts";
 import type { VolumeRecords } from "./records.ts";
 
 const MINUTE_MS = 60_000;
@@ -24,7 +26,9 @@ export function lastBackupOf(
   record: VolumeBackup | undefined,
 ): GoodBackup | undefined {
   const { last, drop } = record ?? {};
-  if (last === undefined || last.series !== home?.series) return undefined;
+  if (last === undefined) return undefined;
+  const hasHome = binds(home) && home.used;
+  if (isBoundSeries(last.series) ? hasHome : last.series !== home?.series) return undefined;
   if (drop === undefined) return last;
   const { beforeSnapshot: snapshot, beforeMs: takenMs, beforeBytes: bytes } = drop;
   return { ...last, snapshot, takenMs, bytes };
@@ -80,7 +84,7 @@ export function summaryOf(
 ): BackupSummary {
   const last = lastBackupOf(home, record);
   const { error, warning } = record.outcome ?? {};
-  const Restore = home && last && restoreCommand([{ home, last }], node);
+  const Restore = binds(home) && home.used && last && restoreCommand([{ home, last }], node);
   return {
     Schedule: record.schedule,
     IsRunning: record.run !== undefined,

@@ -14,10 +14,14 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { EXTERNAL, faultOf, isSameVolume, SHARED } from "../../shared/domain/volume-identity.ts";
+import { managersLevel } from "../store/managers-level.ts";
 import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";
 import { newVolumeWarning } from "./current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "./home.ts";
+
+/** This feature level brought `VolumeHome.isBound`. */
+const BOUND_LEVEL = 4;
 
 /** @param found empty from agents of 0.2.0, which check nothing */
 export function noteVolumes(
@@ -40,6 +44,9 @@ export function noteVolumes(
         ? afterStart(home, after, node, volume)
         : afterStartElsewhere(home, after, node);
     } else if (isHome && volume !== undefined) next = afterCheck(home, check, volume);
+    if (next.identity === EXTERNAL && volume?.isBound && managersLevel(tx) >= BOUND_LEVEL) {
+      next = { ...next, isBound: true };
+    }
     if (!isSameHome(home, next)) tx.update("volumeHome", next);
   }
 }

@@ -7,6 +7,7 @@ import {
   type LocalVolume,
   localVolumesOf,
   mountsLocalVolume,
+  withPlainVolumes,
 } from "../../shared/domain/local-volumes.ts";
 import type {
   Cluster,
@@ -320,7 +321,8 @@ export class VolumeView implements VolumeRecords {
   }
 
   #putSpec(id: ServiceId, version: number, spec: ServiceSpec): void {
-    if (mountsLocalVolume(spec)) cached(this.#specs, id, () => new Map()).set(version, spec);
+    if (mountsLocalVolume(withPlainVolumes(spec)))
+      cached(this.#specs, id, () => new Map()).set(version, spec);
   }
 
   #removeSpec({ serviceId, specVersion }: SpecRevision): void {

@@ -1805,6 +1805,8 @@ export namespace skep {
 
             isNew: boolean;
 
+            isBound: boolean;
+
             static create(properties: skep.v1.FoundVolume.$Shape): skep.v1.FoundVolume & skep.v1.FoundVolume.$Shape;
             static create(properties?: skep.v1.FoundVolume.$Properties): skep.v1.FoundVolume;
 
@@ -1826,6 +1828,8 @@ export namespace skep {
                 identity?: (string|null);
 
                 isNew?: (boolean|null);
+
+                isBound?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2238,6 +2242,8 @@ export namespace skep {
 
             isRestored: boolean;
 
+            isBound: boolean;
+
             static create(properties: skep.v1.VolumeHome.$Shape): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
             static create(properties?: skep.v1.VolumeHome.$Properties): skep.v1.VolumeHome;
 
@@ -2280,6 +2286,8 @@ export namespace skep {
 
                 isRestored?: (boolean|null);
 
+                isBound?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -2302,6 +2310,8 @@ export namespace skep {
             engine: string;
 
             identity: string;
+
+            isBound: boolean;
 
             static create(properties: skep.v1.VolumePlace.$Shape): skep.v1.VolumePlace & skep.v1.VolumePlace.$Shape;
             static create(properties?: skep.v1.VolumePlace.$Properties): skep.v1.VolumePlace;
@@ -2326,6 +2336,8 @@ export namespace skep {
                 engine?: (string|null);
 
                 identity?: (string|null);
+
+                isBound?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -6128,6 +6128,8 @@ export const skep = $root.skep = (() => {
 
             FoundVolume.prototype.isNew = false;
 
+            FoundVolume.prototype.isBound = false;
+
             FoundVolume.create = function(properties) {
                 return new FoundVolume(properties);
             };
@@ -6145,6 +6147,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.identity);
                 if (message.isNew != null && $Object.hasOwnProperty.call(message, "isNew") && message.isNew !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isNew);
+                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound") && message.isBound !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isBound);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6205,6 +6209,15 @@ export const skep = $root.skep = (() => {
                                 delete message.isNew;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isBound = value;
+                            else
+                                delete message.isBound;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6238,6 +6251,9 @@ export const skep = $root.skep = (() => {
                 if (message.isNew != null && $Object.hasOwnProperty.call(message, "isNew"))
                     if (typeof message.isNew !== "boolean")
                         return "isNew: boolean expected";
+                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound"))
+                    if (typeof message.isBound !== "boolean")
+                        return "isBound: boolean expected";
                 return null;
             };
 
@@ -7597,6 +7613,8 @@ export const skep = $root.skep = (() => {
 
             VolumeHome.prototype.isRestored = false;
 
+            VolumeHome.prototype.isBound = false;
+
             VolumeHome.create = function(properties) {
                 return new VolumeHome(properties);
             };
@@ -7634,6 +7652,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 30, wireType 2 =*/242).string(message.series);
                 if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored") && message.isRestored !== false)
                     writer.uint32(/* id 40, wireType 0 =*/320).bool(message.isRestored);
+                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound") && message.isBound !== false)
+                    writer.uint32(/* id 80, wireType 0 =*/640).bool(message.isBound);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7778,6 +7798,15 @@ export const skep = $root.skep = (() => {
                                 delete message.isRestored;
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isBound = value;
+                            else
+                                delete message.isBound;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7845,6 +7874,9 @@ export const skep = $root.skep = (() => {
                 if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored"))
                     if (typeof message.isRestored !== "boolean")
                         return "isRestored: boolean expected";
+                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound"))
+                    if (typeof message.isBound !== "boolean")
+                        return "isBound: boolean expected";
                 return null;
             };
 
@@ -7874,6 +7906,8 @@ export const skep = $root.skep = (() => {
 
             VolumePlace.prototype.identity = "";
 
+            VolumePlace.prototype.isBound = false;
+
             VolumePlace.create = function(properties) {
                 return new VolumePlace(properties);
             };
@@ -7893,6 +7927,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.engine);
                 if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.identity);
+                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound") && message.isBound !== false)
+                    writer.uint32(/* id 80, wireType 0 =*/640).bool(message.isBound);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7962,6 +7998,15 @@ export const skep = $root.skep = (() => {
                                 delete message.identity;
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isBound = value;
+                            else
+                                delete message.isBound;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7998,6 +8043,9 @@ export const skep = $root.skep = (() => {
                 if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
                     if (!$util.isString(message.identity))
                         return "identity: string expected";
+                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound"))
+                    if (typeof message.isBound !== "boolean")
+                        return "isBound: boolean expected";
                 return null;
             };
 

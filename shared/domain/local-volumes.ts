@@ -29,6 +29,37 @@ export function isLocalDriver(name: string | undefined, options: object | undefi
   return (name || "local") === "local" && !MOUNT_OPTIONS.some((key) => key in (options ?? {}));
 }
 
+type Options = Readonly<Record<string, string>>;
+
+/** Returns the folder that a volume with these options binds, unless that is a system path. */
+export function boundFolderOf(
+  driver: string | undefined,
+  options: Options = {},
+): string | undefined {
+  const { o = "", device = "" } = options;
+  const isBind = (driver || "local") === "local" && /(^|,)r?bind(,|$)/.test(o);
+  return isBind && device.startsWith("/") && !isSystemPath(device) ? device : undefined;
+}
+
+const plainSpecs: WeakMap<ServiceSpec, ServiceSpec> = new WeakMap();
+
+/** Drops the options of the volumes that bind a folder. For backups, those are local volumes too. */
+export function withPlainVolumes(spec: ServiceSpec): ServiceSpec {
+  const isBound = ({ VolumeOptions }: Mount): boolean =>
+    boundFolderOf(VolumeOptions?.DriverConfig?.Name, VolumeOptions?.DriverConfig?.Options) !==
+    undefined;
+  const container = spec.TaskTemplate?.ContainerSpec;
+  const mounts = container?.Mounts;
+  if (!mounts?.some(isBound)) return spec;
+  return cached(plainSpecs, spec, () => {
+    const Mounts = mounts.map((mount) =>
+      isBound(mount) ? { ...mount, VolumeOptions: {} } : mount,
+    );
+    const ContainerSpec = { ...container, Mounts };
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
+  });
+}
+
 function isLocal({ Type, Source, VolumeOptions }: Mount): boolean {
   const driver = VolumeOptions?.DriverConfig;
   return Type === "volume" && !!Source && isLocalDriver(driver?.Name, driver?.Options);

@@ -259,7 +259,7 @@ export class VolumeCluster {
   list(): readonly VolumeReport[] {
     return this.store.view((tx) => {
       const view = VolumeView.of(tx);
-      return reportVolumes(view, view.names());
+      return reportVolumes(view, [...view.names(), ...view.backups.keys()]);
     });
   }
 

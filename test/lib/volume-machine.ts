@@ -17,7 +17,7 @@ interface Container {
 export class VolumeMachine implements Runtime {
   readonly name = "fake";
   /** Identities by name. */
-  readonly volumes: Map<string, string> = new Map();
+  readonly volumes = Object.assign(new Map<string, string>(), { find: async () => undefined });
   /** Identities by path. */
   readonly folders: Map<string, string> = new Map();
   readonly containers: Map<TaskId, Container> = new Map();

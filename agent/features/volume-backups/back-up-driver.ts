@@ -1,4 +1,5 @@
 /** Carries out one order for a backup: the command, the passes, the pause and the pruning. */
+import { folderName } from "../../../shared/domain/folders.ts";
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
 import type {
   BackupOrder,
@@ -108,7 +109,11 @@ async function copyWithPause(
     for (const { path } of backups) await markChangedFiles(path, flushes[0] ?? 0, paused);
     await copy(job, backups, "paused", "none", paused);
   };
-  const volumes = order.volumes.map(({ name }) => name);
+  // Other tasks may mount the folder that a volume binds.
+  const folders = backups.flatMap(({ boundPath: path }) =>
+    path === undefined ? [] : folderName({ service: "", path, writes: true }),
+  );
+  const volumes = [...order.volumes.map(({ name }) => name), ...folders];
   return pauser.pause({ volumes, limitMs: order.pauseMs, work }, signal);
 }
 

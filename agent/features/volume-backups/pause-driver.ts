@@ -8,7 +8,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { overlap, parseFolderName } from "../../../shared/domain/folders.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/local-volumes.ts";
 import { abortWith, duringAll } from "../../../shared/node/abort-with.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
@@ -179,7 +179,7 @@ export class Pauser {
     const described = this.#host.worker.described(id);
     if (described === undefined) return false;
     const { task, spec } = described;
-    return localVolumesOf(spec, task.serviceId, task.slot).some(
+    return localVolumesOf(withPlainVolumes(spec), task.serviceId, task.slot).some(
       ({ name, writes }) => writes && volumes.some((volume) => sharesFiles(name, volume)),
     );
   }

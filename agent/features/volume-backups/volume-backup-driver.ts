@@ -3,7 +3,7 @@ import { realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
-import { isSameVolume, MISSING } from "../../../shared/domain/volume-identity.ts";
+import { EXTERNAL, isSameVolume, MISSING } from "../../../shared/domain/volume-identity.ts";
 import type {
   KeepRule,
   Snapshot,
@@ -50,6 +50,7 @@ const PRUNE_PATIENCE_MS = 60 * 60_000;
 export class VolumeBackup {
   /** The volume's folder, as skepd reaches it. */
   readonly path: string;
+  readonly boundPath: string | undefined;
   readonly warnings: string[] = [];
   readonly #host: BackupHost;
   readonly #volume: VolumeToBackUp;
@@ -64,11 +65,12 @@ export class VolumeBackup {
   #written: readonly string[] = [];
   #appliesRule = false;
 
-  private constructor(host: BackupHost, volume: VolumeToBackUp, restic: Restic, path: string) {
+  private constructor(host: BackupHost, volume: VolumeToBackUp, restic: Restic, folder: Folder) {
     this.#host = host;
     this.#volume = volume;
     this.#restic = restic;
-    this.path = path;
+    this.path = folder.path;
+    this.boundPath = folder.boundPath;
   }
 
   /** Checks the volume, the tools and the password. Makes the repository for a first backup. */
@@ -77,12 +79,13 @@ export class VolumeBackup {
     volume: VolumeToBackUp,
     signal: AbortSignal,
   ): Promise<VolumeBackup> {
-    const path = await findFolder(host, volume, signal);
+    const folder = await findFolder(host, volume, signal);
+    const { path } = folder;
     const { location } = volume.access;
     if (location.startsWith("/") && isAtOrIn(hostRoot() + location, path)) {
       throw refusal(`the repository is inside ${titleOf(volume.name)}. Choose another place`);
     }
-    const backup = new VolumeBackup(host, volume, await Restic.open(host, volume.access), path);
+    const backup = new VolumeBackup(host, volume, await Restic.open(host, volume.access), folder);
     backup.#folderId = await folderIdOf(path);
     await backup.#openRepository(signal);
     if (volume.hasBackup && backup.#parent === undefined) {
@@ -165,7 +168,7 @@ export class VolumeBackup {
     const { total_files_processed: files = 0 } = this.#lastPass;
     if (made === undefined) throw new ResticError("restic named no snapshot");
     const { name, series } = this.#volume;
-    const path = await findFolder(this.#host, this.#volume, signal);
+    const { path } = await findFolder(this.#host, this.#volume, signal);
     if (path !== this.path || (await folderIdOf(path)) !== this.#folderId) {
       throw refusal(`${titleOf(name)} was replaced during its backup`);
     }
@@ -227,26 +230,36 @@ function isAbsence(error: unknown): boolean {
   return error instanceof ResticError && error.trouble === "no repository";
 }
 
+interface Folder {
+  /** As skepd reaches it. */
+  readonly path: string;
+  /** As the host names it, if the volume binds a folder. */
+  readonly boundPath: string | undefined;
+}
+
 /** Throws unless the node has the volume that had the data. */
 async function findFolder(
   { runtime, config }: BackupHost,
-  { name, identity }: VolumeToBackUp,
+  { name, identity: known }: VolumeToBackUp,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<Folder> {
   const { volumes, folderIdentity } = runtime;
   if (volumes === undefined) throw refusal("its engine keeps the volumes on another machine");
   const { root } = volumes;
-  let path = parseFolderName(name)?.path;
+  // An engine ignores a mount's options if it has the volume already, so its own answer counts.
+  const boundPath = known === EXTERNAL ? (await volumes.find(name, signal))?.boundPath : undefined;
+  const identity = known === EXTERNAL ? "" : known;
+  let path = boundPath ?? parseFolderName(name)?.path;
   if (path === undefined) {
     path = (await new VolumeStore(volumes, config.dataRoot).open(name, identity, signal)).path;
   } else {
     const found = (await folderIdentity?.(path, signal)) ?? MISSING;
     if (!isSameVolume(identity, found)) {
       const fault = found === MISSING ? "is gone" : "is not the one that had the data";
-      throw refusal(`${titleOf(name)} ${fault}`);
+      throw refusal(`${boundPath ? `folder ${path} of ` : ""}${titleOf(name)} ${fault}`);
     }
     path = root + (await followLinks(root, path));
   }
   // restic would store a link instead of the folder that it leads to.
-  return root === "" ? realpath(path) : path;
+  return { path: root === "" ? await realpath(path) : path, boundPath };
 }

@@ -1,7 +1,7 @@
 /** Finds, makes and removes the engine's named volumes. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { isLocalDriver } from "../../../shared/domain/local-volumes.ts";
+import { boundFolderOf, isLocalDriver } from "../../../shared/domain/local-volumes.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { predecessorIdOf } from "../../../shared/domain/successor.ts";
 import {
@@ -161,6 +161,7 @@ export class EngineVolumes implements RuntimeVolumes {
     return {
       identity: await this.#identityOf(volume, signal),
       hostPath: volume.Mountpoint ?? "",
+      boundPath: boundFolderOf(volume.Driver, volume.Options ?? undefined),
       labels: volume.Labels ?? {},
       options: volume.Options ?? {},
     };

@@ -3,7 +3,11 @@
 import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
 import { titleOf } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { type LocalVolume, localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import {
+  type LocalVolume,
+  localVolumesOf,
+  withPlainVolumes,
+} from "../../../shared/domain/local-volumes.ts";
 import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { succeeds } from "../../../shared/domain/successor.ts";
@@ -25,6 +29,7 @@ import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { isUnderWay } from "../../volumes/moving.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
+import { isBound, standInHome } from "./bound.ts";
 import { type BackupSettings, settingsOf } from "./labels.ts";
 import { withPipefail } from "./pipefail.ts";
 import { GUARDS_LEVEL, heldSeriesOf, neighboursOf, storesGuards } from "./place.ts";
@@ -38,6 +43,7 @@ export interface BackupJob {
   readonly slot: number;
   /** The slot's task, if one is on a node. */
   readonly task: Task | undefined;
+  /** For a volume that binds a folder, this has a stand-in (bound.ts). */
   readonly homes: readonly VolumeHome[];
 }
 
@@ -46,7 +52,7 @@ export function volumesToBackUp(
   { id, spec }: Pick<Service, "id" | "spec">,
   slot = 1,
 ): readonly string[] {
-  const volumes = localVolumesOf(spec, id, slot);
+  const volumes = localVolumesOf(withPlainVolumes(spec), id, slot);
   return volumes.filter((one) => one.writes && needsHome(spec, one)).map(({ name }) => name);
 }
 
@@ -57,7 +63,7 @@ export function volumeOfMount(
   slot: number,
 ): LocalVolume | undefined {
   const alone: ServiceSpec = { ...spec, TaskTemplate: { ContainerSpec: { Mounts: [mount] } } };
-  return localVolumesOf(alone, id, slot)[0];
+  return localVolumesOf(withPlainVolumes(alone), id, slot)[0];
 }
 
 /**
@@ -95,14 +101,22 @@ export function jobsOf(
     return slots.flatMap(({ slot, task }) => {
       const names = volumesToBackUp(service, slot).filter((name) => !taken.has(name));
       for (const name of names) taken.add(name);
-      const homes = names.map((name) => tx.get("volumeHome", name)).filter(binds);
-      const byNode = groupBy(
-        homes.filter(({ used }) => used),
-        ({ nodeId }) => nodeId,
-      );
+      const homes = names.flatMap((name) => {
+        if (isBound(tx, service, slot, name))
+          return standInHome(tx, name, tasks.get(slot) ?? []) ?? [];
+        const home = tx.get("volumeHome", name);
+        return binds(home) && home.used ? home : [];
+      });
+      // A volume that its node can't back up fails alone.
+      const byNode = groupBy(homes, (home) => `${home.nodeId} ${isTooOldFor(tx, home)}`);
       return [...byNode.values()].map((some) => ({ service, settings, slot, task, homes: some }));
     });
   });
+}
+
+function isTooOldFor(tx: ReadTx, { isBound, nodeId }: VolumeHome): boolean {
+  const node = isBound === true ? tx.get("node", nodeId) : undefined;
+  return node !== undefined && levelOf(node) < GUARDS_LEVEL;
 }
 
 export function findJob(tx: ReadTx, name: string): BackupJob | undefined {
@@ -162,6 +176,11 @@ function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
 /** Throws a ClusterError if a secret is missing or faulty, or a home may lack the newest data. */
 export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
   refuseOutdated(tx, job);
+  const bound = job.homes.find((home) => isTooOldFor(tx, home));
+  if (bound !== undefined) {
+    const needs = `its backups need ${releasesWith(GUARDS_LEVEL)} on ${bound.hostname}`;
+    refuse("", `${titleOf(bound.id)} binds a folder, and ${needs}`, "FAILED_PRECONDITION");
+  }
   const { service, settings, slot, homes } = job;
   const { pauseMs, command: argv } = settings;
   const secrets = secretsOfService(tx, service.spec);

@@ -4,7 +4,7 @@
  * The rule asks only whether a volume that had a schedule still has a job. The causes below only
  * choose the words, so a cause that is missing there is noticed all the same.
  */
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/local-volumes.ts";
 import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
@@ -17,10 +17,11 @@ import { settingsOf } from "./labels.ts";
 type Described = Pick<Service, "id" | "spec" | "migration">;
 
 export const NOT_LOCAL =
-  "it was made with a plugin or with mount options, and Skep backs up only plain local volumes";
+  "it was made with a plugin or with mount options, and Skep backs up only plain local volumes and those that bind a folder";
 
 export function isNotLocal(tx: ReadTx, name: string): boolean {
-  return tx.get("volumeHome", name)?.identity === EXTERNAL;
+  const home = tx.get("volumeHome", name);
+  return home?.identity === EXTERNAL && home.isBound !== true;
 }
 
 /** Returns the volumes that a service asks backups of, each with that service. */
@@ -69,7 +70,7 @@ export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): st
   const { id, spec } = service;
   const { Name } = spec;
   if (settingsOf(spec) === undefined) return `${Name} has no label ${BACKUP_LABEL_NAME}`;
-  const volume = localVolumesOf(spec, id, 1).find((one) => one.name === name);
+  const volume = localVolumesOf(withPlainVolumes(spec), id, 1).find((one) => one.name === name);
   if (volume === undefined) return `no replica of ${Name} mounts it as a local volume or folder`;
   if (!volume.writes) return `${Name} mounts it read-only`;
   if (!needsHome(spec, volume)) return severalTasks(spec);

@@ -187,7 +187,9 @@ export function writeBackup(tx: WriteTx, write: BackupWrite, runId: string, now:
     case "start": {
       const { job, nodeId } = write;
       const isIdle = job.homes.every(
-        (home) => tx.get("volumeHome", home.id) === home && !tx.get("volumeBackup", home.id)?.run,
+        (home) =>
+          (home.isBound || tx.get("volumeHome", home.id) === home) &&
+          !tx.get("volumeBackup", home.id)?.run,
       );
       if (!isIdle || obstacleOf(tx, job) !== undefined) break;
       startRun(tx, job, { id: runId, nodeId, startedMs: now, isManual: false });

@@ -67,7 +67,7 @@ export function readerOf(tx: ReadTx, name: string, typed: string | undefined): N
     requireLevel(node);
     return node;
   }
-  const home = tx.get("volumeHome", name);
+  const home = findJob(tx, name)?.homes[0] ?? tx.get("volumeHome", name);
   const choices = [home && tx.get("node", home.nodeId), ...tx.by("node", "role", "manager")];
   const node = choices.filter(isUp).find((one) => levelOf(one) >= KINDS.volumeBackup.level);
   return node ?? refuse("", "no manager is ready to read the repository. Name a node with --node");

@@ -2,7 +2,7 @@
 
 import { parseFolderName } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import type { MoveSnapshot } from "../../../shared/domain/objects.ts";
+import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
 import {
@@ -22,6 +22,8 @@ import { accessOf } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { beginMove } from "../volume-moves/begin.ts";
 import { reportMove } from "../volume-moves/report.ts";
+import { isBound } from "./bound.ts";
+import { findJob } from "./jobs.ts";
 import { homeNamed, SECRETS, secretsOf } from "./request.ts";
 
 const RESTORE = object({
@@ -50,7 +52,7 @@ export const restoreVolumes: ClusterAction = (document) => {
         refuse(`Volumes[${index}]`, `${show(name)}: expected each name once`);
       if (!isSnapshotId(id))
         refuse(`Volumes[${index}].ID`, `${show(id)}: expected a snapshot's whole id`);
-      refuseFolder(name, id);
+      refuseFolder(tx, name, id);
       if (HomeIsOff !== true) refuseSilentHome(tx, name);
       const secrets = secretsOf(tx, name, Secrets);
       // A faulty secret refuses the request instead of failing the move.
@@ -76,12 +78,17 @@ export const restoreVolumes: ClusterAction = (document) => {
   };
 };
 
-function refuseFolder(name: string, id: string): void {
+function refuseFolder(tx: ReadTx, name: string, id: string): void {
   const folder = parseFolderName(name);
-  if (folder === undefined) return;
+  const { slot = 1 } = findJob(tx, name) ?? {};
+  const bindsFolder = (service: Service): boolean => isBound(tx, service, slot, name);
+  if (folder === undefined && ![...tx.all("service")].some(bindsFolder)) return;
+  const what = folder
+    ? `${folder.path} is a folder, and Skep restores only volumes`
+    : `volume ${name} binds a folder, which \`docker volume inspect\` names, and Skep restores only plain volumes`;
   const command = `restic -r REPOSITORY/${repositoryName(name)} restore ${id.slice(0, 8)} --target FOLDER`;
   const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;
-  refuse("", `${folder.path} is a folder, and Skep restores only volumes. ${remedy}`);
+  refuse("", `${what}. ${remedy}`);
 }
 
 /** Nothing can stop a task on a node that is cut off, so only a person can rule out a second server. */

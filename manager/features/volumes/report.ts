@@ -35,18 +35,22 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
 function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
   return [...new Set(names)].sort(compareNames).flatMap((name) => {
     const home = currentHome(view, name);
-    const users = view.usersOf(name).map(({ service }) => service.spec.Name ?? service.id);
+    const backup = view.backups.get(name);
+    const mounting = view.usersOf(name).map(({ service }) => service);
+    // A volume whose mount binds a folder is listed for its backups alone.
+    const owner = backup?.schedule && backup.serviceId && view.service(backup.serviceId);
+    const isBound = mounting.length === 0 && !binds(home) && !!owner;
+    const users = (isBound ? [owner] : mounting).map(({ id, spec }) => spec.Name ?? id);
     const isKnown = view.movesOf(name).some(isUnderWay) || copiesOf(view, name).length > 0;
     if (home === undefined && users.length === 0 && !isKnown) return [];
     const node = home && view.nodeOf(home.nodeId);
-    const backup = view.backups.get(name);
     return [
       {
         Name: shownName(name),
         ...(shownName(name) !== name && { Homes: [name] }),
         NodeID: binds(home) ? home.nodeId : "",
         Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
-        State: unsettledStateOf(view, name) ?? stateOf(view, home),
+        State: unsettledStateOf(view, name) ?? (isBound ? "not local" : stateOf(view, home)),
         ...(binds(home) && home.identity !== "" && { Identity: home.identity }),
         Services: users.sort(compareNames),
         ...(home?.warning !== undefined && { Warning: home.warning }),

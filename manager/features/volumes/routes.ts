@@ -10,7 +10,7 @@ const listVolumes: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const view = VolumeView.of(tx);
     const service = request.query.get("service");
-    const rows = reportVolumes(view, view.names());
+    const rows = reportVolumes(view, [...view.names(), ...view.backups.keys()]);
     return json(rows.filter(({ Services }) => service === null || Services.includes(service)));
   });
 

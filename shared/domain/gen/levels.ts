@@ -18,6 +18,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   ],
   task: [
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},
+    {"name":"the field FoundVolume.isBound","level":4,"path":["status","volumes","isBound"]},
     {"name":"the field Task.volumes","level":3,"path":["volumes"]},
     {"name":"the field VolumeCheck.advice","level":4,"path":["volumes","advice"]},
   ],
@@ -30,7 +31,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Cluster.restored","level":4,"path":["restored"]},
   ],
   volumeHome: [
+    {"name":"the field VolumePlace.isBound","level":4,"path":["former","isBound"]},
     {"name":"the field VolumeHome.isRestored","level":4,"path":["isRestored"]},
+    {"name":"the field VolumeHome.isBound","level":4,"path":["isBound"]},
   ],
   volumeMove: [
     {"name":"the field MovedVolume.copy","level":4,"path":["volumes","copy"]},

@@ -570,6 +570,8 @@ export interface VolumeHome {
   readonly series?: string;
   /** comes from a backup of the cluster, and may be outdated */
   readonly isRestored?: boolean;
+  /** as in FoundVolume */
+  readonly isBound?: boolean;
 }
 
 export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Properties {
@@ -588,6 +590,7 @@ export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Propert
   if (value.staysBecause !== undefined) wire.staysBecause = value.staysBecause;
   if (value.series !== undefined) wire.series = value.series;
   if (value.isRestored !== undefined) wire.isRestored = value.isRestored;
+  if (value.isBound !== undefined) wire.isBound = value.isBound;
   return wire;
 }
 
@@ -607,6 +610,7 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
   if (wire.staysBecause) value.staysBecause = wire.staysBecause;
   if (wire.series) value.series = wire.series;
   if (wire.isRestored) value.isRestored = wire.isRestored;
+  if (wire.isBound) value.isBound = wire.isBound;
   return value;
 }
 
@@ -1883,6 +1887,8 @@ export interface VolumePlace {
   readonly hostname: string;
   readonly engine: string;
   readonly identity: string;
+  /** as in FoundVolume */
+  readonly isBound?: boolean;
 }
 
 export function encodeVolumePlace(value: VolumePlace): skep.v1.VolumePlace.$Properties {
@@ -1892,6 +1898,7 @@ export function encodeVolumePlace(value: VolumePlace): skep.v1.VolumePlace.$Prop
     engine: value.engine,
     identity: value.identity,
   };
+  if (value.isBound !== undefined) wire.isBound = value.isBound;
   return wire;
 }
 
@@ -1902,6 +1909,7 @@ export function decodeVolumePlace(wire: skep.v1.VolumePlace.$Properties): Volume
     engine: wire.engine ?? "",
     identity: wire.identity ?? "",
   };
+  if (wire.isBound) value.isBound = wire.isBound;
   return value;
 }
 
@@ -2675,6 +2683,8 @@ export interface FoundVolume {
   readonly identity: string;
   /** it was made for this task */
   readonly isNew: boolean;
+  /** it is external, and binds a folder of the node */
+  readonly isBound?: boolean;
 }
 
 export function encodeFoundVolume(value: FoundVolume): skep.v1.FoundVolume.$Properties {
@@ -2683,6 +2693,7 @@ export function encodeFoundVolume(value: FoundVolume): skep.v1.FoundVolume.$Prop
     identity: value.identity,
     isNew: value.isNew,
   };
+  if (value.isBound !== undefined) wire.isBound = value.isBound;
   return wire;
 }
 
@@ -2692,6 +2703,7 @@ export function decodeFoundVolume(wire: skep.v1.FoundVolume.$Properties): FoundV
     identity: wire.identity ?? "",
     isNew: wire.isNew ?? false,
   };
+  if (wire.isBound) value.isBound = wire.isBound;
   return value;
 }
 

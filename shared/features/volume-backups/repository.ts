@@ -156,6 +156,15 @@ export function placeHash(repository: string): string {
   );
 }
 
+/** The series of a volume that binds this node's folder. A home's series is a longer, random id. */
+export function boundSeries(nodeId: string): string {
+  return `at${hashOf(nodeId)}`;
+}
+
+export function isBoundSeries(series: string): boolean {
+  return /^at[0-9a-f]{8}$/.test(series);
+}
+
 function hashOf(text: string): string {
   let hash = 0x811c9dc5;
   for (const letter of text) hash = Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 0x01000193);

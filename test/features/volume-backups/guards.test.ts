@@ -232,6 +232,65 @@ test("a volume that had mount options is backed up once it is a plain one", asyn
   expect([problems(), summary().Last.Snapshot]).toEqual([[], SNAPSHOT]);
 });
 
+describe("a volume that binds a folder", () => {
+  const DriverConfig = { Options: { type: "none", o: "bind", device: "/srv/data" } };
+  const MOUNT = { Type: "volume", Source: "data", Target: "/v0", VolumeOptions: { DriverConfig } };
+
+  beforeEach(() => {
+    for (const id of ["a", "b", "c"]) {
+      const { volumes } = cluster.machine(id);
+      volumes.set("data", "external");
+      Object.assign(volumes, { find: async () => ({ boundPath: "/srv/data" }) });
+    }
+  });
+
+  async function seriesAt(nodeId: string): Promise<string> {
+    await act("back-up-volume", { Name: "data" });
+    const [order] = ordered();
+    expect(order).toMatchObject({ nodeId, volumes: [{ name: "data", identity: "external" }] });
+    await succeed();
+    return order.volumes[0].series;
+  }
+
+  test.each([
+    ["was made beforehand", "data"],
+    ["has its options in the mount", MOUNT],
+  ])("and %s is backed up where its task runs, with a series for each node", async (_, mount) => {
+    const first = await deploy({}, [mount]);
+    const series = await seriesAt(first);
+    await cluster.restart("db");
+    for (let step = 0; step < 20; step++) {
+      await cluster.run(0.5);
+      expect([problems(), summary().Last.Snapshot]).toEqual([[], SNAPSHOT]);
+    }
+    const Placement = { Constraints: [`node.id!=${first}`] };
+    await cluster.update("db", { TaskTemplate: { Placement } });
+    await cluster.run();
+    const second = cluster.nodeOf("db");
+    const other = await seriesAt(second);
+    expect(other).not.toBe(series);
+    await cluster.scale("db", 0);
+    await cluster.run();
+    expect(await seriesAt(second)).toBe(other);
+    expect(cluster.list()).toMatchObject([{ Name: "data", State: "not local", Services: ["db"] }]);
+    await cluster.clock.advance(24 * HOUR_MS);
+    expect(ordered()).toMatchObject([{ nodeId: second }]);
+    const Volumes = [{ Name: "data", ID: SNAPSHOT }];
+    await expect(act("restore-volumes", { Volumes })).rejects.toThrow(
+      /volume data binds a folder.*restic -r/,
+    );
+  });
+
+  test("fails alone on a node of 0.3.0", async () => {
+    await cluster.changeNode(await deploy({}, [MOUNT, "plain"]), ({ description }) => ({
+      description: { ...description, skepVersion: "0.3.0" },
+    }));
+    await expect(backUp()).rejects.toThrow("volume data binds a folder, and its backups need");
+    await act("back-up-volume", { Name: "plain" });
+    expect(ordered()[0].volumes).toMatchObject([{ name: "plain" }]);
+  });
+});
+
 describe("no backup is made of a home's copy that may be outdated", () => {
   test("while the Swarm has the service", async () => {
     const toStage = async (stage: string) => {

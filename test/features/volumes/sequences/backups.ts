@@ -114,14 +114,62 @@ export const BACKUPS: Sequences = {
   },
 
   D11: {
-    title: "a volume with mount options is refused by name",
+    title: "a volume that binds a folder is backed up, and one with other options is refused by name",
     async play(stage) {
-      const options = ["type=none", "o=bind", "device=/srv"].flatMap((option) => ["-o", option]);
-      for (const host of stage.hosts.nodes)
-        await host.engine("volume", "create", ...options, "d11");
-      await deploy(stage, "d11");
-      assert.match(await refused(backUp(stage, "d11")), /volume d11, because .* mount options/);
-      await status(stage, /Volume d11 is not backed up/);
+      const bind = (device: string) => ({ type: "none", o: "bind", device });
+      const create = (host, name: string, options: object) =>
+        host.engine("volume", "create", ...Object.entries(options).map((one) => `-o${one.join("=")}`), name);
+      for (const host of stage.hosts.nodes) {
+        await host.runOk("mkdir", "-p", "/srv/d11", "/srv/filed");
+        await create(host, "d11", bind("/srv/d11"));
+        await create(host, "memory", { type: "tmpfs", device: "tmpfs" });
+      }
+      const folder = await deploy(stage, "d11");
+      const { labels } = await createSecrets(stage, "filed");
+      const db = {
+        image: IMAGE,
+        command: IDLE,
+        volumes: ["rows:/data"],
+        deploy: { labels: { "skep.backup": "manual", ...labels } },
+      };
+      const volumes = { rows: { driver_opts: bind("/srv/filed") } };
+      await ok(stage.skepIn(stage.project("filed", { services: { db }, volumes }), "up"));
+      for (const [service, volume] of [["d11", "d11"], ["filed_db", "filed_rows"]]) {
+        await stage.exec(service, "echo row > /data/rows");
+        assert.match(await ok(backUp(stage, volume)), /\(4 ?B\).* were paused/);
+        assert.equal((await snapshots(stage, volume)).length, 1);
+        assert.match(await ok(stage.skep("volume", "ls")), new RegExp(`${volume} .*${service}`));
+        assert.match(await refused(stage.skep("volume", "restore", volume)), /binds a folder/);
+      }
+      const restic = ["RESTIC_PASSWORD=sesame", "restic", "-r", join(folder, "d11")];
+      const dumped = await stage.manager.runOk("env", ...restic, "dump", "latest", "/d11/rows");
+      assert.equal(dumped.trim(), "row");
+
+      await deploy(stage, "memory");
+      await status(stage, /Volume memory is not backed up/);
+      assert.match(await refused(backUp(stage, "memory")), /volume memory, because .* options/);
+    },
+  },
+
+  "lost-place": {
+    title: "neither a removed volume's name nor a new volume makes a repository in a lost place",
+    async play(stage) {
+      const pinned = ["--constraint", "node.hostname==host-2", IMAGE];
+      const folder = await deploy(stage, "lost", {}, ...pinned);
+      await ok(backUp(stage, "lost"));
+      const mount = (name: string) => `--mount-add=source=${name},target=/data`;
+      const replace = (name: string) => update(stage, "--detach=false", "-q", mount(name), "lost");
+      await replace("beside");
+      await ok(backUp(stage, "beside"));
+      await eventually("the volume is removed", SOON_MS, () => ok(stage.skep("volume", "rm", "lost")));
+      renameSync(folder, `${folder}-unmounted`);
+      mkdirSync(folder);
+      for (const name of ["lost", "third"]) {
+        await replace(name);
+        assert.match(await refused(backUp(stage, name)), /is gone/);
+        assert.ok(!existsSync(join(folder, name)));
+      }
+      await ok(backUp(stage, "--new-repository", "third"));
     },
   },
 

@@ -1,0 +1,51 @@
+/**
+ * Finds where to back up a volume that binds a folder (`type=none,o=bind,device=…`). Such a volume
+ * has no home, because the folder may be on every node. Its backups go with its task instead, and
+ * each node's folder has a series of its own.
+ */
+import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/local-volumes.ts";
+import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
+import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
+import { specRevisionId } from "../../../shared/util/ids.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { binds, hasRun, homeAt } from "../../volumes/home.ts";
+
+type Described = Pick<Service, "id" | "spec">;
+
+function mounts(spec: ServiceSpec, serviceId: string, slot: number, name: string): boolean {
+  return localVolumesOf(spec, serviceId, slot).some((volume) => volume.name === name);
+}
+
+/** The options stand in the service's mount, or a node has found them on its volume. */
+export function isBound(tx: ReadTx, { id, spec }: Described, slot: number, name: string): boolean {
+  const home = tx.get("volumeHome", name);
+  if (binds(home) && home.used) return false;
+  // Each new task finds out again what kind of volume it is.
+  if ((home?.used === false ? home.former : home)?.isBound === true) return true;
+  return !mounts(spec, id, slot, name) && mounts(withPlainVolumes(spec), id, slot, name);
+}
+
+/**
+ * Returns a stand-in for the home, which is never stored: the node where the slot last ran with the
+ * volume, or else the node of its last backup.
+ */
+export function standInHome(
+  tx: ReadTx,
+  name: string,
+  tasks: readonly Task[],
+): VolumeHome | undefined {
+  const hasUsedIt = (task: Task): boolean => {
+    const { serviceId, specVersion, slot } = task;
+    const { spec = {} } = tx.get("specRevision", specRevisionId(serviceId, specVersion)) ?? {};
+    return hasRun(task) && mounts(withPlainVolumes(spec), serviceId, slot, name);
+  };
+  const [task] = tasks.filter(hasUsedIt).sort((a, b) => b.meta.createdMs - a.meta.createdMs);
+  const last = tx.get("volumeBackup", name)?.last;
+  const nodeId =
+    task?.nodeId ?? [...tx.all("node")].find(({ id }) => boundSeries(id) === last?.series)?.id;
+  if (nodeId === undefined) return undefined;
+  const home = homeAt(name, nodeId, (id) => tx.get("node", id), undefined);
+  return { ...home, used: true, identity: EXTERNAL, isBound: true, series: boundSeries(nodeId) };
+}
