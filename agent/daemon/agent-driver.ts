@@ -1,4 +1,6 @@
 /** Runs the agent of a node in a cluster: its networks, tasks, session and capabilities. */
+import { Records } from "../volumes/records-driver.ts";
+import { HOST_DISK } from "../volumes/folder-driver.ts";
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
@@ -138,6 +140,7 @@ async function createCore(
   const networks = await createNetworks(options, membership, runner, folder);
   const describe = nodeDescriber(options, membership, networks.network);
   const taskDb = new FileTaskDb(folder, logger);
+  const records = new Records(config.dataRoot, HOST_DISK);
   const worker = new TaskWorker({
     nodeId,
     node: await describe(AbortSignal.timeout(DESCRIBE_TIMEOUT_MS)),
@@ -148,6 +151,11 @@ async function createCore(
     rng,
     logger,
     db: taskDb,
+    onAdoptedVolume: (volume) => {
+      records.write("kept", volume, {}).catch((error: unknown) => {
+        logger.warn({ volume, error: messageOf(error) }, "cannot protect a volume from a prune");
+      });
+    },
     onEngine: (state) => (state === "ended" ? presence.engineEnded() : presence.engineAnswers()),
   });
   const streams = new TaskStreamClient({ identity, clock, serve: options.serveTask });

@@ -1,5 +1,7 @@
 /** Assembles skepd: all that runs whether or not the node is in a cluster. */
 
+import { Records } from "../volumes/records-driver.ts";
+import { HOST_DISK } from "../volumes/folder-driver.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
@@ -189,6 +191,7 @@ class Daemon {
       host,
       networks: () => this.#networks,
       images: () => clusterImages,
+      keptVolumes: () => new Records(config.dataRoot, HOST_DISK).keys("kept"),
       page: () => this.#page?.(),
       version: SKEP_VERSION,
       warnings: () => [...warnings, ...this.#networkSupport.warnings],

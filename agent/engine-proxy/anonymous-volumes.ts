@@ -1,8 +1,7 @@
-/** Chooses the volumes to prune on engines before API 1.42, which would remove named ones too. */
+/** Chooses the volumes to prune where the engine would remove too many. */
+import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import type { Filters } from "../../shared/node/docker-query.ts";
 import { labelsAllowPrune } from "../../shared/node/prune-filter.ts";
-
-const ANONYMOUS = /^[0-9a-f]{64}$/;
 
 export interface UnusedVolume {
   readonly name: string;
@@ -15,7 +14,7 @@ export function anonymousVolumes(usage: unknown, filters: Filters): readonly Unu
   return volumes.filter(isObject).flatMap((volume) => {
     const { Name: name, Labels: labels, UsageData: data } = volume;
     const { RefCount: uses, Size: size } = isObject(data) ? data : {};
-    if (typeof name !== "string" || !ANONYMOUS.test(name) || uses !== 0) return [];
+    if (typeof name !== "string" || !isEngineName(name) || uses !== 0) return [];
     const isWanted = labelsAllowPrune(filters, isObject(labels) ? labels : {});
     return isWanted ? [{ name, bytes: typeof size === "number" ? Math.max(0, size) : 0 }] : [];
   });

@@ -263,7 +263,7 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
     return forwardContainerCreate(exchange, engine, ping.version);
   }
   if (incoming.method === "POST" && target.path === "/volumes/prune") {
-    return pruneVolumes(exchange, engine, ping);
+    return pruneVolumes(exchange, engine, ping, parts.keptVolumes?.() ?? []);
   }
   const to = engineTarget(exchange, ping);
   const raising = raisingOf(target.version, ping.version, target.path, exchange.query);

@@ -16,6 +16,7 @@ import {
 import { adding, withFilters, without } from "./engine-filters.ts";
 
 const VOLUME_PRUNE_FILTERS = ["label", "label!", "all"] as const;
+const ANONYMOUS_LABEL = "com.docker.volume.anonymous";
 
 export function loweredVersion(asked: ApiVersion, engine: ApiVersion): ApiVersion {
   return compareApiVersions(asked, engine) <= 0 ? asked : engine;
@@ -33,7 +34,7 @@ export function loweredTarget(
 }
 
 export type VolumePrune =
-  /** For engines that can't spare named volumes. */
+  /** For engines that can't spare named volumes, or the anonymous ones that services keep. */
   | { readonly kind: "anonymous"; readonly filters: Filters }
   /** @param query replaces the client's own */
   | { readonly kind: "engine"; readonly query: string | undefined };
@@ -47,15 +48,19 @@ export function planVolumePrune(
   engine: ApiVersion,
   query: URLSearchParams,
   isPodman = false,
+  hasKeptVolumes = false,
 ): VolumePrune {
   const sparesNamed = !isBefore(engine, "1.42") && !isPodman;
-  if (asked === undefined || isBefore(asked, "1.42") || sparesNamed) {
+  if (isBefore(asked ?? engine, "1.42") || (sparesNamed && !hasKeptVolumes) || (isPodman && !asked)) {
     return { kind: "engine", query: undefined };
   }
   const given = givenFiltersOf(query, VOLUME_PRUNE_FILTERS);
   const filters = without(given, "all");
-  if (!prunesAll(given.get("all") ?? ["false"])) return { kind: "anonymous", filters };
-  return { kind: "engine", query: `?${withFilters(query, filters)}` };
+  if (prunesAll(given.get("all") ?? ["false"])) {
+    return { kind: "engine", query: sparesNamed ? undefined : `?${withFilters(query, filters)}` };
+  }
+  // Such an engine knows an anonymous volume by its label, whatever the name looks like.
+  return { kind: "anonymous", filters: sparesNamed ? adding(filters, "label", [ANONYMOUS_LABEL]) : filters };
 }
 
 /**

@@ -41,6 +41,8 @@ export interface TaskWorkerOptions {
   readonly parallel?: number;
   /** May repeat a state. "ended" means that no container runs either. */
   readonly onEngine?: (state: "answers" | "ended") => void;
+  /** Hears of each anonymous volume that a task's spec names. May repeat a name. */
+  readonly onAdoptedVolume?: (name: string) => void;
 }
 
 /** A task that has a container, with what its metrics are labelled with. */
@@ -127,7 +129,7 @@ export class TaskWorker {
           signal: container?.StopSignal ?? "",
           graceMs: grace / MS,
           hooks: container?.FromLabels?.PreStop,
-          keepsVolumes: this.#hasAdoptedVolume(id),
+          keepsVolumes: this.#adoptedVolumesOf(id)?.length !== 0,
         };
       },
       onStatus: (id, status) => {
@@ -145,11 +147,12 @@ export class TaskWorker {
     };
   }
 
-  /** True if the task's spec names a volume that was anonymous. An unknown task's spec may have. */
-  #hasAdoptedVolume(id: TaskId): boolean {
+  /** The volumes that were anonymous, and that the task's spec names. Undefined for an unknown task. */
+  #adoptedVolumesOf(id: TaskId): readonly string[] | undefined {
     const { task, spec } = this.#host.attachable(id) ?? {};
-    if (task === undefined || spec === undefined) return true;
-    return localVolumesOf(spec, task.serviceId, task.slot).some(({ name }) => isEngineName(name));
+    if (task === undefined || spec === undefined) return undefined;
+    const volumes = localVolumesOf(spec, task.serviceId, task.slot);
+    return volumes.map(({ name }) => name).filter(isEngineName);
   }
 
   /** Other services may share the volume. A task that is no longer assigned may be of any. */
@@ -270,6 +273,7 @@ export class TaskWorker {
     const { task } = assigned;
     const loop = this.#loops.get(id) ?? this.#open(id, task.status, task.desiredState);
     this.#save({ kind: "task", assigned, status: loop.status });
+    for (const name of this.#adoptedVolumesOf(id) ?? []) this.#options.onAdoptedVolume?.(name);
     loop.assign(task.desiredState, task.status);
   }
 

@@ -28,6 +28,8 @@ interface Kinds {
   readonly copied: { readonly atMs: number };
   /** A volume whose files are set aside, by its name. A stopped container keeps it in the engine. */
   readonly vacated: { readonly identity: string };
+  /** An anonymous volume that a service keeps, by its name. A prune treats it as a named one. */
+  readonly kept: object;
 }
 
 export class Records {

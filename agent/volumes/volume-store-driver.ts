@@ -6,6 +6,7 @@
  * INVARIANT: a volume's name never leads to a part of the data. Each method may be called again
  * after a crash at any point. The caller changes a volume's name only inside `exclusively`.
  */
+import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import type { ChosenCopy } from "../../shared/domain/objects.ts";
 import { CREATOR_LABEL, EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
 import {
@@ -188,6 +189,7 @@ export class VolumeStore {
     signal: AbortSignal,
   ): Promise<{ readonly identity: string; readonly oldCopy: string | undefined }> {
     const { transferId, volume, copy } = adoption;
+    if (isEngineName(volume)) await this.records.write("kept", volume, {});
     if (copy?.name === volume) {
       const { identity } = await this.open(volume, copy.identity, signal);
       return { identity, oldCopy: undefined };

@@ -35,6 +35,8 @@ export interface EngineProxyOptions {
   readonly page?: () => NodePage | undefined;
   /** Undefined outside a swarm. */
   readonly images?: () => ClusterImages | undefined;
+  /** The anonymous volumes that services keep on this node. */
+  readonly keptVolumes?: () => readonly string[];
   readonly version: string;
   readonly warnings?: () => readonly string[];
   readonly now: () => number;

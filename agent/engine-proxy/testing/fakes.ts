@@ -33,6 +33,7 @@ export interface ProxyForTestOptions {
   readonly overlay?: ContainerAttachments["overlay"];
   readonly look?: ContainerAttachments["look"];
   readonly images?: Partial<ClusterImages>;
+  readonly keptVolumes?: () => readonly string[];
 }
 
 export const INACTIVE: LocalNodeStatus = {
@@ -117,6 +118,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
     },
     networks: () => accessOf(options),
     images: () => options.images as ClusterImages | undefined,
+    keptVolumes: options.keptVolumes,
     version: "0.1.0",
     now: () => 0,
     logger: silentLogger,

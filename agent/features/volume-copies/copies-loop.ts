@@ -1,5 +1,6 @@
 /** Tells the leader which copies of volumes this node holds, and carries out its orders on them. */
 
+import { isEngineName } from "../../../shared/domain/image-volumes.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import { isMarked } from "../../../shared/domain/volume-identity.ts";
 import {
@@ -35,7 +36,6 @@ type Result = Omit<CopyAnswer, "kind" | "id">;
 /** The leader asks for a fresh list whenever a decision depends on it. */
 const RELIST_MS = 60_000;
 const MAX_ERROR_LENGTH = 600;
-const ANONYMOUS = /^[0-9a-f]{64}$/;
 
 export class CopiesLoop {
   readonly #ports: CopiesPorts;
@@ -148,7 +148,7 @@ export class CopiesLoop {
     const isOurs = (name: string): boolean =>
       unknown.has(name) ||
       (found.get(name) ?? []).some(({ role, identity }) => role !== "other" || isMarked(identity));
-    const rank = (name: string): number => (isOurs(name) ? 0 : ANONYMOUS.test(name) ? 2 : 1);
+    const rank = (name: string): number => (isOurs(name) ? 0 : isEngineName(name) ? 2 : 1);
     const names = [...new Set([...unknown, ...found.keys()])]
       .sort((a, b) => rank(a) - rank(b))
       .slice(0, MAX_HOLDINGS);

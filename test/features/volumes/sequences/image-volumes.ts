@@ -48,6 +48,19 @@ async function drainHomeOf(stage: Stage, service: string): Promise<void> {
   await stage.manager.dockerOk("node", "update", "--availability", "active", host.name);
 }
 
+/** Prunes the service's node while the service has no container there. */
+async function pruneAtZero(stage: Stage, service: string): Promise<void> {
+  const { host } = await stage.container(service);
+  await stage.manager.dockerOk("service", "scale", "-d", `${service}=0`);
+  await eventually(`${service} has no container`, SOON_MS, async () => {
+    return (await host.engine("ps", "-aq", "--filter", `name=${service}`)).trim() === "";
+  });
+  const loose = (await host.engine("volume", "create")).trim();
+  assert.match(await host.dockerOk("volume", "prune", "--force"), new RegExp(loose));
+  await stage.manager.dockerOk("service", "scale", "-d", `${service}=1`);
+  await stage.container(service);
+}
+
 const changed = (value: number) => ({ environment: { VALUE: String(value) } });
 
 export const IMAGE_VOLUMES: Sequences = {
@@ -146,7 +159,9 @@ export const IMAGE_VOLUMES: Sequences = {
       await stage.exec(app.service, "touch /unnamed/b");
       await app.up();
       await ok(app.diff());
+      await pruneAtZero(stage, app.service);
       await drainHomeOf(stage, app.service);
+      await pruneAtZero(stage, app.service);
       assert.doesNotMatch(await deploy(changed(1)), /VOLUME/);
       assert.equal(
         await stage.exec(app.service, "ls /uploads /unnamed | xargs"),
