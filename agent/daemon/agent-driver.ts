@@ -1,6 +1,5 @@
 /** Runs the agent of a node in a cluster: its networks, tasks, session and capabilities. */
-import { Records } from "../volumes/records-driver.ts";
-import { HOST_DISK } from "../volumes/folder-driver.ts";
+
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
@@ -33,6 +32,8 @@ import { TaskStreamClient } from "../session/task-streams.ts";
 import type { MetricsSource } from "../stats/agent-metrics.ts";
 import { FileTaskDb } from "../task/task-db-driver.ts";
 import { TaskWorker } from "../task/worker-loop.ts";
+import { HOST_DISK } from "../volumes/folder-driver.ts";
+import { Records } from "../volumes/records-driver.ts";
 import { nodeDescriber } from "./describe-driver.ts";
 import { runDoctor } from "./doctor-driver.ts";
 

@@ -1,7 +1,5 @@
 /** Assembles skepd: all that runs whether or not the node is in a cluster. */
 
-import { Records } from "../volumes/records-driver.ts";
-import { HOST_DISK } from "../volumes/folder-driver.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
@@ -34,6 +32,8 @@ import { chooseRuntime } from "../runtime/choose-driver.ts";
 import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { AgentMetrics } from "../stats/agent-metrics.ts";
+import { HOST_DISK } from "../volumes/folder-driver.ts";
+import { Records } from "../volumes/records-driver.ts";
 import { type AgentOptions, startAgent } from "./agent-driver.ts";
 import { listCapabilities } from "./capabilities.ts";
 import { claimDataRoot } from "./claim-driver.ts";

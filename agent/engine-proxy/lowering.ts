@@ -51,7 +51,11 @@ export function planVolumePrune(
   hasKeptVolumes = false,
 ): VolumePrune {
   const sparesNamed = !isBefore(engine, "1.42") && !isPodman;
-  if (isBefore(asked ?? engine, "1.42") || (sparesNamed && !hasKeptVolumes) || (isPodman && !asked)) {
+  if (
+    isBefore(asked ?? engine, "1.42") ||
+    (sparesNamed && !hasKeptVolumes) ||
+    (isPodman && !asked)
+  ) {
     return { kind: "engine", query: undefined };
   }
   const given = givenFiltersOf(query, VOLUME_PRUNE_FILTERS);
@@ -60,7 +64,10 @@ export function planVolumePrune(
     return { kind: "engine", query: sparesNamed ? undefined : `?${withFilters(query, filters)}` };
   }
   // Such an engine knows an anonymous volume by its label, whatever the name looks like.
-  return { kind: "anonymous", filters: sparesNamed ? adding(filters, "label", [ANONYMOUS_LABEL]) : filters };
+  return {
+    kind: "anonymous",
+    filters: sparesNamed ? adding(filters, "label", [ANONYMOUS_LABEL]) : filters,
+  };
 }
 
 /**

@@ -15,7 +15,8 @@ async function prune(version: string, kept: readonly string[], filters = {}) {
     keptVolumes: () => kept,
     engine: ({ method, url = "" }, response) => {
       response.setHeader("Api-Version", version);
-      if (method === "DELETE" || method === "POST") calls.push(url.replace(/\?.*/, "").split("/").at(-1));
+      if (method === "DELETE" || method === "POST")
+        calls.push(url.replace(/\?.*/, "").split("/").at(-1));
       if (method === "DELETE") response.writeHead(204).end();
       else response.end(JSON.stringify({ Volumes }));
     },

@@ -82,7 +82,7 @@ function withoutStoredSpec(feature: ManagerFeature): ManagerFeature {
   return { ...feature, complete: (spec) => feature.complete?.(spec, undefined) ?? spec };
 }
 
-function parseWord(text: string | undefined, field: string): string {
+export function parseWord(text: string | undefined, field: string): string {
   if (text !== undefined && /^[\w:-]{1,100}$/.test(text)) return text;
   return refuse(field, `${show(text)}: expected up to 100 letters and digits`);
 }

@@ -24,7 +24,9 @@ import {
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { find } from "../../control/find.ts";
+import type { ReadTx } from "../../store/types.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
+import { parseWord } from "./hold-service.ts";
 import { adoptVolumes, checkVolumesRest } from "./volumes.ts";
 
 const PLACE = object({
@@ -33,6 +35,8 @@ const PLACE = object({
   volumes: list(object({ target: string, name: string })),
 });
 const MIGRATION = object({
+  swarmId: string,
+  swarmDigest: string,
   stage: choice(...MIGRATION_STAGES),
   heading: choice(...HEADINGS),
   way: choice(...MIGRATION_WAYS),
@@ -64,7 +68,7 @@ export function changeStages(document: unknown): ClusterAct {
   return (tx) => {
     let view: VolumeView | undefined;
     for (const { ID = "", Version, Migration: asked, HasEnded = false, Seen, Found } of changes) {
-      const stored = find(tx, "service", ID as ServiceId);
+      const stored = relinked(tx, find(tx, "service", ID as ServiceId), asked);
       if (Version !== undefined && Version !== stored.meta.versionIndex) {
         refuse("", "update out of sequence", "FAILED_PRECONDITION");
       }
@@ -80,6 +84,17 @@ export function changeStages(document: unknown): ClusterAct {
     }
     return [];
   };
+}
+
+/** A service that was removed and deployed again after its move gets its migration back to go back. */
+function relinked(tx: ReadTx, service: Service, asked: TypeOf<typeof MIGRATION> = {}): Service {
+  if (service.migration !== undefined || asked.heading !== "swarm" || !asked.swarmId)
+    return service;
+  const swarmId = parseWord(asked.swarmId, "swarmId");
+  const swarmDigest = parseWord(asked.swarmDigest, "swarmDigest");
+  if ([...tx.all("service")].some(({ migration }) => migration?.swarmId === swarmId))
+    return service;
+  return { ...service, migration: { swarmId, swarmDigest, stage: "serving", places: [] } };
 }
 
 function homesOf(given: TypeOf<typeof HOMES> = []): readonly FoundHome[] {

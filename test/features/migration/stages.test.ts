@@ -57,6 +57,18 @@ test("a prepared task waits on its place, which becomes its volume's home", asyn
   expect(tasks()).toEqual([]);
 });
 
+test("a service without a migration gets one only to go back", async () => {
+  const { stage, service, tasks } = await holding(DB);
+  await stage({ stage: "serving" });
+  await stage({ heading: "out" });
+  await stage(undefined);
+  const link = { swarmId: "theirs", swarmDigest: "d", stage: "serving" };
+  await expect(stage({ ...link, heading: "skep" })).rejects.toThrow("is in no migration");
+  await stage({ ...link, heading: "swarm" });
+  await stage({ stage: "held" });
+  expect([service().migration.swarmId, tasks()]).toEqual(["theirs", []]);
+});
+
 test("nodes learn of the ports only when the service serves", async () => {
   const { stage, service } = await holding(DB);
   const seen = [];

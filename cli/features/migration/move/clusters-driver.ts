@@ -10,7 +10,7 @@ import {
   STAGES_PATH,
 } from "../../../../shared/features/migration/api.ts";
 import type { ApiClient } from "../../../api-client.ts";
-import type { ApiNode, ApiTask } from "../../../commands/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
 import { asCliError, CliError, EXIT } from "../../../exit.ts";
 import { framesOf } from "../../../frames.ts";
 import { type ConnectedNode, engineOfNode } from "../nodes-driver.ts";
@@ -28,6 +28,8 @@ import {
   SERVICE_ID_LABEL,
 } from "./facts.ts";
 import { KEEPER_LABEL } from "./places.ts";
+import { withRedeployed } from "./redeployed.ts";
+import { ownOf } from "./status.ts";
 import type { Write } from "./steps.ts";
 
 export interface Clusters {
@@ -44,6 +46,16 @@ const filtered = (filters: object): { query: { filters: string } } => ({
   query: { filters: JSON.stringify(filters) },
 });
 
+/** Lists Skep's services that have moved or will move from these services of the Swarm. */
+export async function counterpartsOf(
+  skep: ApiClient,
+  services: readonly SwarmService[],
+): Promise<readonly MigratingService[]> {
+  const imported = await skep.call<readonly MigratingService[]>(MIGRATING_PATH);
+  if (services.every((service) => ownOf(imported, service) !== undefined)) return imported;
+  return withRedeployed(imported, await skep.call<readonly ApiService[]>("/services"), services);
+}
+
 /**
  * Reads the specs first, then the tasks, then the containers. So a task or a container that is
  * missing has not been missed: what could have started it was stopped before.
@@ -54,7 +66,10 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
   const { skep, swarm } = clusters;
   const swarmIds = group.members.map(({ service }) => service.ID);
   const [imported, services, swarmNodes, skepNodes] = await Promise.all([
-    skep.call<readonly MigratingService[]>(MIGRATING_PATH),
+    counterpartsOf(
+      skep,
+      group.members.map(({ service }) => service),
+    ),
     swarm.call<readonly (SwarmService & { UpdatedAt?: string })[]>(
       "/services",
       filtered({ id: swarmIds }),

@@ -11,6 +11,7 @@ import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { locked } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";
 import { readSwarm } from "../swarm/swarm-driver.ts";
+import { counterpartsOf } from "./clusters-driver.ts";
 import type { ClusterName } from "./facts.ts";
 import type { SwarmState } from "./finish.ts";
 import { finish } from "./finish-driver.ts";
@@ -90,7 +91,8 @@ async function status(context: CliContext, options: EngineOption & OutputOptions
   const isOver = imported.length === 0 && Swarm?.LocalNodeState === "inactive";
   const isLeaving = imported.some(({ Migration }) => Migration.heading === "out");
   const swarm = isOver || isLeaving ? undefined : await readSwarm(engine);
-  const rows = statusOf(swarm, swarm === undefined ? [] : groupsOf(swarm), imported);
+  const counterparts = await counterpartsOf(context.api(), swarm?.services ?? []);
+  const rows = statusOf(swarm, swarm === undefined ? [] : groupsOf(swarm), counterparts);
   const isForPeople = options.json !== true && options.format === undefined;
   if (isOver && isForPeople) {
     context.write("No migration is under way: this machine's engine is in no Swarm.\n");

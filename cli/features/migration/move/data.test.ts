@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { drive, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";
+import { withRedeployed } from "./redeployed.ts";
 import { specDigest } from "./swarm-spec.ts";
 import { FakeClusters, spec } from "./testing.ts";
 import { homesFor, refusalOfMove } from "./to-skep.ts";
@@ -56,6 +57,32 @@ describe("the way back", () => {
     world.member("db").skep.tasks = [];
     const facts = factsOf(world, [home("data", "c")], { b: ["data"], c: ["data"] });
     expect([refusalOfBack(facts, false), hostsBack(facts)]).toEqual([undefined, ["c"]]);
+  });
+
+  test("names a scaling to 0, and the home where --force starts the service", async () => {
+    const world = await inSkep(DB);
+    scaled(world.member("db").skep, 0);
+    world.tick(10);
+    const facts = factsOf(world, [home("data", "c")], { b: ["data"], c: ["data"] });
+    expect(refusalOfBack(facts, false)).toMatch(
+      /Replicas \(1 in the Swarm, 0 in Skep\).*--force\. The Swarm then starts db on c, where/,
+    );
+    expect([refusalOfBack(facts, true), hostsBack(facts)]).toEqual([undefined, ["c"]]);
+  });
+
+  test("takes a service that was deployed again, and names its other spec", async () => {
+    const world = await inSkep(DB);
+    const member = world.member("db");
+    const { skep, swarm } = member;
+    const own = { ID: skep.id, Version: { Index: skep.version }, Spec: skep.spec };
+    const found = (Spec) => withRedeployed([], [own], [{ ID: swarm.id, Spec }]);
+    expect(found(DB)).toEqual([]);
+    member.migration = found(swarm.spec)[0].Migration;
+    skep.spec = spec("db", { Mounts: [volume("other")] });
+    expect(refusalOfBack(world.look(), false)).toContain("older spec: Mounts");
+    skep.spec = own.Spec;
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS)).toBeUndefined();
+    expect(world.member("db").swarm.spec.Mode.Replicated.Replicas).toBe(1);
   });
 
   test("says that it ends the backups", async () => {

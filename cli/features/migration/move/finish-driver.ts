@@ -12,6 +12,7 @@ import { joinLines } from "../../../output.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
+import { counterpartsOf } from "./clusters-driver.ts";
 import { leavingOrder, type SwarmState, whyNotFinish } from "./finish.ts";
 import { saveSwarm } from "./save-driver.ts";
 import { statusOf } from "./status.ts";
@@ -39,7 +40,7 @@ export async function finish(context: CliContext, asked: Finish): Promise<void> 
   }
   const nodes = await connectNodes(skep);
   if (!imported.some(({ Migration }) => Migration.heading === "out")) {
-    await prepare(context, asked, nodes, list);
+    await prepare(context, asked, nodes);
     const out = (await list()).map(({ ID, Migration }) => ({
       ID,
       Migration: { ...Migration, heading: "out" as const },
@@ -66,11 +67,14 @@ async function prepare(
   context: CliContext,
   { engine, output, asks, signal }: Finish,
   nodes: readonly ConnectedNode[],
-  list: () => Promise<MigratingService[]>,
 ): Promise<void> {
   const check = async (): ReturnType<typeof readSwarm> => {
     const swarm = await readSwarm(engine);
-    const reasons = whyNotFinish(swarm, statusOf(swarm, groupsOf(swarm), await list()), nodes);
+    const reasons = whyNotFinish(
+      swarm,
+      statusOf(swarm, groupsOf(swarm), await counterpartsOf(context.api(), swarm.services)),
+      nodes,
+    );
     if (reasons.length === 0) return swarm;
     const lines = ["the engines stay in the Swarm:", ...reasons.map((one) => `  ${one}`)];
     throw new CliError(EXIT.failed, lines.join("\n"));

@@ -3,7 +3,7 @@ import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { Way } from "../swarm/choice.ts";
 import { hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
 import { lossesOfBack } from "./differences.ts";
-import { type Facts, type Member, namesOf, wayOf } from "./facts.ts";
+import { type Facts, type Member, namesOf, nodeOf, wayOf } from "./facts.ts";
 import { seenHomes, unsettledVolume } from "./homes.ts";
 import { keepVolumes, releaseVolumes } from "./places.ts";
 import { isIdle, isJob, otherSpecInSwarm, troubleOfNodes } from "./refusals.ts";
@@ -97,7 +97,18 @@ export function refusalOfBack(facts: Facts, isForced: boolean): string | undefin
     ...facts.members.flatMap((member) => otherSpecInSwarm(facts, member) ?? []),
     ...restarting.flatMap((member) => otherDataOf(facts, member) ?? []),
   ];
-  return losses.length === 0 ? undefined : `${losses.join("; ")}. To go back anyway, add --force`;
+  if (losses.length === 0) return undefined;
+  const starts = restarting.flatMap((member) => startOfResting(facts, member) ?? []);
+  return [losses.join("; "), "To go back anyway, add --force", ...starts].join(". ");
+}
+
+/** The Swarm knows no homes, so a service that went back with 0 replicas could start anywhere later. */
+function startOfResting(facts: Facts, member: Member): string | undefined {
+  const { places } = wayBackOf(facts, member);
+  const isResting = member.skep.spec.Mode?.Replicated?.Replicas === 0;
+  if (!isResting || places.length === 0 || !hasData(facts, member)) return undefined;
+  const hosts = new Set(places.map(({ nodeId }) => nodeOf(facts, nodeId)?.hostname ?? nodeId));
+  return `The Swarm then starts ${member.name} on ${[...hosts].join(" and ")}, where its data are`;
 }
 
 function begin(facts: Facts, isForced: boolean): Step | undefined {

@@ -12,7 +12,7 @@ import { joinLines } from "../../../output.ts";
 import { connectNodes } from "../nodes-driver.ts";
 import { type Group, groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
-import { type Clusters, logOf, look, write } from "./clusters-driver.ts";
+import { type Clusters, counterpartsOf, logOf, look, write } from "./clusters-driver.ts";
 import { type ClusterName, TITLES } from "./facts.ts";
 import { drive, type GroupPorts, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";
@@ -42,8 +42,7 @@ const LINE_MS = 5_000;
 export async function travel(context: CliContext, asked: Travel): Promise<void> {
   const { to, engine: swarm } = asked;
   const skep = context.api();
-  const list = (): Promise<MigratingService[]> => skep.call(MIGRATING_PATH);
-  const imported = await list();
+  const imported = await skep.call<readonly MigratingService[]>(MIGRATING_PATH);
   if (imported.some(({ Migration }) => Migration.heading === "out")) {
     const message = "the engines are leaving the Swarm: run `skep migrate finish` again";
     throw new CliError(EXIT.failed, message);
@@ -52,7 +51,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   const clusters = { skep, swarm, nodes };
   const snapshot = await readSwarm(swarm, ({ ID }) => nodes.find((n) => n.swarmId === ID)?.engine);
   const all = groupsOf(snapshot);
-  const rows = statusOf(snapshot, all, imported);
+  const rows = statusOf(snapshot, all, await counterpartsOf(skep, snapshot.services));
   const rowOf = (name: string): State | undefined => rows.find((r) => r.Service === name)?.State;
   const groups = chooseGroups(all, asked.names).flatMap((group) => {
     const members = group.members.filter(
@@ -80,7 +79,8 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   }
   if (to === "swarm") return;
   const after = await readSwarm(swarm);
-  context.write(`${adviceOf(statusOf(after, groupsOf(after), await list()))}\n`);
+  const counterparts = await counterpartsOf(skep, after.services);
+  context.write(`${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
 }
 
 async function announce(

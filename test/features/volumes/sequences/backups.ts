@@ -114,11 +114,17 @@ export const BACKUPS: Sequences = {
   },
 
   D11: {
-    title: "a volume that binds a folder is backed up, and one with other options is refused by name",
+    title:
+      "a volume that binds a folder is backed up, and one with other options is refused by name",
     async play(stage) {
       const bind = (device: string) => ({ type: "none", o: "bind", device });
       const create = (host, name: string, options: object) =>
-        host.engine("volume", "create", ...Object.entries(options).map((one) => `-o${one.join("=")}`), name);
+        host.engine(
+          "volume",
+          "create",
+          ...Object.entries(options).map((one) => `-o${one.join("=")}`),
+          name,
+        );
       for (const host of stage.hosts.nodes) {
         await host.runOk("mkdir", "-p", "/srv/d11", "/srv/filed");
         await create(host, "d11", bind("/srv/d11"));
@@ -134,7 +140,10 @@ export const BACKUPS: Sequences = {
       };
       const volumes = { rows: { driver_opts: bind("/srv/filed") } };
       await ok(stage.skepIn(stage.project("filed", { services: { db }, volumes }), "up"));
-      for (const [service, volume] of [["d11", "d11"], ["filed_db", "filed_rows"]]) {
+      for (const [service, volume] of [
+        ["d11", "d11"],
+        ["filed_db", "filed_rows"],
+      ]) {
         await stage.exec(service, "echo row > /data/rows");
         assert.match(await ok(backUp(stage, volume)), /\(4 ?B\).* were paused/);
         assert.equal((await snapshots(stage, volume)).length, 1);
@@ -161,7 +170,9 @@ export const BACKUPS: Sequences = {
       const replace = (name: string) => update(stage, "--detach=false", "-q", mount(name), "lost");
       await replace("beside");
       await ok(backUp(stage, "beside"));
-      await eventually("the volume is removed", SOON_MS, () => ok(stage.skep("volume", "rm", "lost")));
+      await eventually("the volume is removed", SOON_MS, () =>
+        ok(stage.skep("volume", "rm", "lost")),
+      );
       renameSync(folder, `${folder}-unmounted`);
       mkdirSync(folder);
       for (const name of ["lost", "third"]) {

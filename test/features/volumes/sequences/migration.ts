@@ -77,7 +77,10 @@ export const MIGRATION: Sequences = {
       await ok(stage.skep("volume", "move", "s_data", "host-1"));
       await write(1);
       await scale(stage, "dockerOk", 0);
-      assert.match(await refused(migrate(stage, "back")), /Replicas \(1 in the Swarm, 0 in Skep\)/);
+      assert.match(
+        await refused(migrate(stage, "back")),
+        /Replicas \(1 in the Swarm, 0 in Skep\).* starts s_db on host-1/,
+      );
       await stage.manager.engine("node", "update", "--availability", "pause", "host-1");
       assert.match(await refused(migrate(stage, "back", "--force")), /host-1, whose availability/);
       await onlyIn(stage, undefined);
@@ -131,6 +134,31 @@ export const MIGRATION: Sequences = {
         const { stderr } = await stage.skep("migrate", "back", "s_db");
         return stderr.includes("the data of its secrets");
       });
+    },
+  },
+  redeployed: {
+    title: "a stack that was removed from Skep and deployed again goes back with its newest data",
+    hosts: SWARM,
+    async play(stage) {
+      const db = { ...DB, volumes: ["data:/data"] };
+      const file = await deployed(stage, { services: { db }, volumes: { data: {} } });
+      const write = diary(stage, "/data");
+      await write(2);
+      await ok(stage.skep("migrate", "import"));
+      await ok(migrate(stage, "move"));
+      await ok(stage.skep("stack", "rm", "s"));
+      await ok(stage.skepIn(join(file, ".."), "up"));
+      await ok(stage.skep("volume", "move", "s_data", "host-3"));
+      await write(3);
+      assert.match(await ok(stage.skep("migrate", "status")), /s_db +in Skep/);
+      await stage.manager.dockerOk("service", "update", "-d", "--label-add", "note=x", "s_db");
+      assert.match(await refused(migrate(stage, "back")), /s_db changed in Skep.*Labels/);
+      await stage.manager.dockerOk("service", "update", "-d", "--label-rm", "note", "s_db");
+      await ok(migrate(stage, "back"));
+      await write(3);
+      await ok(stage.skep("migrate", "import"));
+      await ok(migrate(stage, "move"));
+      await write(3);
     },
   },
   "swarm-changes": {

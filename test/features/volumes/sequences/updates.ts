@@ -104,6 +104,48 @@ export const UPDATES: Sequences = {
     },
   },
 
+  "crash-meanwhile": {
+    title: "a crash during a hopeless update brings back the spec that worked",
+    async play(stage) {
+      await create(stage, "frail", "--mount", "src=frail,dst=/data", "--restart-delay", "1s");
+      const { host, id } = await stage.container("frail");
+      const failure = refused(update(stage, "frail", "--reserve-memory", "1000g"));
+      await eventually("the update has begun", SOON_MS, async () =>
+        /Pending/.test(await stage.manager.dockerOk("service", "ps", "frail")),
+      );
+      await host.engine("kill", id);
+      assert.match(await failure, /paused/);
+      await eventually("the old spec runs again", SOON_MS, async () =>
+        (await idsOf(stage, "frail")).some((one) => one !== id),
+      );
+    },
+  },
+
+  outgoing: {
+    title:
+      "a global service's constraints and a job's update stop nothing for a spec that can't start",
+    async play(stage) {
+      const on = (host: string) => `node.hostname==${host}`;
+      await create(stage, "each", "--mode", "global", "--constraint", on("host-1"));
+      const to = (host: string) => ["--constraint-rm", on("host-1"), "--constraint-add", on(host)];
+      await refuseAll(stage, "each", [
+        [...NO_IMAGE, ...to("host-2")],
+        [/no suitable node/, ...to("typo")],
+      ]);
+      await ok(update(stage, "each", ...to("host-2")));
+      assert.equal((await stage.container("each")).host.name, "host-2");
+
+      const job = ["service", "create", "-d", "--no-resolve-image", "--mode", "replicated-job"];
+      const flags = ["--name", "work", "--stop-signal", "SIGKILL", "--mount", "src=work,dst=/data"];
+      await stage.manager.dockerOk(...job, ...flags, BUSYBOX_IMAGE, ...SLEEP);
+      const { id } = await stage.container("work");
+      assert.match(await refused(update(stage, "work", "--image", MISTYPED)), /No such image/);
+      assert.deepEqual(await idsOf(stage, "work"), [id]);
+      await ok(update(stage, "work", "--image", BUSYBOX_IMAGE, "--args", "true"));
+      assert.deepEqual(await idsOf(stage, "work"), []);
+    },
+  },
+
   "own-room": {
     title: "a host port, a fixed address and a full network of the old task count as free",
     async play(stage) {

@@ -1,0 +1,33 @@
+/**
+ * Finds the services that were removed from Skep after their move, and deployed there again. They
+ * have lost their migration, but their names still tie them to the Swarm's services.
+ */
+import type { MigratingService } from "../../../../shared/features/migration/api.ts";
+import type { ApiService } from "../../../commands/api-types.ts";
+import { isJob } from "../../stacks/waiting/snapshot.ts";
+import type { SwarmService } from "../swarm/snapshot.ts";
+import { isNoted, specDigest } from "./swarm-spec.ts";
+
+/** Adds them as services that have moved. Only the first step of `back` stores that. */
+export function withRedeployed(
+  imported: readonly MigratingService[],
+  skep: readonly ApiService[],
+  swarm: readonly SwarmService[],
+): readonly MigratingService[] {
+  const redeployed = swarm.flatMap(({ ID: swarmId, Spec: theirs }): readonly MigratingService[] => {
+    const own = skep.find(({ Spec }) => Spec.Name === theirs.Name);
+    const isKnown = imported.some(
+      ({ ID, Migration }) => ID === own?.ID || Migration.swarmId === swarmId,
+    );
+    // A move leaves no note on a service without tasks.
+    const isIdle = !isNoted(theirs) && (isJob(theirs) || theirs.Mode?.Replicated?.Replicas === 0);
+    if (own === undefined || isKnown || !(isIdle || isNoted(theirs))) return [];
+    const swarmDigest = specDigest(theirs);
+    const way = isIdle ? "idle" : "restart";
+    const Migration = { swarmId, swarmDigest, stage: "serving", way, places: [] } as const;
+    return [
+      { ID: own.ID, Name: theirs.Name, Version: own.Version.Index, Spec: own.Spec, Migration },
+    ];
+  });
+  return [...imported, ...redeployed];
+}
