@@ -27,7 +27,7 @@ const NEWEST_NODE = "node@latest";
 const INSTALL_TIMEOUT_MS = 600_000;
 
 const CHECKS: Readonly<Record<string, readonly string[]>> = {
-  "generated code is fresh": ["npm", "run", "--silent", "proto:check"],
+  "generated code is fresh": ["npm", "run", "--silent", "proto", "--", "--check"],
   lint: ["npm", "run", "--silent", "lint"],
   types: ["npm", "run", "--silent", "typecheck"],
   "unused files and packages": ["npx", "knip", "--include", "files,dependencies,unlisted"],
@@ -69,8 +69,8 @@ async function verify(steps: Steps, folder: string): Promise<void> {
   await steps.run("a cluster with exec on the newest Node", async () => {
     if (skipBecause(cannotInstall())) return EMPTY_REPORT;
     // The hosts run skepd with the Node that runs the test.
-    const scenario = ["test/features/swarm/main.ts", "--only", "daemon: exec"];
-    return check([(await newest).program, "--import", "tsx", ...scenario]);
+    const scenario = ["test/programs/main.ts", "scenario", "swarm", "--only", "daemon: exec"];
+    return check([(await newest).program, "--import", "tsx", ...scenario, "--no-build"]);
   });
 }
 

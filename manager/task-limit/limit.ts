@@ -46,7 +46,7 @@ const MIB = 2 ** 20;
 
 /**
  * A task with Docker's default history of five takes 10 KB of the leader's heap and 41 KB of its
- * process (`npm run bench:task-memory`). The rest is room for bursts and for the garbage collector.
+ * process (`npm run bench -- task-memory`). The rest is room for bursts and for the garbage collector.
  * `base` is what a manager needs without tasks; a heap's limit includes the young generation.
  */
 const COST = {

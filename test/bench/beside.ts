@@ -1,7 +1,7 @@
 /** Runs a benchmark with a release and with this checkout in turns, and compares their figures. */
 import { fileURLToPath } from "node:url";
 import { table } from "../../cli/output.ts";
-import { oneOf, wholeNumber } from "../lib/options.ts";
+import { oneOf, optional, type Values, whole } from "../lib/options.ts";
 import { buildRelease, RELEASES } from "../lib/release.ts";
 import { median } from "./raft/quantile.ts";
 
@@ -25,14 +25,13 @@ export interface Figure {
   readonly aim?: number;
 }
 
-/** For `readOptions`. */
-export const BESIDE_OPTIONS = {
-  beside: { type: "string" },
-  turns: { type: "string", default: "1" },
-} as const;
-
 /** The benchmarks start managers as skepd does, and those of 0.1.0 start differently. */
 const COMPARABLE = RELEASES.filter((release) => release !== "0.1.0");
+
+export const BESIDE_OPTIONS = {
+  beside: optional("runs in turns with this release", "VERSION", oneOf(COMPARABLE)),
+  turns: whole("how often each build runs", 1),
+};
 
 /**
  * Lets the other build run until that gives way too. The shorter the steps between, the more alike
@@ -56,15 +55,13 @@ export const ALONE: Turn = {
 
 /** Without `--beside`, this build runs alone. */
 export async function runBeside(
-  options: { readonly beside?: string | undefined; readonly turns: string },
+  { beside: name, turns }: Values<typeof BESIDE_OPTIONS>,
   run: (turn: Turn) => Promise<readonly Figure[]>,
 ): Promise<void> {
-  const turns = wholeNumber("turns", options.turns, 1);
-  if (options.beside === undefined) {
+  if (name === undefined) {
     for (let turn = 0; turn < turns; turn++) await run(ALONE);
     return;
   }
-  const name = oneOf("beside", options.beside, COMPARABLE);
   const release: Build = { name, folder: await buildRelease(name) };
   const ours: Figure[] = [];
   const theirs: Figure[] = [];

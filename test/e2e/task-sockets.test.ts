@@ -12,7 +12,7 @@ const WAIT_MS = 60_000;
 const ENGINES = ["docker-28", "podman", "docker-20", "none"] as const;
 const READ = ["--label", "skep.api=read"];
 
-// It takes minutes, so only `npm run scenarios` runs it.
+// It takes minutes, so only `npm run scenario -- api-sockets` runs it.
 const isLeftOut = !LONG || ON_SWARM || unavailable(...HOSTS_NEED);
 
 describe.skipIf(isLeftOut)("task sockets", { timeout: 240_000 }, () => {

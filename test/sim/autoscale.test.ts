@@ -133,44 +133,36 @@ function turnsOf(counts: readonly number[]): number {
   return steps.filter((direction, at) => direction !== (steps[at - 1] ?? direction)).length;
 }
 
-const CHOSEN = process.env["AUTOSCALE_SEEDS"]?.split(",").map(Number);
-
-testSeeds(
-  "counts follow curves of load, seed %i",
-  { early: CHOSEN ?? [1], later: [] },
-  async (seed) => {
-    let replay: Replay | undefined;
-    const { violation, trace } = await simulate({
-      seed,
-      faults: [],
-      faultsMs: (SECONDS + 2) * 1_000,
-      managers: 3,
-      workers: 3,
-      plant: (simulation) => {
-        replay = new Replay(simulation);
-        void replay.run();
-      },
-      onChanges: ({ changes }) => {
-        for (const { table, after } of changes) {
-          if (table === "task" && after) replay?.serviceOf.set(after.id, after.serviceName);
-          if (table !== "service" || after === undefined) continue;
-          // A restarted manager applies old entries again.
-          if (replay?.isNewest(after.meta.versionIndex))
-            replay.stored.set(after.spec.Name ?? "", wantedReplicas(after));
-        }
-      },
-    });
-    expect(violation && [...trace, violation.message].join("\n")).toBeUndefined();
-    for (const [name, curve] of Object.entries(CURVES)) {
-      const counts = replay?.counts.get(name) ?? [];
-      const changes = counts.flatMap((count, s) =>
-        count === counts[s - 1] ? [] : `${s}s:${count}`,
-      );
-      const story = `${name}: ${changes.join(" ")}`;
-      expect(turnsOf(counts), story).toBeLessThanOrEqual(curve.turns);
-      for (const [second, right] of Object.entries(curve.counts)) {
-        expect(right, `at ${second} s of ${story}`).toContain(counts[Number(second)]);
+testSeeds("counts follow curves of load, seed %i", { early: [1], later: [] }, async (seed) => {
+  let replay: Replay | undefined;
+  const { violation, trace } = await simulate({
+    seed,
+    faults: [],
+    faultsMs: (SECONDS + 2) * 1_000,
+    managers: 3,
+    workers: 3,
+    plant: (simulation) => {
+      replay = new Replay(simulation);
+      void replay.run();
+    },
+    onChanges: ({ changes }) => {
+      for (const { table, after } of changes) {
+        if (table === "task" && after) replay?.serviceOf.set(after.id, after.serviceName);
+        if (table !== "service" || after === undefined) continue;
+        // A restarted manager applies old entries again.
+        if (replay?.isNewest(after.meta.versionIndex))
+          replay.stored.set(after.spec.Name ?? "", wantedReplicas(after));
       }
+    },
+  });
+  expect(violation && [...trace, violation.message].join("\n")).toBeUndefined();
+  for (const [name, curve] of Object.entries(CURVES)) {
+    const counts = replay?.counts.get(name) ?? [];
+    const changes = counts.flatMap((count, s) => (count === counts[s - 1] ? [] : `${s}s:${count}`));
+    const story = `${name}: ${changes.join(" ")}`;
+    expect(turnsOf(counts), story).toBeLessThanOrEqual(curve.turns);
+    for (const [second, right] of Object.entries(curve.counts)) {
+      expect(right, `at ${second} s of ${story}`).toContain(counts[Number(second)]);
     }
-  },
-);
+  }
+});

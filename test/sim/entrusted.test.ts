@@ -167,8 +167,7 @@ class Scenario {
   }
 }
 
-const CHOSEN = process.env["ENTRUSTED_SEEDS"]?.split(",").map(Number);
-const SEEDS = CHOSEN ? { early: CHOSEN, later: [] } : { early: [3], later: [1, 2, 4] };
+const SEEDS = { early: [3], later: [1, 2, 4] };
 
 testSeeds("keeps what was entrusted, seed %i", SEEDS, async (seed) => {
   let scenario: Scenario | undefined;

@@ -10,7 +10,7 @@ async function expectClean(seed: number, tasks: number): Promise<void> {
   expect(made).toBeGreaterThanOrEqual(tasks);
 }
 
-/** `npm run sim:churn` plays 10,000. */
+/** `npm run scenario -- sim-churn` plays 10,000. */
 const MANY = Number(process.env["CHURN_TASKS"] ?? 1_200);
 
 test("many tasks share a /24 across leader changes, restarts and network cuts", {

@@ -9,8 +9,11 @@ export interface Seeds {
   readonly later: readonly number[];
 }
 
+/** `npm run scenario -- sim-tests` sets them. */
+const CHOSEN = process.env["SIM_SEEDS"]?.split(",").map(Number);
+
 /** @param name has `%i` where the seed goes */
 export function testSeeds(name: string, seeds: Seeds, play: (seed: number) => Promise<void>): void {
-  test.each(seeds.early)(name, play);
-  test.each(seeds.later)(name, LONG, play);
+  test.each(CHOSEN ?? seeds.early)(name, play);
+  test.each(CHOSEN ? [] : seeds.later)(name, LONG, play);
 }

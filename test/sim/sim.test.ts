@@ -1,4 +1,4 @@
-/** A fixed set of seeds, which must be reproducible. `npm run sim:forever` continues. */
+/** A fixed set of seeds, which must be reproducible. `npm run scenario -- sim --forever` continues. */
 import { describe, expect, test } from "vitest";
 import { testSeeds } from "./seeds.ts";
 import { simulate } from "./simulation.ts";
@@ -21,7 +21,11 @@ const SEEDS_OF_BUGS: readonly (readonly [number, string])[] = [
 
 async function expectSafe(seed: number): Promise<void> {
   const { violation, trace, undecided } = await simulate({ seed });
-  const story = violation && [...trace, violation.message, `npm run sim -- --seed ${seed}`];
+  const story = violation && [
+    ...trace,
+    violation.message,
+    `npm run scenario -- sim --seed ${seed}`,
+  ];
   expect(story?.join("\n")).toBeUndefined();
   expect(undecided).toBe(false);
 }

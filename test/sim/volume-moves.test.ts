@@ -234,8 +234,7 @@ class Scenario {
   }
 }
 
-const CHOSEN = process.env["MOVE_SEEDS"]?.split(",").map(Number);
-const SEEDS = CHOSEN ? { early: CHOSEN, later: [] } : { early: [1], later: [] };
+const SEEDS = { early: [1], later: [] };
 
 testSeeds("moves volumes without a second writer or a lost write, seed %i", SEEDS, async (seed) => {
   let scenario: Scenario | undefined;

@@ -7,10 +7,9 @@ import { type Rng, seededRng } from "../../../shared/util/rng.ts";
 import { SimCluster, SimManager } from "../testing/sim-cluster.ts";
 
 /** Seeds 208, 226 and 229 found a bug with restored snapshots. */
-const SEEDS: readonly number[] =
-  process.env["SIM_SEEDS"] === undefined
-    ? [1, 2, 3, 4, 5, 6, 208, 226, 229]
-    : Array.from({ length: Number(process.env["SIM_SEEDS"]) }, (_, i) => i + 1);
+const USUAL_SEEDS = [1, 2, 3, 4, 5, 6, 208, 226, 229];
+/** `npm run scenario -- sim-tests` sets others. */
+const SEEDS = process.env["SIM_SEEDS"]?.split(",").map(Number) ?? USUAL_SEEDS;
 
 interface Faults {
   readonly down: Set<SimManager>;

@@ -1,5 +1,5 @@
 /**
- * Loaded into a process that is measured, before its own module: tells main.ts how late the event
+ * Loaded into a process that is measured, before its own module: tells bench.ts how late the event
  * loop runs. Plain JavaScript, so that managers run as they are shipped, without a loader.
  * It only sends: a listener here would take messages that come before the manager listens.
  */

@@ -1,4 +1,4 @@
-/** The IPC messages between main.ts and fleet.ts. */
+/** The IPC messages between bench.ts and fleet.ts. */
 
 export type ToFleet =
   | {

@@ -8,7 +8,7 @@ const FIRST_PORT = 10_001;
 /** A machine has no room for a container per port. */
 const PORTS_A_SERVICE = 1_000;
 const BOUND_MS = 300_000;
-/** Every engine has the image. Sharing it would be timed too, and `bench:images` measures that. */
+/** Every engine has the image. Sharing it would be timed too, and `npm run bench -- images` measures that. */
 const CREATE = "/services/create?resolveImage=never";
 
 /** @returns milliseconds until the last port of each service answers on every node */

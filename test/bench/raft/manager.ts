@@ -1,4 +1,4 @@
-/** One manager's consensus in its own process, driven by main.ts. */
+/** One manager's consensus in its own process, driven by cluster.ts. */
 import { readFileSync } from "node:fs";
 import { startConsensusThread } from "../../../manager/raft/host/consensus-driver.ts";
 import { spawnRaftThread } from "../../../manager/raft/host/thread-driver.ts";

@@ -1,7 +1,9 @@
 /** A real Docker Swarm on test hosts, and Skep beside it. `host.engine` drives the Swarm. */
+
 import { SKEP, SKEPD } from "../../lib/cluster.ts";
 import type { EngineName } from "../../lib/hosts/engines.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
+import { choice } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 
 const WAIT_MS = 120_000;
@@ -66,4 +68,13 @@ function allReady(count: number, docker: (...args: string[]) => Promise<string>)
     const states = (await docker("node", "ls", "--format", "{{.Status}}")).split("\n");
     return states.filter((state) => state === "Ready").length === count;
   });
+}
+
+export const MANAGER_ENGINE = choice("the managers' engine; the worker has the other", [
+  "docker-28",
+  "docker-20",
+]);
+
+export function otherEngine(engine: EngineName): EngineName {
+  return engine === "docker-20" ? "docker-28" : "docker-20";
 }

@@ -6,8 +6,8 @@ import type { Hosts } from "../../lib/hosts.ts";
 import type { Project } from "./project.ts";
 import { ComposeProject, SkepProject } from "./sides.ts";
 
-/** `npm run compose` sets it. CI leaves out what takes long. */
-export const LONG: boolean = process.env["COMPOSE_LONG"] === "1";
+/** `npm run scenario -- stacks` sets it. CI leaves out what takes long. */
+export const LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
 
 interface Common {
   /** CI leaves the case out. */

@@ -1,4 +1,4 @@
-/** The cases of `npm run volumes` that back up to S3 and restore. Each has hosts of its own. */
+/** The cases that back up to S3 and restore. Each has hosts of its own. */
 import type { EngineName } from "../../lib/hosts/engines.ts";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
 import { bringOldHomeBack, restoreAfterDeath, restoreOnNewCluster } from "./dead-home.ts";

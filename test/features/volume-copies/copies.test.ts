@@ -45,7 +45,7 @@ async function pass(days: number): Promise<void> {
   await operator.sleep(15);
 }
 
-/** Takes the model's steps, as in `npm run data-model -- --play`. */
+/** Takes the model's steps, as in `npm run scenario -- data-model --play`. */
 async function played(text: string): Promise<void> {
   const { setup, steps } = parseSequence(text);
   await start(setup);

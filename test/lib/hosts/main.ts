@@ -1,21 +1,17 @@
 /** `npm run hosts -- --count 3` runs a swarm until Ctrl-C. */
 import { startHosts } from "../hosts.ts";
-import { oneOf, readOptions, wholeNumber } from "../options.ts";
-import { ENGINES, type EngineName } from "./engines.ts";
+import { choice, readOptions, whole } from "../options.ts";
+import { ENGINE } from "./engine-option.ts";
 
-const values = readOptions({
-  count: { type: "string", default: "3" },
-  managers: { type: "string", default: "1" },
-  engine: { type: "string", default: "docker-28" },
-  orchestrator: { type: "string", default: "skep" },
+const options = readOptions("npm run hosts -- [options] runs a swarm until Ctrl-C.", {
+  count: whole("how many hosts", 3),
+  managers: whole("how many of them are managers", 1),
+  engine: ENGINE,
+  orchestrator: choice("what forms the swarm", ["skep", "swarm"]),
 });
-const count = wholeNumber("count", values.count, 1);
-const managers = wholeNumber("managers", values.managers, 1);
 // A second signal must not interrupt the cleanup.
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => process.exit(130));
-const engine = oneOf("engine", values.engine, Object.keys(ENGINES) as EngineName[]);
-const orchestrator = oneOf("orchestrator", values.orchestrator, ["skep", "swarm"] as const);
-const hosts = await startHosts({ count, managers, engine, orchestrator });
+const hosts = await startHosts(options);
 hosts.image();
 await hosts.init();
 console.log(`folder ${hosts.folder}`);

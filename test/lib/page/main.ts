@@ -1,29 +1,17 @@
-/**
- * Serves the page with a fake cluster, to work on the page:
- *
- *     npm run page [-- --nodes 30 --tasks 300 --changes 2 --port 8090 --troubles crash-loop,disk]
- */
-import { readOptions, wholeNumber } from "../options.ts";
+/** Serves the page with a fake cluster, to work on the page. */
+import { listOf, oneOf, optional, readOptions, whole } from "../options.ts";
 import { FakePage } from "./fake-cluster-server.ts";
 import { TROUBLES, type Trouble } from "./fake-troubles.ts";
 
-const values = readOptions({
-  nodes: { type: "string", default: "30" },
-  tasks: { type: "string", default: "300" },
-  changes: { type: "string", default: "2" },
-  port: { type: "string", default: "8090" },
-  troubles: { type: "string", default: "" },
+const about = "npm run page -- [options] serves the page with a fake cluster.";
+const staged = listOf(oneOf(Object.keys(TROUBLES) as Trouble[]));
+const { troubles = [], ...sizes } = readOptions(about, {
+  nodes: whole("how many nodes", 30),
+  tasks: whole("how many tasks", 300, 0),
+  changes: whole("how many tasks change each second", 2, 0),
+  port: whole("where it listens", 8090, 0),
+  troubles: optional("stages these, such as crash-loop,disk", "NAMES", staged),
 });
-const page = new FakePage({
-  nodes: wholeNumber("nodes", values.nodes, 1),
-  tasks: wholeNumber("tasks", values.tasks),
-  changes: wholeNumber("changes", values.changes),
-  port: wholeNumber("port", values.port),
-  healthy: true,
-});
-for (const name of values.troubles.split(",").filter(Boolean)) {
-  if (!Object.hasOwn(TROUBLES, name))
-    throw new Error(`--troubles: ${name}: expected some of ${Object.keys(TROUBLES).join(", ")}`);
-  page.stage(name as Trouble);
-}
+const page = new FakePage({ ...sizes, healthy: true });
+for (const name of troubles) page.stage(name);
 console.log(await page.start());

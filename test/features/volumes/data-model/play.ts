@@ -183,6 +183,6 @@ export function formatFailure({ violation, sequence, transcript }: Failure): str
   return [
     `${violation.kind}: ${violation.detail}`,
     ...transcript.map((line) => `  ${line}`),
-    `npm run data-model -- --play "${formatSequence(sequence)}"`,
+    `npm run scenario -- data-model --play "${formatSequence(sequence)}"`,
   ].join("\n");
 }

@@ -1,0 +1,153 @@
+/** Real managers and many agents with fake runtimes, on loopback. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  choice,
+  flag,
+  optional,
+  refuse,
+  type Values,
+  whole,
+  wholeFrom,
+} from "../../lib/options.ts";
+import { declare } from "../../programs/program.ts";
+import { ALONE, BESIDE_OPTIONS, type Figure, runBeside, type Turn } from "../beside.ts";
+import { BenchCluster } from "./bench-cluster.ts";
+import {
+  burstFigures,
+  type Figures,
+  joinFigure,
+  leaderMsPerTask,
+  tasksPerSecond,
+} from "./figures.ts";
+import { growthPlot } from "./growth-plot.ts";
+import { startManagers } from "./managers.ts";
+import * as phases from "./phases.ts";
+import { printProfile } from "./profile.ts";
+
+const TASKS_AN_AGENT = 10;
+const PLOTTED_AGENTS = [10, 100, 1_000, 3_000, 10_000];
+
+interface Size {
+  readonly agents: number;
+  readonly replicasPerService: number;
+}
+
+const OPTIONS = {
+  agents: optional("1000 by default", "N", wholeFrom(2)),
+  tasks: optional(`${TASKS_AN_AGENT} for each agent by default`, "N", wholeFrom(1)),
+  services: whole("how many services have the tasks", 10),
+  managers: whole("how many managers", 3),
+  small: flag("200 agents"),
+  full: flag("5,000 agents"),
+  cold: flag("does not wait for standby connections"),
+  kill: flag("kills the leader instead of stopping it"),
+  profile: optional("also shows where the leader's time goes; slower", "FOLDER", String),
+  plot: optional("plots the figures from 10 to 10,000 agents", "FILE.svg", String),
+  until: choice("the last phase", ["end", "burst", "joins"]),
+  ...BESIDE_OPTIONS,
+};
+type Settings = Values<typeof OPTIONS>;
+
+interface Result {
+  /** Missing after `--until joins`. */
+  readonly figures?: Figures;
+  readonly compared: readonly Figure[];
+}
+
+/** Gives way only while its cluster is at rest, without handshakes for standby connections. */
+async function measure(cluster: BenchCluster, size: Size, settings: Settings): Promise<Result> {
+  const { agents, replicasPerService } = size;
+  const { services, managers, until, cold, kill } = settings;
+  const joinCpuMs = await phases.joinNodes(cluster, agents);
+  const compared = [joinFigure(joinCpuMs)];
+  if (until === "joins") return { compared };
+  if (!cold) await phases.awaitStandbys(cluster, agents);
+  await cluster.turn.giveWay();
+  const burst = await phases.startTasks(cluster, services, replicasPerService);
+  const figures = { ...burst, joinCpuMs, quietMs: await phases.startOneAtATime(cluster) };
+  compared.push(...burstFigures(figures));
+  phases.printFairness(cluster, figures);
+  await phases.printTraces(cluster);
+  if (until === "burst") return { figures, compared };
+  compared.push(await phases.listTasks(cluster));
+  await cluster.turn.giveWay();
+  compared.push(await phases.killAgent(cluster));
+  await cluster.turn.giveWay();
+  if (managers >= 3) compared.push(await phases.stopLeader(cluster, kill));
+  compared.push(await phases.restartManagers(cluster));
+  return { figures, compared };
+}
+
+async function measureNewCluster(size: Size, turn: Turn, settings: Settings): Promise<Result> {
+  const { managers, profile } = settings;
+  const folder = mkdtempSync(join(tmpdir(), "skep-bench-cluster-"));
+  let cluster: BenchCluster | undefined;
+  const remove = (): void => {
+    // After a signal they still run, and would write new files.
+    for (const manager of cluster?.managers ?? []) manager.kill();
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  };
+  process.once("exit", remove);
+  try {
+    const options = { folder, count: managers, profileFolder: profile, build: turn.build };
+    cluster = new BenchCluster(await startManagers(options), size.agents, turn);
+    const { pid } = cluster.leader;
+    const result = await measure(cluster, size, settings);
+    await cluster.stop();
+    if (profile !== undefined) printProfile(profile, pid, cluster);
+    return result;
+  } finally {
+    await cluster?.stop();
+    process.off("exit", remove);
+    remove();
+  }
+}
+
+function measureSize(agents: number, turn: Turn, settings: Settings): Promise<Result> {
+  const { managers, services, tasks = TASKS_AN_AGENT * agents } = settings;
+  turn.print(
+    `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
+      `${cpus().length} processors shared by all\n`,
+  );
+  return measureNewCluster(
+    { agents, replicasPerService: Math.ceil(tasks / services) },
+    turn,
+    settings,
+  );
+}
+
+async function plot(file: string, settings: Settings): Promise<void> {
+  if (settings.until === "joins") refuse("--until", "joins", "burst or end with --plot");
+  const runs: (readonly [Figures, agents: number])[] = [];
+  for (const agents of PLOTTED_AGENTS) {
+    const { figures } = await measureSize(agents, ALONE, settings);
+    if (figures !== undefined) runs.push([figures, agents]);
+  }
+  const of = (figure: (figures: Figures, agents: number) => number): readonly number[] =>
+    runs.map((one) => figure(...one));
+  const joinMs = of(({ joinCpuMs }, agents) => joinCpuMs / agents);
+  const svg = growthPlot(PLOTTED_AGENTS, [
+    { title: "tasks to RUNNING a second", values: of(tasksPerSecond) },
+    { title: "the leader's CPU for a task, ms", values: of(leaderMsPerTask) },
+    { title: "the leader's CPU for a join, ms", values: joinMs },
+    { title: "the leader's memory, MiB", values: of(({ leaderMiB }) => leaderMiB) },
+  ]);
+  writeFileSync(file, svg);
+}
+
+export const program = declare({
+  needs: "build",
+  options: OPTIONS,
+  run(settings) {
+    if (settings.plot !== undefined) return plot(settings.plot, settings);
+    const { full, small, cold, agents = full ? 5_000 : small ? 200 : 1_000 } = settings;
+    return runBeside(settings, async (turn) => {
+      // A cold cluster is never at rest, so it ends before the other starts.
+      const own = cold ? { ...turn, giveWay: ALONE.giveWay } : turn;
+      return (await measureSize(agents, own, settings)).compared;
+    });
+  },
+});

@@ -1,0 +1,81 @@
+/**
+ * Measures what a task costs the leader, while it runs and with its history. The limit on a
+ * cluster's tasks follows from these figures (manager/task-limit/limit.ts).
+ */
+
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { whole } from "../../lib/options.ts";
+import { eventually } from "../../lib/wait.ts";
+import { declare } from "../../programs/program.ts";
+import { BenchCluster } from "../cluster/bench-cluster.ts";
+import { joinTokens, startManagers } from "../cluster/managers.ts";
+
+/** Docker's default: a slot keeps its task and four that have ended. */
+const HISTORY = 5;
+const WAIT_MS = 120_000;
+const MIB = 2 ** 20;
+
+async function memoryOf({ leader }: BenchCluster, memoryFile: string): Promise<NodeJS.MemoryUsage> {
+  rmSync(memoryFile, { force: true });
+  process.kill(leader.pid, "SIGUSR2");
+  await eventually("the leader reports its memory", WAIT_MS, () => existsSync(memoryFile));
+  return JSON.parse(readFileSync(memoryFile, "utf8"));
+}
+
+async function measure(
+  cluster: BenchCluster,
+  memoryFile: string,
+  { tasks, agents },
+): Promise<void> {
+  const { api } = cluster.leader;
+  await cluster.join(agents, (await joinTokens(cluster.leader)).Worker);
+  await Promise.all(cluster.fleets.map((fleet) => fleet.connect()));
+  const empty = await memoryOf(cluster, memoryFile);
+  console.log(`no tasks: heap ${mib(empty.heapUsed)}, process ${mib(empty.rss)}`);
+  const network = {
+    Name: "wide",
+    Driver: "overlay",
+    IPAM: { Config: [{ Subnet: "10.64.0.0/12" }] },
+  };
+  await api.call("/networks/create", { method: "POST", body: network });
+  const body = {
+    Name: "web",
+    TaskTemplate: { ContainerSpec: { Image: "fake/fast:1" }, Networks: [{ Target: "wide" }] },
+    Mode: { Replicated: { Replicas: tasks } },
+    UpdateConfig: { Parallelism: 0 },
+  };
+  await api.call("/services/create", { method: "POST", body });
+  for (let kept = 1; kept <= HISTORY; kept++) {
+    if (kept > 1) await api.call("/skep/v1/services/web/restart", { method: "POST", body: {} });
+    await eventually("all tasks run", WAIT_MS, () => cluster.count("running") >= kept * tasks);
+    const now = await memoryOf(cluster, memoryFile);
+    const each = (of: "heapUsed" | "rss"): number => Math.round((now[of] - empty[of]) / tasks);
+    console.log(`${kept} a slot: heap ${each("heapUsed")} bytes, process ${each("rss")} bytes`);
+  }
+}
+
+function mib(bytes: number): string {
+  return `${Math.round(bytes / MIB)} MiB`;
+}
+
+export const program = declare({
+  needs: "build",
+  options: {
+    tasks: whole("how many tasks", 10_000),
+    agents: whole("how many agents", 50, 2),
+  },
+  async run(sizes, run) {
+    const folder = run.folder();
+    const memoryFile = join(folder, "memory.json");
+    const { env } = process;
+    const options = env["NODE_OPTIONS"] ?? "";
+    env["MEMORY_FILE"] = memoryFile;
+    env["NODE_OPTIONS"] = `${options} --import ${new URL("./probe.mjs", import.meta.url).href}`;
+    const managers = await startManagers({ folder, count: 1, profileFolder: undefined });
+    env["NODE_OPTIONS"] = options;
+    const cluster = new BenchCluster(managers, sizes.agents);
+    run.atEnd(() => cluster.stop());
+    await measure(cluster, memoryFile, sizes);
+  },
+});

@@ -1,0 +1,13 @@
+import { ENGINE } from "../../lib/hosts/engine-option.ts";
+import { some } from "../../lib/options.ts";
+import { declare } from "../../programs/program.ts";
+import { runBackupFaults, runDeadHome } from "./cases.ts";
+
+export const program = declare({
+  needs: "hosts",
+  options: { cases: some("what is played", ["dead-home", "faults"]), engine: ENGINE },
+  async run({ cases, engine }, { note }) {
+    if (cases.includes("dead-home")) await runDeadHome(engine, note);
+    if (cases.includes("faults")) await runBackupFaults(engine, note);
+  },
+});

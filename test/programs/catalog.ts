@@ -1,0 +1,174 @@
+/** Every scenario and benchmark. The list loads none of them, which would take many seconds. */
+import type { Program } from "./program.ts";
+
+export type Kind = "scenario" | "bench";
+/** The file lies below test/, and exports `program`. */
+type Entry = readonly [file: string, about: string];
+
+export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = {
+  scenario: {
+    swarm: [
+      "features/swarm/scenario.ts",
+      "tries what Swarm's users rely on, on Skep or on Docker's own Swarm",
+    ],
+    "api-sockets": [
+      "features/api-sockets/scenario.ts",
+      "uses the tasks' Docker sockets on every runtime, while daemons and leaders come and go",
+    ],
+    sites: [
+      "features/sites/scenario.ts",
+      "deploys, restarts and kills under sites that must fail no request",
+    ],
+    stacks: [
+      "features/stacks/scenario.ts",
+      "compares Compose files under Compose and under Skep, and deploys an application under load",
+    ],
+    autoscale: [
+      "features/autoscale/scenario.ts",
+      "lets each signal scale a service under real load, down to zero",
+    ],
+    problems: [
+      "features/problems/scenario.ts",
+      "stages troubles that the page, `skep status` and a webhook must explain",
+    ],
+    entrusted: [
+      "features/volumes/entrusted/scenario.ts",
+      "takes a database through an upgrade and five minutes of faults",
+    ],
+    sequences: [
+      "features/volumes/sequences/scenario.ts",
+      "plays commands in orders that could lose data, also days apart",
+    ],
+    "data-model": [
+      "features/volumes/data-model/scenario.ts",
+      "plays random commands and faults on simulated disks, and checks that none loses data",
+    ],
+    "volume-moves": [
+      "features/volume-moves/scenario.ts",
+      "moves a database between hosts, and kills skepd in every step",
+    ],
+    "volume-backups": [
+      "features/volume-backups/scenario.ts",
+      "backs a database up to S3, loses its home and restores it, and breaks backups midway",
+    ],
+    migration: [
+      "features/migration/scenario.ts",
+      "moves a real Docker Swarm to Skep, back and again, and prints each service's gap",
+    ],
+    "migration-import": [
+      "features/migration/import/scenario.ts",
+      "imports a real Swarm: killed, without the Raft files, repeated, and after changes",
+    ],
+    "migration-mesh": [
+      "features/migration/mesh/scenario.ts",
+      "takes published ports from Docker Swarm's real routing mesh, and gives them back",
+    ],
+    chaos: [
+      "core/chaos/scenario.ts",
+      "puts real managers under random faults, and checks that no acknowledged write is lost",
+    ],
+    soak: [
+      "core/soak/scenario.ts",
+      "lives a cluster's day in an hour on three hosts, and shows what keeps growing",
+    ],
+    "raft-soak": [
+      "core/soak/raft-scenario.ts",
+      "keeps three managers writing at full speed, and fails if they hold an election",
+    ],
+    "raft-conformance": [
+      "conformance/raft/scenario.ts",
+      "runs etcd's Raft scripts against raft-ts",
+    ],
+    properties: [
+      "core/properties-scenario.ts",
+      "checks every property with other examples than CI's",
+    ],
+    sim: [
+      "sim/seeds-scenario.ts",
+      "simulates a whole cluster under faults on virtual time, for any seeds",
+    ],
+    "sim-tests": [
+      "sim/tests-scenario.ts",
+      "plays each simulation that has seeds with others than CI's",
+    ],
+    "sim-churn": [
+      "sim/churn-scenario.ts",
+      "simulates many tasks in one /24 under faults, and checks that no address leaks",
+    ],
+  },
+  bench: {
+    cluster: [
+      "bench/cluster/bench.ts",
+      "measures the control plane: real managers, and thousands of agents with fake runtimes",
+    ],
+    schedule: ["bench/schedule/bench.ts", "measures how fast the scheduler alone places tasks"],
+    "task-memory": [
+      "bench/task-memory/bench.ts",
+      "measures what a task costs the leader in memory",
+    ],
+    connections: [
+      "bench/connections/bench.ts",
+      "measures what an agent's connection costs a manager, beside Node.js alone",
+    ],
+    raft: [
+      "bench/raft/bench.ts",
+      "compares durable writes through Skep's API with those through etcd's",
+    ],
+    failover: [
+      "bench/failover/bench.ts",
+      "measures how long three managers accept no write after losing their leader",
+    ],
+    "heartbeat-gap": [
+      "bench/heartbeat-gap/bench.ts",
+      "measures the longest gaps between Raft's heartbeats, and elections, under load",
+    ],
+    consistency: [
+      "bench/consistency/bench.ts",
+      "measures what it costs a manager to hash its state",
+    ],
+    engine: [
+      "bench/engine/bench.ts",
+      "times containers on one engine, beside the engine alone, Docker Swarm and Nomad",
+    ],
+    network: [
+      "bench/network/bench.ts",
+      "measures virtual addresses, published ports and health checks on real hosts",
+    ],
+    http: [
+      "bench/http/bench.ts",
+      "measures an edge that serves HTTPS, beside HAProxy alone and Traefik",
+    ],
+    volumes: ["bench/volumes/bench.ts", "times moves of volumes, beside rsync alone"],
+    autoscale: [
+      "bench/autoscale/bench.ts",
+      "times a step in load, and a wake-up from zero beside the engine's own start",
+    ],
+    images: [
+      "bench/images/bench.ts",
+      "times a new image until it runs on three nodes, beside a registry",
+    ],
+    exec: [
+      "bench/exec/bench.ts",
+      "times a stream through `docker exec` from another node, beside the task's own engine",
+    ],
+    start: [
+      "bench/start/bench.ts",
+      "times the start of a daemon, a swarm, a node and `npm start`, beside Docker's own",
+    ],
+    footprint: [
+      "bench/footprint/bench.ts",
+      "measures the CPU and memory of nodes at rest, beside Docker Swarm and Nomad",
+    ],
+    live: ["bench/live/bench.ts", "measures what the live state and its history cost a manager"],
+    problems: ["bench/problems/bench.ts", "measures what the list of problems costs the leader"],
+    page: [
+      "bench/page/bench.ts",
+      "counts the frames of the web page's map while the tasks of a large cluster change",
+    ],
+  },
+};
+
+export async function load(kind: Kind, name: string): Promise<Program> {
+  const [file] = CATALOG[kind][name];
+  return (await import(new URL(`../${file}`, import.meta.url).href)).program;
+}

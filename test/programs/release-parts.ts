@@ -1,0 +1,70 @@
+/** The parts of `npm run release-check`, and the order in which they run. */
+
+export interface Part {
+  /** Of `npm run scenario`. */
+  readonly args: readonly string[];
+  /** A guess, by which the longest part starts first. */
+  readonly minutes: number;
+  /** It runs no cluster and no real clock, so it can take what processor time the others leave. */
+  readonly onlyComputes?: true;
+}
+
+/** Two cores carry no more. */
+export const MOST_CLUSTERS = 2;
+const SIM_SEEDS = 200;
+const DATA_MODEL_SEEDS = 300;
+
+/** By the scenario's name. `raft-conformance` is missing, because CI runs the whole of it. */
+export function releaseParts(seed: number, soakMinutes: number): Readonly<Record<string, Part>> {
+  const seeded = ["--seed", String(seed)];
+  const soaking = ["--minutes", String(soakMinutes)];
+  const range = `${seed}-${seed + DATA_MODEL_SEEDS - 1}`;
+  return {
+    properties: { args: seeded, minutes: 5, onlyComputes: true },
+    sim: {
+      args: [...seeded, "--seeds", String(SIM_SEEDS), "--keep-going"],
+      minutes: 5,
+      onlyComputes: true,
+    },
+    "sim-tests": { args: seeded, minutes: 4, onlyComputes: true },
+    "sim-churn": { args: [], minutes: 4, onlyComputes: true },
+    "data-model": { args: ["--seeds", range], minutes: 6, onlyComputes: true },
+    swarm: { args: [], minutes: 10 },
+    "api-sockets": { args: [], minutes: 3 },
+    sites: { args: [], minutes: 12 },
+    stacks: { args: [], minutes: 8 },
+    autoscale: { args: [], minutes: 5 },
+    problems: { args: [], minutes: 15 },
+    entrusted: { args: seeded, minutes: 7 },
+    sequences: { args: [], minutes: 20 },
+    "volume-moves": { args: seeded, minutes: 12 },
+    "volume-backups": { args: [], minutes: 6 },
+    migration: { args: [], minutes: 6 },
+    "migration-import": { args: [], minutes: 2 },
+    "migration-mesh": { args: [], minutes: 10 },
+    chaos: { args: seeded, minutes: 2 },
+    // A short run has short pauses, since each sample needs a deploy of its own.
+    soak: {
+      args: [...soaking, "--pause", String(Math.min(20, soakMinutes))],
+      minutes: soakMinutes + 1,
+    },
+    "raft-soak": { args: soaking, minutes: soakMinutes },
+  };
+}
+
+/** Runs the parts with clusters `clusters` at a time, and the others one by one beside them. */
+export async function runParts(
+  parts: Readonly<Record<string, Part>>,
+  clusters: number,
+  run: (name: string, part: Part) => Promise<void>,
+): Promise<void> {
+  const sorted = Object.entries(parts).sort(([, a], [, b]) => b.minutes - a.minutes);
+  const computing = sorted.filter(([, part]) => part.onlyComputes);
+  const others = sorted.filter(([, part]) => !part.onlyComputes);
+  const lanes = [computing, ...Array.from({ length: clusters }, () => others)];
+  await Promise.all(
+    lanes.map(async (queue) => {
+      for (let next = queue.shift(); next !== undefined; next = queue.shift()) await run(...next);
+    }),
+  );
+}
