@@ -2,13 +2,50 @@
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { messageOf } from "../../../shared/util/errors.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { readAccessLine } from "./access-log.ts";
+import type { Instance } from "./instance-driver.ts";
+import { poolOf } from "./wanted.ts";
 
 /** A flood of requests must leave skepd time for its tasks. */
 const MOST_LINES_A_TICK = 2_000;
 
+export interface AccessLogOptions {
+  readonly adminSocket: string;
+  readonly nameOf: (id: ServiceId) => string | undefined;
+  readonly logger: Logger;
+}
+
+/** Follows the log of whichever process listens. */
 export class AccessLog {
+  readonly #options: AccessLogOptions;
+  #followed: { readonly instance: Instance; readonly copy: Copy } | undefined;
+
+  constructor(options: AccessLogOptions) {
+    this.#options = options;
+  }
+
+  /** @param instance is undefined while no log is wanted */
+  follow(instance: Instance | undefined, isTick: boolean): void {
+    const { adminSocket, nameOf, logger } = this.#options;
+    const copy = this.#followed?.copy;
+    if (isTick) copy?.tick();
+    if (this.#followed?.instance === instance && copy?.isOpen) return;
+    copy?.close();
+    const serviceOf = (backend: string): string | undefined => {
+      const key = instance?.owners.get(backend);
+      return key && nameOf(poolOf(key).serviceId);
+    };
+    this.#followed = instance && { instance, copy: new Copy(adminSocket, serviceOf, logger) };
+  }
+
+  close(): void {
+    this.#followed?.copy.close();
+  }
+}
+
+class Copy {
   readonly #socket: Socket;
   readonly #logger: Logger;
   #lines = 0;

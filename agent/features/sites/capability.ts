@@ -80,14 +80,21 @@ export async function startEdge(
     run: async () => take({}),
     apply: (change) => loop.apply(change),
     async diagnose() {
-      const report = loop.state;
+      const report = loop.status.state;
       if (report === undefined) return [];
       const closed = await findClosedPorts(kernel?.namespace.pid, node.signal);
-      return edgeFindings({ report, sites: loop.figures.length, unsaved: saved.failure, closed });
+      return edgeFindings({
+        report,
+        sites: loop.status.figures.length,
+        unsaved: saved.failure,
+        closed,
+      });
     },
     metrics() {
-      const { state } = loop;
-      return state === undefined ? [] : edgeFamilies(state.state === "running", loop.figures);
+      const { state } = loop.status;
+      return state === undefined
+        ? []
+        : edgeFamilies(state.state === "running", loop.status.figures);
     },
     async stop(why) {
       try {
