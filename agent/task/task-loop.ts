@@ -1,74 +1,20 @@
-/** Runs one task: executes the steps that next-step.ts chooses, one at a time. */
+/** Runs one task: keeps its status, and starts each step that next-step.ts chooses in turn. */
 
 import { labelOf } from "../../shared/domain/label-values.ts";
-import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
-import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
-import type { ContainerHook } from "../../shared/domain/spec.ts";
+import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { NOT_HEALTHY_YET, START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
 import {
   compareTaskStates,
   type DesiredState,
   isTerminal,
 } from "../../shared/domain/task-state.ts";
-import { ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
-import { hasRoutes } from "../../shared/features/sites/labels.ts";
-import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import { type Backoff, backoffMs } from "../../shared/util/backoff.ts";
 import type { Instant, Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
-import type { Rng } from "../../shared/util/rng.ts";
-import type { NodeNetwork } from "../network/network.ts";
-import {
-  type ContainerNetworking,
-  type HealthStatus,
-  type Observed,
-  type RunnableTask,
-  TaskRejected,
-} from "../runtime/runtime.ts";
-import { ContainerHooks } from "./container-hooks-driver.ts";
-import { awaitHostPorts } from "./host-ports-driver.ts";
-import { awaitListeners, listenersOf } from "./listening-driver.ts";
-import {
-  type EngineStep,
-  type Networking,
-  nextStep,
-  type Verdict,
-  verdictOfError,
-} from "./next-step.ts";
-import { awaitOwnDevices, type DeviceHost } from "./own-devices-driver.ts";
-import type { TaskHooks } from "./task-hooks.ts";
-import { TaskVolumes, type VolumeHost } from "./volumes-driver.ts";
-
-export interface TaskHost extends VolumeHost, DeviceHost {
-  /** Absent in simulations. */
-  readonly network?: NodeNetwork;
-  /** Absent in simulations. */
-  readonly hooks?: Pick<TaskHooks, "prepare" | "start">;
-  readonly rng: Rng;
-  readonly logger: Logger;
-  /** Aborts when the agent stops. */
-  readonly stopped: AbortSignal;
-  readonly slots: { readonly [K in SlottedStep["kind"]]: LeasedSlots };
-  runnable(id: TaskId): RunnableTask;
-  /** Undefined when the task is not assigned. */
-  attachable(id: TaskId): AttachableTask | undefined;
-  stopOf(id: TaskId): StopRules;
-  onStatus(id: TaskId, status: TaskStatus): void;
-  onForgotten(id: TaskId): void;
-}
-
-interface StopRules {
-  readonly signal: string;
-  readonly graceMs: number;
-  readonly hooks?: readonly ContainerHook[] | undefined;
-  /** The container's anonymous volumes must outlive it. */
-  readonly keepsVolumes?: boolean;
-}
-
-type SlottedStep = Exclude<EngineStep, { kind: "connect" | "release" }>;
-type AttachableTask = Pick<RunnableTask, "task" | "spec">;
+import { type HealthStatus, type Observed, TaskRejected } from "../runtime/runtime.ts";
+import { type EngineStep, nextStep, type Verdict, verdictOfError } from "./next-step.ts";
+import { type TaskHost, TaskSteps } from "./steps-driver.ts";
 
 /** After this many failures, the engine's error fails the task. */
 const MAX_ATTEMPTS = 3;
@@ -89,13 +35,7 @@ export class TaskLoop {
   #gone = false;
   #stale = false;
   #failures = 0;
-  #networking: Networking;
-  /** Undefined until this agent has attached the task. */
-  #attached: ContainerNetworking | undefined;
-  /** Only for a task whose volumes have a home. */
-  #volumes: TaskVolumes | undefined;
-  /** Only for a container that has hooks. */
-  #commands: ContainerHooks | undefined;
+  readonly #steps: TaskSteps;
   #operation: { readonly kind: EngineStep["kind"]; readonly abort: AbortController } | undefined;
   /** For all steps that only the agent's stop ends, since a new signal costs more than a step. */
   readonly #untilClosed = new AbortController();
@@ -109,8 +49,20 @@ export class TaskLoop {
     this.#desired = desired;
     // An earlier agent may have begun to stop the task. Its exit with 0 is no success then.
     this.#unhealthy = status.withdrawn === true;
-    // An earlier agent may have attached it. Releasing twice does no harm.
-    this.#networking = host.network === undefined ? "unmanaged" : "attached";
+    this.#steps = new TaskSteps(host, id, {
+      status: () => this.#status,
+      observed: () => this.observed,
+      ends: () => this.#ends,
+      become: (verdict) => this.#become(verdict),
+      show: (err) => {
+        this.#status = { ...this.#status, err };
+        host.onStatus(id, this.#status);
+      },
+      onStopped: () => {
+        // The inspection that follows is newer than all events so far.
+        this.#stale = false;
+      },
+    });
   }
 
   get status(): TaskStatus {
@@ -215,8 +167,8 @@ export class TaskLoop {
         unhealthy: this.#unhealthy,
         mayBeSlow: this.#host.clock.now() < this.#healthyBy,
         gone: this.#gone,
-        networking: this.#networking,
-        withdrawn: this.#status.withdrawn === true || !this.#hasNetworks,
+        networking: this.#steps.networking,
+        withdrawn: this.#status.withdrawn === true || !this.#steps.hasNetworks,
       });
       if (step.kind === "wait") return;
       if (step.kind === "await-health") {
@@ -255,23 +207,17 @@ export class TaskLoop {
       pid: observed.pid,
       exitCode: observed.exitCode,
     };
-    const ports = this.#portsOf(observed);
+    const ports = this.#steps.portsOf(observed);
+    const { volumes } = this.#steps;
     this.#status = {
       ...verdict,
       timestampMs: this.#host.clock.now(),
       ...(container && { container }),
       ...(ports.length > 0 && { ports }),
-      ...(this.#volumes && { volumes: this.#volumes.found }),
+      ...(volumes && { volumes: volumes.found }),
     };
     this.#failures = 0;
     this.#host.onStatus(this.id, this.#status);
-  }
-
-  /** Includes ports that were chosen on the host's network. */
-  #portsOf(observed: Observed | undefined): readonly Port[] {
-    if (observed === undefined) return [];
-    const chosen = observed.state === "running" ? (this.#attached?.hostPorts ?? []) : [];
-    return [...observed.ports, ...chosen];
   }
 
   /** The stop is final, even if the next probe succeeds. */
@@ -281,15 +227,13 @@ export class TaskLoop {
     this.#host.onStatus(this.id, this.#status);
   }
 
-  get #hasNetworks(): boolean {
-    return (this.#host.attachable(this.id)?.task.networks.length ?? 0) > 0;
-  }
-
   #operate(step: EngineStep): void {
     const isCancellable = step.kind === "prepare" || step.kind === "connect";
     const abort = isCancellable ? new AbortController() : this.#untilClosed;
     this.#operation = { kind: step.kind, abort };
-    this.#run(step, abort.signal)
+    if (step.kind === "stop" && step.because === "unhealthy") this.#unhealthy = true;
+    this.#steps
+      .run(step, abort.signal)
       .then(
         (observed) => {
           this.#observed = observed;
@@ -301,157 +245,6 @@ export class TaskLoop {
         this.#operation = undefined;
         this.pump();
       });
-  }
-
-  /** Waits for networks without a slot. */
-  async #run(step: EngineStep, signal: AbortSignal): Promise<Observed | undefined> {
-    const { network, slots } = this.#host;
-    switch (step.kind) {
-      case "connect":
-        await this.#connect(signal);
-        return this.observed;
-      case "release":
-        await network?.release(this.id);
-        this.#networking = "released";
-        this.#attached = undefined;
-        return this.observed;
-      case "prepare":
-        if (this.#host.checksOf(this.id).length > 0) await this.#awaitVolumes(signal);
-        await this.#attach(signal);
-        break;
-      case "start":
-        if (await this.#awaitTurn(signal)) break;
-        return this.observed;
-      case "stop":
-        if (step.because === "unhealthy") this.#unhealthy = true;
-        // Other nodes know only running tasks.
-        if (step.because !== "gone" && this.#status.state === "running" && this.#hasNetworks) {
-          await this.#withdraw(signal);
-        }
-        await this.#beforeStop();
-        break;
-      default:
-        break;
-    }
-    return slots[step.kind].run(() => this.#execute(step, signal), signal);
-  }
-
-  async #awaitVolumes(signal: AbortSignal): Promise<void> {
-    const volumes = new TaskVolumes(this.#host, this.id);
-    this.#volumes = volumes;
-    await volumes.wait((err) => {
-      if (signal.aborted || this.#status.state !== "preparing") return;
-      this.#become({ state: "preparing", message: "preparing", ...(err && { err }) });
-    }, signal);
-  }
-
-  /** Waits until no other container has what the task needs. False if it is no longer wanted. */
-  async #awaitTurn(signal: AbortSignal): Promise<boolean> {
-    const [host, id] = [this.#host, this.id];
-    const assigned = host.attachable(id);
-    if (assigned === undefined) return true;
-    const isWanted = (): boolean => !this.#ends;
-    const onReason = (err: string): void => {
-      this.#status = { ...this.#status, err };
-      host.onStatus(id, this.#status);
-    };
-    const devices = ownDevicesOf(assigned.task);
-    const ports = hostPortsOfTask(assigned.task, assigned.spec);
-    return (
-      (await new TaskVolumes(host, id).awaitLastWriter(
-        assigned.task,
-        isWanted,
-        onReason,
-        signal,
-      )) &&
-      (devices.length === 0 ||
-        (await awaitOwnDevices(host, { id, devices, isWanted, onReason }, signal))) &&
-      (await awaitHostPorts(host, ports, isWanted, signal))
-    );
-  }
-
-  async #attach(signal: AbortSignal): Promise<void> {
-    const task = this.#host.attachable(this.id);
-    const { network } = this.#host;
-    if (network === undefined || task === undefined) return;
-    this.#networking = "attached";
-    this.#attached = await network.attach(task, signal);
-  }
-
-  async #withdraw(signal: AbortSignal): Promise<void> {
-    const { network, clock, logger } = this.#host;
-    if (network === undefined) return;
-    const from = clock.now();
-    await network.withdraw(this.id, signal, hasRoutes(this.#host.attachable(this.id)?.spec ?? {}));
-    logger.debug({ task: this.id, ms: clock.now() - from }, "the task's traffic has drained");
-  }
-
-  async #connect(signal: AbortSignal): Promise<void> {
-    if (this.#attached === undefined) await this.#attach(signal);
-    await this.#host.network?.started(this.id, this.observed?.pid ?? 0, signal);
-    const container = this.#host.attachable(this.id)?.spec.TaskTemplate?.ContainerSpec;
-    const hooks = container?.FromLabels?.PostStart;
-    if (hooks !== undefined && this.#status.state === "starting") {
-      this.#commands ??= new ContainerHooks(this.#host, this.id);
-      await this.#commands.afterStart(hooks, signal);
-    }
-    if (this.#status.state === "starting") await this.#awaitListeners(signal);
-    this.#networking = "connected";
-  }
-
-  async #awaitListeners(signal: AbortSignal): Promise<void> {
-    const { spec } = this.#host.attachable(this.id) ?? {};
-    if (spec === undefined || this.#attached === undefined || this.observed === undefined) return;
-    const onReason = (err: string): void => {
-      if (this.#status.state !== "starting" || this.#status.err === err) return;
-      this.#become({ state: "starting", message: "starting", err });
-    };
-    const listeners = listenersOf(spec, this.#attached, this.observed);
-    const { clock, network } = this.#host;
-    await awaitListeners({ clock, dial: network?.dial }, listeners, onReason, signal);
-  }
-
-  async #beforeStop(): Promise<void> {
-    const { hooks, graceMs } = this.#host.stopOf(this.id);
-    if (hooks === undefined) return;
-    this.#commands ??= new ContainerHooks(this.#host, this.id);
-    await this.#commands.beforeStop(hooks, graceMs);
-  }
-
-  #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {
-    const { runtime, hooks } = this.#host;
-    const start = (): Promise<Observed> => runtime.start(this.id, signal);
-    const executors: { [K in SlottedStep["kind"]]: () => Promise<Observed | undefined> } = {
-      inspect: () => runtime.inspect(this.id, signal),
-      prepare: async () => {
-        const networking = this.#attached;
-        const written = this.#host.runnable(this.id);
-        const runnable = hooks === undefined ? written : await hooks.prepare(written, signal);
-        const onProgress = (text: string): void => this.#showProgress(text, signal);
-        const prepared = { ...runnable, ...(networking && { networking }), onProgress };
-        return await (this.#volumes ?? runtime).prepare(prepared, signal);
-      },
-      start: () => hooks?.start(this.id, start) ?? start(),
-      stop: async () => {
-        const { signal: stopSignal, graceMs } = this.#host.stopOf(this.id);
-        await runtime.stop(this.id, stopSignal, graceMs, signal);
-        // The inspection is newer than all events so far.
-        this.#stale = false;
-        return await runtime.inspect(this.id, signal);
-      },
-      remove: async () => {
-        await runtime.remove(this.id, signal, this.#host.stopOf(this.id).keepsVolumes);
-        return undefined;
-      },
-    };
-    return executors[step.kind]();
-  }
-
-  /** As an error, because `docker service ps` shows no other text. */
-  #showProgress(text: string, signal: AbortSignal): void {
-    if (signal.aborted || this.#status.state !== "preparing") return;
-    this.#status = { ...this.#status, err: text };
-    this.#host.onStatus(this.id, this.#status);
   }
 
   #failed(step: EngineStep, error: unknown, signal: AbortSignal): void {

@@ -19,9 +19,10 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";
+import type { TaskHost } from "./steps-driver.ts";
 import type { SavedTasks, TaskDb } from "./task-db.ts";
 import type { TaskHooks } from "./task-hooks.ts";
-import { type TaskHost, TaskLoop } from "./task-loop.ts";
+import { TaskLoop } from "./task-loop.ts";
 import { UnknownTasks } from "./unknown-tasks.ts";
 
 export interface TaskWorkerOptions {

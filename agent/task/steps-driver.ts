@@ -1,0 +1,254 @@
+/** Carries out one task's steps, with the runtime, the network and the task's volumes. */
+
+import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
+import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
+import type { ContainerHook } from "../../shared/domain/spec.ts";
+import { ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
+import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import type { Rng } from "../../shared/util/rng.ts";
+import type { NodeNetwork } from "../network/network.ts";
+import type { ContainerNetworking, Observed, RunnableTask } from "../runtime/runtime.ts";
+import { ContainerHooks } from "./container-hooks-driver.ts";
+import { awaitHostPorts } from "./host-ports-driver.ts";
+import { awaitListeners, listenersOf } from "./listening-driver.ts";
+import type { EngineStep, Networking, Verdict } from "./next-step.ts";
+import { awaitOwnDevices, type DeviceHost } from "./own-devices-driver.ts";
+import type { TaskHooks } from "./task-hooks.ts";
+import { TaskVolumes, type VolumeHost } from "./volumes-driver.ts";
+
+export interface TaskHost extends VolumeHost, DeviceHost {
+  /** Absent in simulations. */
+  readonly network?: NodeNetwork;
+  /** Absent in simulations. */
+  readonly hooks?: Pick<TaskHooks, "prepare" | "start">;
+  readonly rng: Rng;
+  readonly logger: Logger;
+  /** Aborts when the agent stops. */
+  readonly stopped: AbortSignal;
+  readonly slots: { readonly [K in SlottedStep["kind"]]: LeasedSlots };
+  runnable(id: TaskId): RunnableTask;
+  /** Undefined when the task is not assigned. */
+  attachable(id: TaskId): AttachableTask | undefined;
+  stopOf(id: TaskId): StopRules;
+  onStatus(id: TaskId, status: TaskStatus): void;
+  onForgotten(id: TaskId): void;
+}
+
+interface StopRules {
+  readonly signal: string;
+  readonly graceMs: number;
+  readonly hooks?: readonly ContainerHook[] | undefined;
+  /** The container's anonymous volumes must outlive it. */
+  readonly keepsVolumes?: boolean;
+}
+
+type SlottedStep = Exclude<EngineStep, { kind: "connect" | "release" }>;
+type AttachableTask = Pick<RunnableTask, "task" | "spec">;
+
+/** What a step reads of the task's loop, and tells it, while the step runs. */
+export interface StepsLoop {
+  readonly status: () => TaskStatus;
+  readonly observed: () => Observed | undefined;
+  readonly ends: () => boolean;
+  readonly become: (verdict: Verdict) => void;
+  /** Changes only the status's error. */
+  readonly show: (err: string) => void;
+  readonly onStopped: () => void;
+}
+
+export class TaskSteps {
+  readonly #host: TaskHost;
+  readonly #id: TaskId;
+  readonly #loop: StepsLoop;
+  #networking: Networking;
+  /** Undefined until this agent has attached the task. */
+  #attached: ContainerNetworking | undefined;
+  #volumes: TaskVolumes | undefined;
+  /** Only for a container that has hooks. */
+  #commands: ContainerHooks | undefined;
+
+  constructor(host: TaskHost, id: TaskId, loop: StepsLoop) {
+    this.#host = host;
+    this.#id = id;
+    this.#loop = loop;
+    // An earlier agent may have attached it. Releasing twice does no harm.
+    this.#networking = host.network === undefined ? "unmanaged" : "attached";
+  }
+
+  get networking(): Networking {
+    return this.#networking;
+  }
+
+  /** Only for a task whose volumes have a home. */
+  get volumes(): TaskVolumes | undefined {
+    return this.#volumes;
+  }
+
+  get hasNetworks(): boolean {
+    return (this.#host.attachable(this.#id)?.task.networks.length ?? 0) > 0;
+  }
+
+  /** Includes ports that were chosen on the host's network. */
+  portsOf(observed: Observed | undefined): readonly Port[] {
+    if (observed === undefined) return [];
+    const chosen = observed.state === "running" ? (this.#attached?.hostPorts ?? []) : [];
+    return [...observed.ports, ...chosen];
+  }
+
+  /** Waits for networks without a slot. */
+  async run(step: EngineStep, signal: AbortSignal): Promise<Observed | undefined> {
+    const { network, slots } = this.#host;
+    switch (step.kind) {
+      case "connect":
+        await this.#connect(signal);
+        return this.#loop.observed();
+      case "release":
+        await network?.release(this.#id);
+        this.#networking = "released";
+        this.#attached = undefined;
+        return this.#loop.observed();
+      case "prepare":
+        if (this.#host.checksOf(this.#id).length > 0) await this.#awaitVolumes(signal);
+        await this.#attach(signal);
+        break;
+      case "start":
+        if (await this.#awaitTurn(signal)) break;
+        return this.#loop.observed();
+      case "stop":
+        // Other nodes know only running tasks.
+        if (
+          step.because !== "gone" &&
+          this.#loop.status().state === "running" &&
+          this.hasNetworks
+        ) {
+          await this.#withdraw(signal);
+        }
+        await this.#beforeStop();
+        break;
+      default:
+        break;
+    }
+    return slots[step.kind].run(() => this.#execute(step, signal), signal);
+  }
+
+  async #awaitVolumes(signal: AbortSignal): Promise<void> {
+    const volumes = new TaskVolumes(this.#host, this.#id);
+    this.#volumes = volumes;
+    await volumes.wait((err) => {
+      if (signal.aborted || this.#loop.status().state !== "preparing") return;
+      this.#loop.become({ state: "preparing", message: "preparing", ...(err && { err }) });
+    }, signal);
+  }
+
+  /** Waits until no other container has what the task needs. False if it is no longer wanted. */
+  async #awaitTurn(signal: AbortSignal): Promise<boolean> {
+    const [host, id] = [this.#host, this.#id];
+    const assigned = host.attachable(id);
+    if (assigned === undefined) return true;
+    const isWanted = (): boolean => !this.#loop.ends();
+    const onReason = this.#loop.show;
+    const devices = ownDevicesOf(assigned.task);
+    const ports = hostPortsOfTask(assigned.task, assigned.spec);
+    return (
+      (await new TaskVolumes(host, id).awaitLastWriter(
+        assigned.task,
+        isWanted,
+        onReason,
+        signal,
+      )) &&
+      (devices.length === 0 ||
+        (await awaitOwnDevices(host, { id, devices, isWanted, onReason }, signal))) &&
+      (await awaitHostPorts(host, ports, isWanted, signal))
+    );
+  }
+
+  async #attach(signal: AbortSignal): Promise<void> {
+    const task = this.#host.attachable(this.#id);
+    const { network } = this.#host;
+    if (network === undefined || task === undefined) return;
+    this.#networking = "attached";
+    this.#attached = await network.attach(task, signal);
+  }
+
+  async #withdraw(signal: AbortSignal): Promise<void> {
+    const { network, clock, logger } = this.#host;
+    if (network === undefined) return;
+    const from = clock.now();
+    await network.withdraw(
+      this.#id,
+      signal,
+      hasRoutes(this.#host.attachable(this.#id)?.spec ?? {}),
+    );
+    logger.debug({ task: this.#id, ms: clock.now() - from }, "the task's traffic has drained");
+  }
+
+  async #connect(signal: AbortSignal): Promise<void> {
+    if (this.#attached === undefined) await this.#attach(signal);
+    await this.#host.network?.started(this.#id, this.#loop.observed()?.pid ?? 0, signal);
+    const container = this.#host.attachable(this.#id)?.spec.TaskTemplate?.ContainerSpec;
+    const hooks = container?.FromLabels?.PostStart;
+    if (hooks !== undefined && this.#loop.status().state === "starting") {
+      this.#commands ??= new ContainerHooks(this.#host, this.#id);
+      await this.#commands.afterStart(hooks, signal);
+    }
+    if (this.#loop.status().state === "starting") await this.#awaitListeners(signal);
+    this.#networking = "connected";
+  }
+
+  async #awaitListeners(signal: AbortSignal): Promise<void> {
+    const { spec } = this.#host.attachable(this.#id) ?? {};
+    const observed = this.#loop.observed();
+    if (spec === undefined || this.#attached === undefined || observed === undefined) return;
+    const onReason = (err: string): void => {
+      if (this.#loop.status().state !== "starting" || this.#loop.status().err === err) return;
+      this.#loop.become({ state: "starting", message: "starting", err });
+    };
+    const listeners = listenersOf(spec, this.#attached, observed);
+    const { clock, network } = this.#host;
+    await awaitListeners({ clock, dial: network?.dial }, listeners, onReason, signal);
+  }
+
+  async #beforeStop(): Promise<void> {
+    const { hooks, graceMs } = this.#host.stopOf(this.#id);
+    if (hooks === undefined) return;
+    this.#commands ??= new ContainerHooks(this.#host, this.#id);
+    await this.#commands.beforeStop(hooks, graceMs);
+  }
+
+  #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {
+    const { runtime, hooks } = this.#host;
+    const start = (): Promise<Observed> => runtime.start(this.#id, signal);
+    const executors: { [K in SlottedStep["kind"]]: () => Promise<Observed | undefined> } = {
+      inspect: () => runtime.inspect(this.#id, signal),
+      prepare: async () => {
+        const networking = this.#attached;
+        const written = this.#host.runnable(this.#id);
+        const runnable = hooks === undefined ? written : await hooks.prepare(written, signal);
+        const onProgress = (text: string): void => this.#showProgress(text, signal);
+        const prepared = { ...runnable, ...(networking && { networking }), onProgress };
+        return await (this.#volumes ?? runtime).prepare(prepared, signal);
+      },
+      start: () => hooks?.start(this.#id, start) ?? start(),
+      stop: async () => {
+        const { signal: stopSignal, graceMs } = this.#host.stopOf(this.#id);
+        await runtime.stop(this.#id, stopSignal, graceMs, signal);
+        this.#loop.onStopped();
+        return await runtime.inspect(this.#id, signal);
+      },
+      remove: async () => {
+        await runtime.remove(this.#id, signal, this.#host.stopOf(this.#id).keepsVolumes);
+        return undefined;
+      },
+    };
+    return executors[step.kind]();
+  }
+
+  /** As an error, because `docker service ps` shows no other text. */
+  #showProgress(text: string, signal: AbortSignal): void {
+    if (signal.aborted || this.#loop.status().state !== "preparing") return;
+    this.#loop.show(text);
+  }
+}
