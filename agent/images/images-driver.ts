@@ -1,17 +1,9 @@
 /** The images that this node can give to others. */
 
 import { join } from "node:path";
-import {
-  type ImagePlatform,
-  MAX_MANIFEST_BYTES,
-  parseDigest,
-  parseManifest,
-  platformOf,
-} from "../../shared/domain/image-manifest.ts";
+import { parseDigest } from "../../shared/domain/image-manifest.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
-import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import {
-  type Content,
   ContentStore,
   imagesIn,
   type Parts,
@@ -19,7 +11,6 @@ import {
 } from "../../shared/node/images/content-store.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
-import { refuse } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -37,6 +28,7 @@ import { BroughtImages } from "./brought-driver.ts";
 import type { ClusterContent } from "./cluster-content-driver.ts";
 import { DeclaredVolumes } from "./declared-volumes-driver.ts";
 import { EngineImages } from "./engine-images-driver.ts";
+import { ImageContents, type ImageDescription, type Read } from "./image-contents-driver.ts";
 import { ownName } from "./image-names.ts";
 import type { NameReport } from "./name-report.ts";
 import type { Sighting } from "./origin.ts";
@@ -56,13 +48,6 @@ export interface KeptImage {
   readonly namedMs?: Readonly<Record<string, Instant>>;
 }
 
-/** What a client needs to pin an image and to choose nodes for it. */
-export interface ImageDescription {
-  readonly mediaType: string;
-  readonly size: number;
-  readonly platforms: readonly ImagePlatform[];
-}
-
 export interface ImagesOptions {
   readonly dataRoot: string;
   readonly hostname: string;
@@ -72,15 +57,6 @@ export interface ImagesOptions {
   readonly unusedLifeMs?: number;
   readonly clock: Clock;
   readonly logger: Logger;
-}
-
-type Read = (path: ContentPath, signal: AbortSignal) => Promise<Content | undefined>;
-
-/** Where the missing content of an image comes from. */
-interface Source {
-  readonly name: string;
-  readonly read: Read;
-  readonly signal: AbortSignal;
 }
 
 interface Push {
@@ -113,6 +89,7 @@ export class Images implements ClusterImageSource {
   /** Held where `#kept` and the content must agree. */
   readonly #index = new Slots(1);
   readonly #arrivals: Arrivals;
+  readonly #contents: ImageContents;
   readonly #copies = new Set<Copy>();
   #push: Push | undefined;
   #kept = new Map<Digest, KeptImage>();
@@ -131,6 +108,7 @@ export class Images implements ClusterImageSource {
     });
     this.#store = new ContentStore(imagesIn(join(dataRoot, "swarm")));
     this.#arrivals = new Arrivals(this.#store);
+    this.#contents = new ImageContents(this.#store, this.#arrivals, clock);
     this.#registry = new Registry({
       onUpload: (layer) => this.#push?.onLayer?.(layer),
       store: this.#store,
@@ -235,7 +213,7 @@ export class Images implements ClusterImageSource {
   }
 
   async #amountOf({ name, digest }: Copy): Promise<Amount> {
-    const sizes = await this.#contentsOf(digest);
+    const sizes = await this.#contents.contentsOf(digest);
     const size = [...sizes.values()].reduce((sum, one) => sum + one, 0);
     const bytes = (await this.sizeOf([{ digest }])) + this.#arrivals.bytesOf(name);
     return { bytes: Math.min(bytes, size), size };
@@ -290,7 +268,7 @@ export class Images implements ClusterImageSource {
     return this.#pushes.run(signal, async () => {
       const before = this.kept.find(({ engineId }) => id !== undefined && engineId === id);
       const digest =
-        before !== undefined && (await this.#isWhole(before.digest, signal))
+        before !== undefined && (await this.#contents.isWhole(before.digest, signal))
           ? before.digest
           : await this.#pushFrom(engine, { name, id: id ?? name }, onLayer, signal);
       return this.keep({ ...image, digest }, signal);
@@ -314,16 +292,6 @@ export class Images implements ClusterImageSource {
     }
   }
 
-  async #isWhole(digest: Digest, signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#complete(digest, { name: "", read: async () => undefined, signal });
-      return true;
-    } catch (error) {
-      if (error instanceof ClusterError && error.code === "NOT_FOUND") return false;
-      throw error;
-    }
-  }
-
   /** Reads what is missing from other nodes. */
   async keep(
     image: Omit<KeptImage, "keptMs">,
@@ -331,13 +299,13 @@ export class Images implements ClusterImageSource {
     read: Read = async (path) => this.#cluster?.open(path, 0, signal),
   ): Promise<KeptImage> {
     const source = { name: image.name, read, signal };
-    const whole = this.#complete(image.digest, source);
+    const whole = this.#contents.complete(image.digest, source);
     const copy = { name: image.name, digest: image.digest, ended: Promise.allSettled([whole]) };
     this.#copies.add(copy);
     await whole.finally(() => this.#copies.delete(copy));
     return this.#index.run(signal, async () => {
       // A prune may have removed layers since.
-      await this.#complete(image.digest, source);
+      await this.#contents.complete(image.digest, source);
       const before = this.#kept.get(image.digest);
       const namedMs = { ...before?.namedMs, ...image.namedMs };
       const kept = { ...before, ...image, namedMs, keptMs: this.#options.clock.now() };
@@ -347,82 +315,14 @@ export class Images implements ClusterImageSource {
     });
   }
 
-  async #complete(digest: Digest, source: Source): Promise<void> {
-    await this.#fetch({ kind: "manifests", digest }, source);
-    const { manifests, config, layers } = await this.#manifest(digest);
-    let missing: unknown;
-    let found = 0;
-    for (const child of manifests) {
-      try {
-        await this.#fetch({ kind: "manifests", digest: child.digest }, source);
-      } catch (error) {
-        // Engines keep only the platforms that they have used.
-        if (!(error instanceof ClusterError && error.code === "NOT_FOUND")) throw error;
-        missing = error;
-        continue;
-      }
-      found++;
-      await this.#complete(child.digest, source);
-    }
-    if (missing !== undefined && found === 0) throw missing;
-    const blobs = config === undefined ? layers : [config, ...layers];
-    for (const blob of blobs) await this.#fetch({ kind: "blobs", digest: blob }, source);
-  }
-
-  async #fetch(path: ContentPath, { name, read, signal }: Source): Promise<void> {
-    const { digest } = path;
-    const open = async (): Promise<Parts> => {
-      const content = await read(path, signal);
-      if (content === undefined) throw new ClusterError("NOT_FOUND", `no node has ${digest}`);
-      return content.stream;
-    };
-    const mayBeArriving = path.kind === "blobs" && (await this.#store.sizeOf(digest)) === undefined;
-    if (mayBeArriving) await this.#arrivals.received(name, signal);
-    await this.#arrivals.ensure({ name, digest }, open, signal);
-    await this.#store.touch(digest, this.#options.clock.now());
-  }
-
-  async #manifest(digest: Digest): Promise<ReturnType<typeof parseManifest>> {
-    const size = await this.#store.sizeOf(digest);
-    if (size === undefined) throw new ClusterError("NOT_FOUND", `${digest} is not here`);
-    if (size > MAX_MANIFEST_BYTES) refuse("manifest", `${size} bytes: expected at most 4 MB`);
-    return parseManifest((await this.#store.read(digest)) ?? new Uint8Array());
-  }
-
   /** Undefined: not kept here. */
   async describe(digest: Digest): Promise<ImageDescription | undefined> {
-    const size = await this.#store.sizeOf(digest);
-    if (!this.#kept.has(digest) || size === undefined) return undefined;
-    const { mediaType, manifests, config } = await this.#manifest(digest);
-    const ofIndex = manifests.flatMap(({ platform }) => platform ?? []);
-    const bytes = config && (await this.#store.read(config));
-    const own = bytes && platformOf(JSON.parse(Buffer.from(bytes).toString()));
-    return { mediaType, size, platforms: own === undefined ? ofIndex : [own] };
+    return this.#kept.has(digest) ? this.#contents.describe(digest) : undefined;
   }
 
   /** @returns the bytes of all content of these images */
-  async sizeOf(images: readonly Pick<KeptImage, "digest">[]): Promise<number> {
-    const contents = [...(await this.#contentsOfAll(images))];
-    const sizes = await Promise.all(contents.map((one) => this.#store.sizeOf(one)));
-    return sizes.reduce<number>((sum, size = 0) => sum + size, 0);
-  }
-
-  async #contentsOfAll(images: readonly Pick<KeptImage, "digest">[]): Promise<ReadonlySet<Digest>> {
-    const contents = await Promise.all(images.map(({ digest }) => this.#contentsOf(digest)));
-    return new Set(contents.flatMap((one) => [...one.keys()]));
-  }
-
-  /** @returns the digests, and for those of layers the size that their manifest claims */
-  async #contentsOf(digest: Digest): Promise<ReadonlyMap<Digest, number>> {
-    const contents = new Map([[digest, 0]]);
-    if ((await this.#store.sizeOf(digest)) === undefined) return contents;
-    const { manifests, config, layers, layerSizes } = await this.#manifest(digest);
-    if (config !== undefined) contents.set(config, 0);
-    for (const [at, layer] of layers.entries()) contents.set(layer, layerSizes[at] ?? 0);
-    for (const child of manifests) {
-      for (const [one, size] of await this.#contentsOf(child.digest)) contents.set(one, size);
-    }
-    return contents;
+  sizeOf(images: readonly Pick<KeptImage, "digest">[]): Promise<number> {
+    return this.#contents.sizeOf(images);
   }
 
   /**
@@ -445,10 +345,10 @@ export class Images implements ClusterImageSource {
       if (inUse.has(image.digest)) await this.#store.touch(image.digest, now);
       else if ((usedMs.get(image.digest) ?? 0) <= unusedSinceMs) unused.push(image);
     }
-    const released = await this.#contentsOfAll(unused);
+    const released = await this.#contents.contentsOfAll(unused);
     for (const { digest } of unused) this.#kept.delete(digest);
     if (unused.length > 0) await this.#save();
-    const needed = await this.#contentsOfAll(this.kept);
+    const needed = await this.#contents.contentsOfAll(this.kept);
     let freed = 0;
     for (const { digest, size, usedMs } of stored) {
       const mayArrive = usedMs > now - ARRIVAL_MS && !released.has(digest);

@@ -1,7 +1,7 @@
 /** Shows a process task as Docker's API shows a container. Pure. */
 import type { ProbeOutcome } from "../health/health-loop.ts";
 import type { Launch, LaunchPort } from "../runtime/process/launch.ts";
-import type { TaskRecords } from "../runtime/process/process-driver.ts";
+import type { TaskRecords } from "../runtime/process/observed.ts";
 import type { Observed, UsageSample } from "../runtime/runtime.ts";
 
 const NEVER = "0001-01-01T00:00:00Z";

@@ -4,10 +4,9 @@ import { setMaxListeners } from "node:events";
 import { uptime } from "node:os";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
-import { sleep } from "../../../shared/node/sleep.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
-import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { parseEngineAddress, speaks } from "../../engine/address.ts";
@@ -16,7 +15,6 @@ import type {
   EngineContainer,
   EngineEvent,
   EngineInfo,
-  EngineListItem,
   EngineNetwork,
   EnginePlugin,
   EngineStats,
@@ -41,13 +39,7 @@ import {
 } from "../runtime.ts";
 import { readUsage } from "../usage/cgroup-usage-driver.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
-import {
-  type ContainerPlan,
-  containerPlan,
-  NODE_LABEL,
-  TASK_LABEL,
-  taskTemplate,
-} from "./container-plan.ts";
+import { containerPlan, taskTemplate } from "./container-plan.ts";
 import { EngineLife } from "./engine-life-driver.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { execIn } from "./exec-driver.ts";
@@ -60,14 +52,13 @@ import {
   observedOfNew,
   poolsFrom,
   subnetsFrom,
-  taskOfLabels,
   usageFrom,
 } from "./observed.ts";
 import { PausedHealth } from "./paused-health-driver.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
-import { asRejection } from "./rejection.ts";
-import { deleteContainer, REMOVAL_POLL_MS } from "./removal-driver.ts";
+import { deleteContainer } from "./removal-driver.ts";
+import { TaskContainers } from "./task-containers-driver.ts";
 import { EngineVolumes } from "./volumes-driver.ts";
 
 export interface DockerRuntimeOptions {
@@ -79,8 +70,6 @@ export interface DockerRuntimeOptions {
   readonly images?: ClusterImageSource;
 }
 
-type Created = { readonly containerId: string; readonly isNew: boolean };
-
 /** More concurrent calls only compete for the disk. */
 const MAX_CALLS = 8;
 /** Beyond the grace period. */
@@ -88,7 +77,6 @@ const STOP_SLACK_MS = 60_000;
 const STOP_SIGNAL_SINCE = "1.42";
 const CREATE_MOUNTPOINT_SINCE = "1.42";
 const PROBE_BOUND_MS = 2_000;
-const NAME_BOUND_MS = 30_000;
 /** Podman has no such route, and an authorization plugin may forbid it. */
 const WITHOUT_PLUGINS = { expected: [403, 404, 501] };
 
@@ -107,9 +95,7 @@ export class DockerRuntime implements Runtime {
   readonly #networks: NodeLocalNetworks;
   readonly #files: ContainerFiles;
   readonly #devices: EngineDevices;
-  readonly #containerIds = new Map<TaskId, string>();
-  /** Whether `#containerIds` has all of this node's: a search costs the engine a pass over all. */
-  #knownIds: "some" | "all" | "never all" = "some";
+  readonly #containers: TaskContainers;
   readonly #processes = new ContainerProcesses();
   readonly #kills = new Kills();
   readonly #pauses: Pauses;
@@ -130,6 +116,7 @@ export class DockerRuntime implements Runtime {
     this.#checks = new HealthChecks({ client: this.#client, ...options });
     this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
     this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
+    this.#containers = new TaskContainers(this.#client, this.#life, options.clock);
     this.#pauses = new Pauses(options.clock);
     this.#pausedHealth = new PausedHealth(this.#pauses, options.clock);
     this.#networks = new NodeLocalNetworks(this.#client);
@@ -161,7 +148,7 @@ export class DockerRuntime implements Runtime {
 
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
     const { id } = runnable.task;
-    if (this.#containerIds.has(id)) {
+    if (this.#containers.knows(id)) {
       const existing = await this.inspect(id, signal);
       if (existing !== undefined) return existing;
     }
@@ -193,16 +180,15 @@ export class DockerRuntime implements Runtime {
     return this.#slots.run(signal, async () => {
       await runnable.beforeCreate?.();
       // Can't be aborted: the engine would create the container anyway.
-      const { containerId, isNew } = await this.#createOrAdopt(
+      const { containerId, isNew } = await this.#containers.createOrAdopt(
         id,
         plan,
         new AbortController().signal,
       );
-      this.#containerIds.set(id, containerId);
       signal.throwIfAborted();
       await this.#files.handOver(runnable, containerId, signal);
       for (const { network, endpoint } of plan.connect) {
-        await this.#connect(id, network, endpoint, signal);
+        await this.#containers.connect(id, network, endpoint, signal);
       }
       await this.#volumes.tryMounts(runnable, containerId, signal);
       // `start` inspects the container anyway.
@@ -215,50 +201,6 @@ export class DockerRuntime implements Runtime {
     const engineMakes = speaks(await this.#client.version(signal), CREATE_MOUNTPOINT_SINCE);
     const owner = (): ReturnType<ContainerFiles["rootOnHost"]> => this.#files.rootOnHost(signal);
     return ensureFolders(runnable, { owner, engineMakes, root: hostRoot() }, signal);
-  }
-
-  /**
-   * Adopts our own container of this name. The engine reserves a name before it shows the
-   * container, so this may wait for an earlier agent's call.
-   */
-  async #createOrAdopt(id: TaskId, plan: ContainerPlan, signal: AbortSignal): Promise<Created> {
-    const request = { query: { name: plan.name }, body: plan.body };
-    const untilMs = this.#options.clock.now() + NAME_BOUND_MS;
-    for (;;) {
-      try {
-        const path = "/containers/create";
-        const { Id } = await this.#client.call<{ Id: string }>("POST", path, request, signal);
-        return { containerId: Id, isNew: true };
-      } catch (error) {
-        // Without an answer, the engine may still create the container.
-        if (!(error instanceof EngineError)) this.#knownIds = "never all";
-        const isTaken = error instanceof EngineError && error.status === 409;
-        const existing = isTaken ? await this.#fetch(plan.name, signal) : undefined;
-        if (existing !== undefined && taskOfLabels(existing.Config?.Labels) === id) {
-          return { containerId: existing.Id, isNew: false };
-        }
-        const isHidden = isTaken && existing === undefined;
-        if (!isHidden || this.#options.clock.now() > untilMs) throw asRejection(error);
-        await sleep(this.#options.clock, REMOVAL_POLL_MS);
-      }
-    }
-  }
-
-  async #connect(
-    id: TaskId,
-    network: string,
-    endpoint: object,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const body = { Container: this.#containerIds.get(id), EndpointConfig: endpoint };
-    const path = `/networks/${encodeURIComponent(network)}/connect`;
-    try {
-      await this.#client.call("POST", path, { body }, signal);
-    } catch (error) {
-      // An earlier attempt connected it.
-      if (/already (exists|attached)/i.test(messageOf(error))) return;
-      throw asRejection(error);
-    }
   }
 
   async start(taskId: TaskId, signal: AbortSignal): Promise<Observed> {
@@ -293,14 +235,14 @@ export class DockerRuntime implements Runtime {
     hook: ContainerHook,
     signal: AbortSignal,
   ): Promise<ProbeOutcome | undefined> {
-    const containerId = await this.#find(taskId, signal);
+    const containerId = await this.#containers.find(taskId, signal);
     return containerId === undefined ? undefined : execIn(this.#client, containerId, hook, signal);
   }
 
   async #containerOf(taskId: TaskId, signal: AbortSignal): Promise<EngineContainer | undefined> {
-    const containerId = await this.#find(taskId, signal);
+    const containerId = await this.#containers.find(taskId, signal);
     if (containerId === undefined) return undefined;
-    const container = await this.#fetch(containerId, signal);
+    const container = await this.#containers.fetch(containerId, signal);
     if (container === undefined) this.#forget(taskId);
     return container;
   }
@@ -339,7 +281,7 @@ export class DockerRuntime implements Runtime {
     graceMs: number,
     signal: AbortSignal,
   ): Promise<void> {
-    const containerId = await this.#find(taskId, signal);
+    const containerId = await this.#containers.find(taskId, signal);
     if (containerId === undefined) return;
     // Older engines use the signal that was set at creation.
     const named =
@@ -354,7 +296,7 @@ export class DockerRuntime implements Runtime {
   }
 
   async remove(taskId: TaskId, signal: AbortSignal, keepsVolumes = false): Promise<void> {
-    const containerId = await this.#find(taskId, signal);
+    const containerId = await this.#containers.find(taskId, signal);
     if (containerId !== undefined) {
       const { clock } = this.#options;
       await this.#slots.run(signal, () =>
@@ -367,14 +309,7 @@ export class DockerRuntime implements Runtime {
   }
 
   async list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]> {
-    const items = await this.#listByLabels([`${NODE_LABEL}=${nodeId}`, TASK_LABEL], signal);
-    const tasks = items.flatMap(({ Id, Labels }) => {
-      const taskId = taskOfLabels(Labels);
-      if (taskId === undefined) return [];
-      this.#containerIds.set(taskId, Id);
-      return [taskId];
-    });
-    if (this.#knownIds === "some") this.#knownIds = "all";
+    const tasks = await this.#containers.list(nodeId, signal);
     await this.#options.files.keepOnly(new Set([...tasks, ...this.#preparing]));
     return askOfEach(tasks, signal, (taskId) => this.inspect(taskId, signal));
   }
@@ -400,7 +335,7 @@ export class DockerRuntime implements Runtime {
       healthOf: (event) => this.#lastProbe(event),
       // A late event must not leave a removed container behind.
       onKill: (id, signal) =>
-        this.#containerIds.has(id) ? this.#kills.note(id, signal) : undefined,
+        this.#containers.knows(id) ? this.#kills.note(id, signal) : undefined,
       onBreak: () => {
         this.#life.disconnected();
         this.#files.forgetEngine();
@@ -419,7 +354,7 @@ export class DockerRuntime implements Runtime {
   }
 
   async #sample(taskId: TaskId, signal: AbortSignal): Promise<UsageSample | undefined> {
-    const containerId = await this.#find(taskId, signal);
+    const containerId = await this.#containers.find(taskId, signal);
     if (containerId === undefined) return undefined;
     const pid = this.#processes.pidOf(taskId) || (await this.inspect(taskId, signal))?.pid || 0;
     const sample = await readUsage(taskId, pid, containerId);
@@ -444,28 +379,8 @@ export class DockerRuntime implements Runtime {
     return observed;
   }
 
-  async #find(taskId: TaskId, signal: AbortSignal): Promise<string | undefined> {
-    const known = this.#containerIds.get(taskId);
-    if (known !== undefined) return known;
-    // A new task must learn that the engine is away, and wait for it.
-    if (this.#knownIds === "all" && this.#life.isConnected) return undefined;
-    const [item] = await this.#listByLabels([`${TASK_LABEL}=${taskId}`], signal);
-    if (item !== undefined) this.#containerIds.set(taskId, item.Id);
-    return item?.Id;
-  }
-
-  #listByLabels(label: readonly string[], signal: AbortSignal): Promise<readonly EngineListItem[]> {
-    const query = { all: true, filters: JSON.stringify({ label }) };
-    return this.#client.call("GET", "/containers/json", { query }, signal);
-  }
-
-  #fetch(idOrName: string, signal: AbortSignal): Promise<EngineContainer | undefined> {
-    const path = `/containers/${encodeURIComponent(idOrName)}/json`;
-    return this.#client.call("GET", path, { expected: [404] }, signal);
-  }
-
   #forget(taskId: TaskId): void {
-    this.#containerIds.delete(taskId);
+    this.#containers.forget(taskId);
     this.#processes.drop(taskId);
     this.#kills.forget(taskId);
     this.#stopped.delete(taskId);
@@ -476,7 +391,9 @@ export class DockerRuntime implements Runtime {
   async #lastProbe(event: EngineEvent): Promise<ProbeOutcome> {
     const bound = AbortSignal.timeout(PROBE_BOUND_MS);
     // Without an answer, the event has no output.
-    const container = await this.#fetch(event.Actor?.ID ?? "", bound).catch(() => undefined);
+    const container = await this.#containers
+      .fetch(event.Actor?.ID ?? "", bound)
+      .catch(() => undefined);
     const last = container?.State.Health?.Log?.at(-1);
     return { output: last?.Output ?? "", exitCode: last?.ExitCode ?? 0 };
   }

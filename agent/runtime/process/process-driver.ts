@@ -3,8 +3,7 @@
  * shim, so it survives the agent. See README.md.
  */
 
-import { readdir, readFile, rm, writeFile } from "node:fs/promises";
-import * as os from "node:os";
+import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
@@ -13,14 +12,13 @@ import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { HealthLoop, type ProbeOutcome } from "../../health/health-loop.ts";
+import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { identityOfFolder } from "../folders-driver.ts";
 import { Kills } from "../kills.ts";
 import { type PausableTask, Pauses, type Resume } from "../pause/pauses.ts";
 import {
-  type HealthStatus,
   type LogChunk,
   type LogRequest,
   type Observed,
@@ -40,8 +38,11 @@ import {
   killTask,
   removeCgroup,
 } from "./cgroup-driver.ts";
+import { ProcessHealth } from "./health-driver.ts";
 import type { ExitRecord, Launch, StartedRecord } from "./launch.ts";
 import { readLog } from "./log-reader-driver.ts";
+import { describeMachine } from "./machine-driver.ts";
+import { observedFrom, type TaskRecords, WENT_DOWN } from "./observed.ts";
 import { PortRelay } from "./port-relay-driver.ts";
 import { bindablePorts } from "./ports-driver.ts";
 import { prepareLaunch } from "./prepare-driver.ts";
@@ -50,7 +51,6 @@ import { portEnv } from "./process-plan.ts";
 import { isTaskFolderName } from "./shim/shim-protocol.ts";
 import { ShimLink } from "./shim-driver.ts";
 import { isAlive, isKept, readDocument, removeTree, writeDocument } from "./task-folder-driver.ts";
-import { errorOf } from "./unseen-files.ts";
 import { ProcessVolumes } from "./volumes-driver.ts";
 
 export interface ProcessRuntimeOptions {
@@ -61,14 +61,7 @@ export interface ProcessRuntimeOptions {
   readonly shim?: string;
 }
 
-export interface TaskRecords {
-  readonly launch: Launch;
-  readonly started: StartedRecord | null;
-  readonly exit: ExitRecord | null;
-}
-
 const EXIT_POLL_MS = 200;
-const WENT_DOWN = "the machine or the shim of the process went down; its exit code is unknown";
 const KILL_BOUND_MS = 10_000;
 const CGROUP_ROUNDS = 50;
 const CGROUP_PAUSE_MS = 20;
@@ -82,15 +75,14 @@ export class ProcessRuntime implements Runtime {
   readonly #options: ProcessRuntimeOptions;
   readonly #root: string;
   readonly #shim: ShimLink;
-  readonly #health: HealthLoop;
+  readonly #health: ProcessHealth;
   readonly #relay: PortRelay;
   readonly #pauses: Pauses;
   readonly #hasCgroups: boolean = hasCgroups();
   readonly #isRoot: boolean = process.getuid?.() === 0;
   readonly #watchers = new Set<(event: RuntimeEvent) => void>();
-  /** Aborted when the task ends. */
   readonly #kills = new Kills();
-  readonly #decisiveProbes = new Map<TaskId, ProbeOutcome>();
+  /** Aborted when the task ends. */
   readonly #exits = new Map<TaskId, AbortController>();
 
   constructor(options: ProcessRuntimeOptions) {
@@ -110,15 +102,12 @@ export class ProcessRuntime implements Runtime {
     });
     this.#relay = new PortRelay({ clock: options.clock, logger: options.logger });
     this.#pauses = new Pauses(options.clock);
-    this.#health = new HealthLoop({
-      clock: options.clock,
-      wasPausedSince: (taskId, sinceMs) => this.#pauses.wasPausedSince(taskId, sinceMs),
-      probe: (taskId, _plan, signal) => this.#probe(taskId, signal),
-      onChange: (taskId, status, { output, exitCode }) => {
-        this.#decisiveProbes.set(taskId, { output, exitCode });
-        void this.#keepHealth(taskId, status);
-        this.#emit({ kind: "health", taskId, status, output, exitCode });
-      },
+    this.#health = new ProcessHealth({
+      ...options,
+      pauses: this.#pauses,
+      folderOf: (taskId) => this.#folder(taskId),
+      running: (taskId) => this.running(taskId),
+      emit: (event) => this.#emit(event),
     });
   }
 
@@ -128,32 +117,8 @@ export class ProcessRuntime implements Runtime {
     this.#shim.close();
   }
 
-  async describe(): ReturnType<Runtime["describe"]> {
-    const isolation = [
-      ...(this.#isRoot ? ["users", "namespaces"] : []),
-      ...(this.#hasCgroups ? ["limits"] : []),
-    ];
-    const machineId = await readFile("/etc/machine-id", "utf8").catch(() => "");
-    return {
-      hostname: os.hostname(),
-      os: "linux",
-      architecture: os.machine(),
-      resources: {
-        nanoCpus: os.availableParallelism() * 1e9,
-        memoryBytes: os.totalmem(),
-        generic: [],
-      },
-      engineVersion: "process",
-      engineLabels: { "skep.isolation": isolation.join(",") || "none" },
-      plugins: [
-        { type: "Log", name: "json-file" },
-        { type: "Log", name: "local" },
-        { type: "Network", name: "host" },
-        { type: "Volume", name: "local" },
-      ],
-      runtime: "process",
-      engineId: machineId.trim(),
-    };
+  describe(): ReturnType<Runtime["describe"]> {
+    return describeMachine(this.#isRoot, this.#hasCgroups);
   }
 
   async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
@@ -200,18 +165,15 @@ export class ProcessRuntime implements Runtime {
     if (exit !== null) this.#dropEnded(taskId);
     else if (started !== null) {
       this.#relay.add(taskId, started.ports);
-      if (launch.health !== null) {
-        const known = await this.#lastHealth(taskId);
-        this.#health.add(taskId, launch.health, started.startedMs, known);
-      }
+      if (launch.health !== null) await this.#health.add(taskId, launch.health, started.startedMs);
     }
     const health = this.#health.status(taskId);
-    return this.#kills.mark(observed(taskId, { launch, started, exit }, health));
+    return this.#kills.mark(observedFrom(taskId, { launch, started, exit }, health));
   }
 
   /** Returns the probe that last changed the task's health under this agent, also after its end. */
   decisiveProbe(taskId: TaskId): ProbeOutcome | undefined {
-    return this.#decisiveProbes.get(taskId);
+    return this.#health.decisiveProbe(taskId);
   }
 
   #dropEnded(taskId: TaskId): void {
@@ -219,21 +181,6 @@ export class ProcessRuntime implements Runtime {
     this.#relay.drop(taskId);
     this.#exits.get(taskId)?.abort();
     this.#exits.delete(taskId);
-  }
-
-  /** Keeps a healthy task healthy when the agent restarts. */
-  async #keepHealth(taskId: TaskId, status: string): Promise<void> {
-    try {
-      await writeFile(join(this.#folder(taskId), "health"), status, { mode: 0o600 });
-    } catch (error) {
-      this.#options.logger.debug({ taskId, error }, "the task was removed while it was probed");
-    }
-  }
-
-  async #lastHealth(taskId: TaskId): Promise<"healthy" | "unhealthy" | undefined> {
-    if (this.#health.status(taskId) !== "none") return undefined;
-    const text = await readFile(join(this.#folder(taskId), "health"), "utf8").catch(() => "");
-    return text === "healthy" || text === "unhealthy" ? text : undefined;
   }
 
   /**
@@ -333,7 +280,7 @@ export class ProcessRuntime implements Runtime {
       this.#dropEnded(taskId);
       this.#kills.forget(taskId);
       this.#pauses.forget(taskId);
-      this.#decisiveProbes.delete(taskId);
+      this.#health.forget(taskId);
       await this.#removeCgroup(taskId);
       for (const volume of known.launch.anonymousVolumes) await removeTree(volume);
     }
@@ -400,14 +347,6 @@ export class ProcessRuntime implements Runtime {
     );
   }
 
-  async #probe(taskId: TaskId, signal: AbortSignal): Promise<{ exitCode: number; output: string }> {
-    const task = await this.running(taskId);
-    if (task === undefined) return { exitCode: -1, output: "the process does not run" };
-    const isPaused = this.#pauses.wasPausedSince(taskId, Number.POSITIVE_INFINITY);
-    if (isPaused) return { exitCode: -1, output: "the process is paused" };
-    return runProbe(task, signal);
-  }
-
   async running(taskId: TaskId): Promise<RunningTask | undefined> {
     const known = await this.read(taskId);
     if (known === null || known.started === null || known.exit !== null) return undefined;
@@ -451,34 +390,6 @@ export class ProcessRuntime implements Runtime {
   #emit(event: RuntimeEvent): void {
     for (const watcher of [...this.#watchers]) watcher(event);
   }
-}
-
-function observed(
-  taskId: TaskId,
-  { launch, started, exit }: TaskRecords,
-  health: HealthStatus,
-): Observed {
-  const state = exit !== null ? "exited" : started === null ? "created" : "running";
-  return {
-    taskId,
-    containerId: `process-${taskId}`,
-    state,
-    pid: state === "running" ? (started?.pid ?? 0) : 0,
-    health: state === "running" && launch.health !== null ? health : "none",
-    exitCode: exit?.exitCode ?? 0,
-    oomKilled: exit?.oomKilled ?? false,
-    error: exit === null ? "" : errorOf(launch, exit),
-    ...(exit?.error === WENT_DOWN && { engineEndedSince: true }),
-    startedMs: started?.startedMs ?? null,
-    finishedMs: exit?.finishedMs ?? null,
-    ports:
-      state === "running"
-        ? (started?.ports ?? []).map(({ protocol, targetPort, publishedPort }) => ({
-            ...{ name: "", protocol, targetPort, publishedPort },
-            publishMode: "host",
-          }))
-        : [],
-  };
 }
 
 function noTask(taskId: TaskId): ClusterError {

@@ -1,0 +1,113 @@
+/** Creates the container of a task in the engine, and finds it again by the task's id. */
+import { sleep } from "../../../shared/node/sleep.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import type { EngineContainer, EngineListItem } from "../../engine/engine-types.ts";
+import { type ContainerPlan, NODE_LABEL, TASK_LABEL } from "./container-plan.ts";
+import type { EngineLife } from "./engine-life-driver.ts";
+import { taskOfLabels } from "./observed.ts";
+import { asRejection } from "./rejection.ts";
+import { REMOVAL_POLL_MS } from "./removal-driver.ts";
+
+type Created = { readonly containerId: string; readonly isNew: boolean };
+
+const NAME_BOUND_MS = 30_000;
+
+export class TaskContainers {
+  readonly #client: EngineClient;
+  readonly #life: EngineLife;
+  readonly #clock: Clock;
+  readonly #ids = new Map<TaskId, string>();
+  /** Whether `#ids` has all of this node's: a search costs the engine a pass over all. */
+  #knownIds: "some" | "all" | "never all" = "some";
+
+  constructor(client: EngineClient, life: EngineLife, clock: Clock) {
+    this.#client = client;
+    this.#life = life;
+    this.#clock = clock;
+  }
+
+  knows(taskId: TaskId): boolean {
+    return this.#ids.has(taskId);
+  }
+
+  forget(taskId: TaskId): void {
+    this.#ids.delete(taskId);
+  }
+
+  /**
+   * Adopts our own container of this name. The engine reserves a name before it shows the
+   * container, so this may wait for an earlier agent's call.
+   */
+  async createOrAdopt(id: TaskId, plan: ContainerPlan, signal: AbortSignal): Promise<Created> {
+    const request = { query: { name: plan.name }, body: plan.body };
+    const untilMs = this.#clock.now() + NAME_BOUND_MS;
+    for (;;) {
+      try {
+        const path = "/containers/create";
+        const { Id } = await this.#client.call<{ Id: string }>("POST", path, request, signal);
+        this.#ids.set(id, Id);
+        return { containerId: Id, isNew: true };
+      } catch (error) {
+        // Without an answer, the engine may still create the container.
+        if (!(error instanceof EngineError)) this.#knownIds = "never all";
+        const isTaken = error instanceof EngineError && error.status === 409;
+        const existing = isTaken ? await this.fetch(plan.name, signal) : undefined;
+        if (existing !== undefined && taskOfLabels(existing.Config?.Labels) === id) {
+          this.#ids.set(id, existing.Id);
+          return { containerId: existing.Id, isNew: false };
+        }
+        const isHidden = isTaken && existing === undefined;
+        if (!isHidden || this.#clock.now() > untilMs) throw asRejection(error);
+        await sleep(this.#clock, REMOVAL_POLL_MS);
+      }
+    }
+  }
+
+  async connect(id: TaskId, network: string, endpoint: object, signal: AbortSignal): Promise<void> {
+    const body = { Container: this.#ids.get(id), EndpointConfig: endpoint };
+    const path = `/networks/${encodeURIComponent(network)}/connect`;
+    try {
+      await this.#client.call("POST", path, { body }, signal);
+    } catch (error) {
+      // An earlier attempt connected it.
+      if (/already (exists|attached)/i.test(messageOf(error))) return;
+      throw asRejection(error);
+    }
+  }
+
+  /** Returns the tasks of this node that have a container. */
+  async list(nodeId: NodeId, signal: AbortSignal): Promise<readonly TaskId[]> {
+    const items = await this.#listByLabels([`${NODE_LABEL}=${nodeId}`, TASK_LABEL], signal);
+    const tasks = items.flatMap(({ Id, Labels }) => {
+      const taskId = taskOfLabels(Labels);
+      if (taskId === undefined) return [];
+      this.#ids.set(taskId, Id);
+      return [taskId];
+    });
+    if (this.#knownIds === "some") this.#knownIds = "all";
+    return tasks;
+  }
+
+  async find(taskId: TaskId, signal: AbortSignal): Promise<string | undefined> {
+    const known = this.#ids.get(taskId);
+    if (known !== undefined) return known;
+    // A new task must learn that the engine is away, and wait for it.
+    if (this.#knownIds === "all" && this.#life.isConnected) return undefined;
+    const [item] = await this.#listByLabels([`${TASK_LABEL}=${taskId}`], signal);
+    if (item !== undefined) this.#ids.set(taskId, item.Id);
+    return item?.Id;
+  }
+
+  #listByLabels(label: readonly string[], signal: AbortSignal): Promise<readonly EngineListItem[]> {
+    const query = { all: true, filters: JSON.stringify({ label }) };
+    return this.#client.call("GET", "/containers/json", { query }, signal);
+  }
+
+  fetch(idOrName: string, signal: AbortSignal): Promise<EngineContainer | undefined> {
+    const path = `/containers/${encodeURIComponent(idOrName)}/json`;
+    return this.#client.call("GET", path, { expected: [404] }, signal);
+  }
+}
