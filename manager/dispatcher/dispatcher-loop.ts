@@ -15,12 +15,11 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
 import { TopicHub } from "../topics/topic-hub.ts";
-import { ClusterViews, ownNode, redirectTo, type ViewOptions } from "./agent-view.ts";
+import { ClusterViews, redirectTo, type ViewOptions } from "./agent-view.ts";
 import { DispatchWindow } from "./dispatch-window.ts";
 import { Incoming, type IncomingOptions } from "./incoming-loop.ts";
-import { Liveness, RunningTime } from "./liveness.ts";
 import { NetworkView } from "./network-view.ts";
-import { restarting, shutDown } from "./node-writes.ts";
+import { NodeWatch, SWEEP_MS } from "./node-watch-driver.ts";
 import { Outgoing } from "./outgoing-loop.ts";
 import { ReportLoop } from "./report-loop.ts";
 import {
@@ -30,8 +29,6 @@ import {
   type SessionSource,
 } from "./session-loop.ts";
 import { SpecSource } from "./spec-source.ts";
-import { furtherWait, type Wait, waitAfterMove } from "./stranded.ts";
-import { type Timing, timingIn } from "./timing.ts";
 
 type TaskStreamRequest = skep.v1.TaskStreamRequest.$Properties;
 
@@ -48,10 +45,8 @@ export interface DispatcherOptions extends ViewOptions {
 
 type ConnectionListener = (nodeId: NodeId, connected: boolean) => void;
 
-const SWEEP_MS = 250;
 const ANSWER_MS = 1_000;
 const ORPHAN_CHECK_MS = 60_000;
-const UNKNOWN_MESSAGE = 'Node moved to "unknown" state due to leadership change in cluster';
 
 export class LeaderLoop {
   readonly topics: TopicHub = new TopicHub((id, reason) => this.#incoming.complain(id, reason));
@@ -69,19 +64,14 @@ export class LeaderLoop {
   readonly #specs: SpecSource;
   #networks = new NetworkView();
   readonly #listeners = new Set<ConnectionListener>();
-  readonly #time: RunningTime;
-  readonly #liveness: Liveness;
-  #timing: Timing;
+  readonly #watch: NodeWatch;
   readonly #views: ClusterViews;
   readonly #timers = new Set<Timer>();
 
   constructor(options: DispatcherOptions, lead: AbortSignal) {
     this.#options = options;
     this.#lead = lead;
-    this.#time = new RunningTime(options.clock.now(), 2 * SWEEP_MS);
-    this.#timing = options.store.view((tx) => timingIn(tx));
-    this.#liveness = new Liveness(this.#timing, ownNode(options)?.id);
-    this.#views = new ClusterViews(options, () => this.#timing.periodMs);
+    this.#views = new ClusterViews(options, () => this.#watch.timing.periodMs);
     this.#outgoing = new Outgoing(options.clock, (sessions) => this.#flush(sessions));
     this.#specs = new SpecSource(options.logger);
     this.#reports = new ReportLoop(
@@ -92,11 +82,12 @@ export class LeaderLoop {
       },
       lead,
     );
+    this.#watch = new NodeWatch({ ...options, reports: this.#reports });
     this.#incoming = new Incoming({
       ...options,
       reports: this.#reports,
-      onSlowed: ({ nodeId, id }, forMs) => this.#liveness.paused(nodeId, id, forMs),
-      timeoutMs: () => this.#timing.timeoutMs,
+      onSlowed: (session, forMs) => this.#watch.paused(session, forMs),
+      timeoutMs: () => this.#watch.timing.timeoutMs,
     });
   }
 
@@ -105,7 +96,7 @@ export class LeaderLoop {
   }
 
   start(): void {
-    const { store, consensus, clock, advertiseAddr } = this.#options;
+    const { store, consensus, clock } = this.#options;
     const { initial, subscription } = store.watch(
       (tx) => {
         this.#networks.load(tx);
@@ -113,18 +104,7 @@ export class LeaderLoop {
       },
       (batch) => this.#noteBatch(batch),
     );
-    const now = this.#now();
-    this.#liveness.lead(
-      initial.map(({ id }) => id),
-      now,
-    );
-    for (const { id, status, awaitedUntilMs = 0 } of initial) {
-      if (status.state !== "disconnected") continue;
-      this.#liveness.restarts(id, awaitedUntilMs - this.#options.clock.now(), now);
-    }
-    const own = ownNode(this.#options);
-    const wait = store.view((tx) => waitAfterMove(tx, own, advertiseAddr, clock.now()));
-    for (const { id } of initial) if (wait !== undefined && id !== own?.id) this.#await(id, wait);
+    this.#watch.lead(initial);
     // Most status changes do not concern agents.
     const status = consensus.onStatus(() => {
       if (this.#views.refresh()) this.#allViewsChanged();
@@ -188,14 +168,14 @@ export class LeaderLoop {
     const session = new DispatcherSession(nodeId, id, stream, view, (one) => this.#wake(one));
     this.#sessions.set(nodeId, session);
     this.#bySession.set(id, session);
-    this.#liveness.connect(nodeId, id, this.#now());
+    this.#watch.connected(session);
     session.send({
       welcome: {
         protocolVersion: PROTOCOL_VERSION,
         sessionId: id,
         nodeId,
-        heartbeatPeriodMs: this.#timing.periodMs,
-        heartbeatTimeoutMs: this.#timing.timeoutMs,
+        heartbeatPeriodMs: this.#watch.timing.periodMs,
+        heartbeatTimeoutMs: this.#watch.timing.timeoutMs,
         cluster: view,
       },
     });
@@ -227,13 +207,13 @@ export class LeaderLoop {
   }
 
   receive(session: DispatcherSession, message: skep.v1.AgentMessage.$Properties): void {
-    const { nodeId, id } = session;
+    const { nodeId } = session;
     if (this.#sessions.get(nodeId) !== session) return;
-    this.#liveness.heard(nodeId, id, this.#now());
+    this.#watch.heard(session);
     const report = this.#incoming.take(session, message);
     switch (report?.kind) {
       case "heartbeat":
-        this.#liveness.paused(nodeId, id, report.loopLagMs);
+        this.#watch.paused(session, report.loopLagMs);
         session.heartbeat(report.seq);
         return;
       case "assignments-ack":
@@ -256,21 +236,16 @@ export class LeaderLoop {
 
   /** The agent waits until the node's new state is written. */
   #agentStops(session: DispatcherSession, tasksRunOn: boolean): void {
-    const { nodeId } = session;
-    const { restartMs } = this.#timing;
     this.#drop(session);
-    this.#stopping.set(nodeId, session);
-    if (tasksRunOn) this.#liveness.restarts(nodeId, restartMs, this.#now());
-    else this.#liveness.forget(nodeId);
-    const at = this.#options.clock.now();
-    this.#reports.node(nodeId, { state: tasksRunOn ? restarting(at, restartMs) : shutDown(at) });
+    this.#stopping.set(session.nodeId, session);
+    this.#watch.stops(session.nodeId, tasksRunOn);
   }
 
   detach(session: DispatcherSession): void {
     if (this.#stopping.get(session.nodeId) === session) this.#stopping.delete(session.nodeId);
     if (this.#sessions.get(session.nodeId) !== session) return;
     this.#drop(session);
-    this.#liveness.disconnect(session.nodeId, session.id, this.#now());
+    this.#watch.disconnected(session);
   }
 
   #drop(session: DispatcherSession): void {
@@ -385,7 +360,7 @@ export class LeaderLoop {
       if (after.status.state !== "ready") this.#stopping.get(id)?.end();
       return;
     }
-    this.#liveness.forget(id);
+    this.#watch.forget(id);
     this.#incoming.forget(id);
     this.#reports.forget(id);
     this.#reports.settleAgain([]);
@@ -398,11 +373,7 @@ export class LeaderLoop {
   }
 
   #retime(): void {
-    const timing = this.#options.store.view((tx) => timingIn(tx));
-    if (timing.periodMs === this.#timing.periodMs) return;
-    this.#timing = timing;
-    this.#liveness.retime(timing);
-    this.#allViewsChanged();
+    if (this.#watch.retime()) this.#allViewsChanged();
   }
 
   #allViewsChanged(): void {
@@ -438,43 +409,14 @@ export class LeaderLoop {
     };
   }
 
-  // --- time
-
-  #now(): number {
-    return this.#time.at(this.#options.clock.now());
-  }
-
   #sweep(): void {
-    const { store, logger, clock } = this.#options;
-    const { down, unknown, brake, suspects: nodes } = this.#liveness.sweep(this.#now());
-    if (brake === "engaged") {
-      logger.warn({ nodes }, "most nodes went silent at once: waiting before they count as down");
-    } else if (brake === "released") logger.info({ nodes }, "most nodes answer again");
-    else if (brake === "gave-up" && down.length > 0) {
-      logger.warn({ nodes: down.length }, "most nodes stay silent: they count as down now");
-    }
-    const at = clock.now();
-    this.#networks.sweep(at);
-    for (const nodeId of unknown) {
-      this.#reports.node(nodeId, { state: { state: "unknown", message: UNKNOWN_MESSAGE, at } });
-    }
-    for (const { nodeId, message } of down) {
-      const own = ownNode(this.#options);
-      const wait = store.view((tx) => furtherWait(tx, own, tx.get("node", nodeId), at));
-      if (wait === undefined) {
-        logger.info({ node: nodeId, message }, "node is down");
-        this.#reports.node(nodeId, { state: { state: "down", message, at } });
-      } else this.#await(nodeId, wait);
+    this.#networks.sweep(this.#options.clock.now());
+    this.#watch.sweep((nodeId, message) => {
       const session = this.#sessions.get(nodeId);
-      if (session === undefined) continue;
+      if (session === undefined) return;
       this.#drop(session);
       session.fail(new ClusterError("UNAVAILABLE", message));
-    }
-  }
-
-  #await(nodeId: NodeId, wait: Wait): void {
-    this.#liveness.restarts(nodeId, wait.awaitedUntilMs - wait.at, this.#now());
-    this.#reports.node(nodeId, { state: wait });
+    });
   }
 
   #stop(): void {

@@ -22,8 +22,9 @@ import type { Change, ReadTx } from "../store/types.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
 import { MemberNames } from "./member-names.ts";
+import { NetworkAudience } from "./network-audience.ts";
 import { NetworkCursor, type NetworkRows } from "./network-cursor.ts";
-import type { HostEntry, NetworkEntry, ServiceEntry } from "./network-entries.ts";
+import type { ServiceEntry } from "./network-entries.ts";
 import { attachmentsOf, networkHostOf, sameNode, samePlace } from "./network-nodes.ts";
 import {
   isLeaving,
@@ -52,8 +53,7 @@ const BLIND_MS = 2_000;
 const ANNOUNCEMENT_MS = 60_000;
 
 export class NetworkView {
-  readonly #networks = new Map<NetworkId, NetworkEntry>();
-  readonly #networkHosts = new Map<string, HostEntry>();
+  readonly #audience = new NetworkAudience();
   readonly #nodes = new Map<NodeId, Node>();
   readonly #services = new Map<ServiceId, ServiceEntry>();
   /** Only placed tasks with networks. */
@@ -113,7 +113,7 @@ export class NetworkView {
   open(nodeId: NodeId, wake: () => void): NetworkCursor {
     const cursor = new NetworkCursor(nodeId, wake);
     this.#cursors.set(nodeId, cursor);
-    this.#enter(cursor, networkHostOf(this.#nodes.get(nodeId)));
+    this.#audience.enter(cursor, networkHostOf(this.#nodes.get(nodeId)));
     for (const [taskId, drain] of this.#drains) {
       if (!drain.done) this.#ask(cursor, taskId, drain);
       else if (this.#tasks.get(taskId)?.nodeId === nodeId) cursor.drained(taskId);
@@ -125,8 +125,7 @@ export class NetworkView {
 
   close(cursor: NetworkCursor): void {
     if (this.#cursors.get(cursor.nodeId) === cursor) this.#cursors.delete(cursor.nodeId);
-    this.#networkHosts.get(cursor.networkHost)?.cursors.delete(cursor);
-    this.#forgetIdleHost(cursor.networkHost);
+    this.#audience.leave(cursor);
     for (const drain of this.#drains.values()) drain.release(cursor);
     cursor.close();
   }
@@ -142,12 +141,13 @@ export class NetworkView {
 
   rowsOf(networkHost: string): NetworkRows {
     const own =
-      this.#networkHosts.get(networkHost)?.networks ?? new Map<NetworkId, NetworkAttachment>();
+      this.#audience.networkHosts.get(networkHost)?.networks ??
+      new Map<NetworkId, NetworkAttachment>();
     const isOn = (id: NetworkId): boolean =>
-      own.has(id) && this.#networks.get(id)?.network !== undefined;
+      own.has(id) && this.#audience.networks.get(id)?.network !== undefined;
     return {
       network: (id) => {
-        const network = this.#networks.get(id)?.network;
+        const network = this.#audience.networks.get(id)?.network;
         if (network === undefined || !own.has(id)) return undefined;
         return networkRow(network, own.get(id), this.#dataPathPort);
       },
@@ -160,7 +160,9 @@ export class NetworkView {
       },
       member: (id) => {
         const networkId = id.slice(id.indexOf("/") + 1) as NetworkId;
-        return isOn(networkId) ? this.#networks.get(networkId)?.members.get(id) : undefined;
+        return isOn(networkId)
+          ? this.#audience.networks.get(networkId)?.members.get(id)
+          : undefined;
       },
       service: (id) => {
         const entry = this.#services.get(id);
@@ -178,42 +180,6 @@ export class NetworkView {
     for (const all of [this.#drains, this.#announcements, this.#cursors]) {
       for (const one of all.values()) one.sweep(now);
     }
-  }
-
-  #enter(cursor: NetworkCursor, networkHost: string): void {
-    this.#networkHosts.get(cursor.networkHost)?.cursors.delete(cursor);
-    this.#forgetIdleHost(cursor.networkHost);
-    cursor.restart(networkHost);
-    if (networkHost === "") return;
-    const entry = this.#networkHost(networkHost);
-    entry.cursors.add(cursor);
-    for (const networkId of entry.networks.keys()) this.#tellAll(cursor, networkId);
-  }
-
-  #tellAll(cursor: NetworkCursor, networkId: NetworkId): void {
-    const entry = this.#networks.get(networkId);
-    cursor.note("network", networkId);
-    for (const id of entry?.members.keys() ?? NONE) cursor.note("member", id);
-    this.#tellAround(cursor, entry);
-  }
-
-  /** Another shared network may keep them visible. */
-  #tellAround(cursor: NetworkCursor, entry: NetworkEntry | undefined): void {
-    for (const id of entry?.services ?? NONE) cursor.note("service", id);
-    for (const networkHost of entry?.networkHosts ?? NONE) {
-      if (networkHost === cursor.networkHost) continue;
-      for (const id of this.#networkHosts.get(networkHost)?.nodes ?? NONE) cursor.note("peer", id);
-    }
-  }
-
-  *#cursorsOn(networkId: NetworkId): Iterable<NetworkCursor> {
-    for (const networkHost of this.#networks.get(networkId)?.networkHosts ?? NONE) {
-      yield* this.#networkHosts.get(networkHost)?.cursors ?? NONE;
-    }
-  }
-
-  #cursorsOnAny(networks: readonly { readonly networkId: NetworkId }[]): Set<NetworkCursor> {
-    return new Set(networks.flatMap(({ networkId }) => [...this.#cursorsOn(networkId)]));
   }
 
   // --- tasks
@@ -265,14 +231,14 @@ export class NetworkView {
   }
 
   #setMember(networkId: NetworkId, id: string, row?: MemberRow): void {
-    const entry = this.#network(networkId);
+    const entry = this.#audience.network(networkId);
     const before = entry.members.get(id);
     // A task's status changes often, its row rarely.
     if (isSame(before, row)) return;
     if (row === undefined) entry.members.delete(id);
     else entry.members.set(id, row);
-    for (const cursor of this.#cursorsOn(networkId)) cursor.note("member", id);
-    this.#forgetIdleNetwork(networkId);
+    for (const cursor of this.#audience.cursorsOn(networkId)) cursor.note("member", id);
+    this.#audience.forgetIdleNetwork(networkId);
   }
 
   #noteDrain(id: TaskId, task: Task | undefined): void {
@@ -286,12 +252,12 @@ export class NetworkView {
       this.#cursors.get(task.nodeId)?.drained(id);
     });
     this.#drains.set(id, drain);
-    for (const cursor of this.#cursorsOnAny(task.networks)) this.#ask(cursor, id, drain);
+    for (const cursor of this.#audience.cursorsOnAny(task.networks)) this.#ask(cursor, id, drain);
     drain.settle();
   }
 
   #ask(cursor: NetworkCursor, id: TaskId, drain: Confirmation): void {
-    const own = this.#networkHosts.get(cursor.networkHost)?.networks;
+    const own = this.#audience.networkHosts.get(cursor.networkHost)?.networks;
     for (const { networkId } of this.#tasks.get(id)?.networks ?? NONE) {
       if (own?.has(networkId)) cursor.await("member", memberIdOf(id, networkId), drain);
     }
@@ -309,26 +275,26 @@ export class NetworkView {
     if (after !== undefined) this.#addresses.putNode(after);
     const [was, is] = [networkHostOf(before), networkHostOf(after)];
     if (was !== is) {
-      if (was !== "") this.#networkHost(was).nodes.delete(id);
-      if (is !== "") this.#networkHost(is).nodes.add(id);
+      if (was !== "") this.#audience.networkHost(was).nodes.delete(id);
+      if (is !== "") this.#audience.networkHost(is).nodes.add(id);
     }
     for (const networkHost of new Set([was, is]))
-      if (networkHost !== "") this.#reattach(networkHost);
+      if (networkHost !== "") this.#audience.reattach(networkHost, this.#nodes);
     this.#notePeer(id, before, after);
     const cursor = this.#cursors.get(id);
-    if (cursor !== undefined && cursor.networkHost !== is) this.#enter(cursor, is);
+    if (cursor !== undefined && cursor.networkHost !== is) this.#audience.enter(cursor, is);
     const [old, next] = [before, after].map((one) => one?.description?.wireguardNextPublicKey);
     if (!isSame(old, next)) this.#announce(id);
     if (before === undefined || after === undefined || !samePlace(before, after)) {
       this.#noteMembersOf(id);
     }
-    this.#forgetIdleHost(was);
-    this.#forgetIdleHost(is);
+    this.#audience.forgetIdleHost(was);
+    this.#audience.forgetIdleHost(is);
   }
 
   #notePeer(id: NodeId, ...versions: readonly (Node | undefined)[]): void {
     const networks = versions.flatMap(attachmentsOf);
-    for (const cursor of this.#cursorsOnAny(networks)) cursor.note("peer", id);
+    for (const cursor of this.#audience.cursorsOnAny(networks)) cursor.note("peer", id);
   }
 
   #noteMembersOf(nodeId: NodeId): void {
@@ -351,42 +317,10 @@ export class NetworkView {
       own.known(key);
     });
     this.#announcements.set(nodeId, announcement);
-    for (const cursor of this.#cursorsOnAny(attachmentsOf(node))) {
+    for (const cursor of this.#audience.cursorsOnAny(attachmentsOf(node))) {
       if (cursor.networkHost !== own.networkHost) cursor.await("peer", nodeId, announcement);
     }
     announcement.settle();
-  }
-
-  /** The first node with addresses on a network decides for all. */
-  #reattach(networkHost: string): void {
-    const entry = this.#networkHost(networkHost);
-    const before = entry.networks;
-    const after = new Map<NetworkId, NetworkAttachment>();
-    for (const id of [...entry.nodes].sort()) {
-      for (const attachment of this.#nodes.get(id)?.attachments ?? NONE) {
-        const { networkId } = attachment;
-        if (!after.has(networkId)) after.set(networkId, attachment);
-      }
-    }
-    entry.networks = after;
-    for (const networkId of before.keys()) {
-      if (after.has(networkId)) continue;
-      this.#network(networkId).networkHosts.delete(networkHost);
-      for (const cursor of entry.cursors) {
-        cursor.leave(networkId);
-        this.#tellAround(cursor, this.#networks.get(networkId));
-      }
-      this.#forgetIdleNetwork(networkId);
-    }
-    for (const [networkId, attachment] of after) {
-      const known = before.get(networkId);
-      if (known === undefined) {
-        this.#network(networkId).networkHosts.add(networkHost);
-        for (const cursor of entry.cursors) this.#tellAll(cursor, networkId);
-      } else if (!isSame(known.addresses, attachment.addresses)) {
-        for (const cursor of entry.cursors) cursor.note("network", networkId);
-      }
-    }
   }
 
   // --- services and networks
@@ -410,33 +344,33 @@ export class NetworkView {
     }
     const touched = new Set([...(before?.networkIds ?? NONE), ...networkIds]);
     for (const networkId of touched) {
-      const { services } = this.#network(networkId);
+      const { services } = this.#audience.network(networkId);
       if (networkIds.includes(networkId)) services.add(id);
       else services.delete(id);
-      for (const cursor of this.#cursorsOn(networkId)) cursor.note("service", id);
-      this.#forgetIdleNetwork(networkId);
+      for (const cursor of this.#audience.cursorsOn(networkId)) cursor.note("service", id);
+      this.#audience.forgetIdleNetwork(networkId);
     }
   }
 
   #putNetwork(id: NetworkId, after: Network | undefined): void {
     const allocated = after?.driverState === undefined ? undefined : after;
-    const entry = this.#network(id);
+    const entry = this.#audience.network(id);
     const before = entry.network;
     entry.network = allocated;
     if (before?.spec.Ingress === true || allocated?.spec.Ingress === true) {
       this.#setIngress(allocated?.spec.Ingress === true ? id : undefined);
     }
-    for (const cursor of this.#cursorsOn(id)) {
+    for (const cursor of this.#audience.cursorsOn(id)) {
       if (before === undefined || allocated === undefined) {
         if (allocated === undefined) cursor.leave(id);
-        this.#tellAll(cursor, id);
+        this.#audience.tellAll(cursor, id);
       } else if (before !== allocated) cursor.note("network", id);
     }
     for (const nodeId of this.#addresses.putNetwork(id, allocated, this.#nodes.values())) {
       this.#notePeer(nodeId, this.#nodes.get(nodeId));
       this.#noteMembersOf(nodeId);
     }
-    this.#forgetIdleNetwork(id);
+    this.#audience.forgetIdleNetwork(id);
   }
 
   #setIngress(id: NetworkId | undefined): void {
@@ -452,46 +386,8 @@ export class NetworkView {
   #putCluster({ dataPathPort }: Cluster): void {
     if (this.#dataPathPort === dataPathPort) return;
     this.#dataPathPort = dataPathPort;
-    for (const id of this.#networks.keys()) {
-      for (const cursor of this.#cursorsOn(id)) cursor.note("network", id);
+    for (const id of this.#audience.networks.keys()) {
+      for (const cursor of this.#audience.cursorsOn(id)) cursor.note("network", id);
     }
-  }
-
-  #network(id: NetworkId): NetworkEntry {
-    const known = this.#networks.get(id);
-    if (known !== undefined) return known;
-    const made = {
-      network: undefined,
-      members: new Map(),
-      services: new Set<ServiceId>(),
-      networkHosts: new Set<string>(),
-    };
-    this.#networks.set(id, made);
-    return made;
-  }
-
-  #forgetIdleNetwork(id: NetworkId): void {
-    const entry = this.#networks.get(id);
-    if (entry === undefined || entry.network !== undefined) return;
-    if (entry.members.size + entry.services.size + entry.networkHosts.size === 0)
-      this.#networks.delete(id);
-  }
-
-  #networkHost(networkHost: string): HostEntry {
-    const known = this.#networkHosts.get(networkHost);
-    if (known !== undefined) return known;
-    const made = {
-      nodes: new Set<NodeId>(),
-      cursors: new Set<NetworkCursor>(),
-      networks: new Map(),
-    };
-    this.#networkHosts.set(networkHost, made);
-    return made;
-  }
-
-  #forgetIdleHost(networkHost: string): void {
-    const entry = this.#networkHosts.get(networkHost);
-    if (entry !== undefined && entry.nodes.size + entry.cursors.size === 0)
-      this.#networkHosts.delete(networkHost);
   }
 }

@@ -16,16 +16,16 @@ import type { Change, ReadTx } from "../store/types.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";
 import { Journal } from "./journal.ts";
+import { KnownServices } from "./known-services.ts";
 import {
   newRecord,
-  PendingGroup,
+  type PendingGroup,
   PendingGroups,
-  ServiceRecord,
+  type ServiceRecord,
   type TaskRecord,
 } from "./records.ts";
 import type { Requirements } from "./requirements.ts";
 import { hostPortsOf } from "./requirements.ts";
-import { RequirementsReader } from "./requirements-reader.ts";
 import { comesBefore, SchedulerNode } from "./scheduler-node.ts";
 import { FAILURE_WINDOW_MS, FailureHistory } from "./service-load.ts";
 import { Successors } from "./successors.ts";
@@ -47,8 +47,7 @@ export class SchedulerView {
   #ranked: readonly SchedulerNode[] | undefined;
   readonly #byId = new Map<NodeId, SchedulerNode>();
   readonly #records = new Map<TaskId, TaskRecord>();
-  readonly #services = new Map<ServiceId, ServiceRecord>();
-  readonly #reader = new RequirementsReader();
+  readonly #services = new KnownServices(this.pending);
   readonly successors: Successors = new Successors(this.#records);
   /** Holding tasks whose node or spec is unknown. */
   #unresolved = 0;
@@ -127,11 +126,11 @@ export class SchedulerView {
   }
 
   putNetwork(network: Network): void {
-    this.#reader.putNetwork(network);
+    this.#services.putNetwork(network);
   }
 
   putService({ id, specVersion, spec, waitsFor, updateStatus, hold }: Service): void {
-    const record = this.#ensureService(id);
+    const record = this.#services.ensure(id);
     const isUpdating = updateStatus?.state.endsWith("completed") === false;
     // A global service's update completes without paused nodes, and reaches them later.
     const replaces = isUpdating || (updateStatus !== undefined && spec.Mode?.Global !== undefined);
@@ -154,17 +153,17 @@ export class SchedulerView {
     if (record?.current === undefined) return;
     const version = record.current;
     record.current = undefined;
-    this.#forgetSpec(record, version);
+    this.#services.forgetSpec(record, version);
   }
 
   putSpecRevision({ serviceId, specVersion, spec }: SpecRevision): void {
-    this.#putSpec(this.#ensureService(serviceId), specVersion, spec);
+    this.#putSpec(this.#services.ensure(serviceId), specVersion, spec);
   }
 
   #removeSpecRevision({ id, serviceId, specVersion }: SpecRevision): void {
     const record = this.#services.get(serviceId);
     if (record?.current === specVersion) return;
-    if (record !== undefined) this.#forgetSpec(record, specVersion);
+    if (record !== undefined) this.#services.forgetSpec(record, specVersion);
     this.failures.forgetSpec(id);
   }
 
@@ -175,30 +174,6 @@ export class SchedulerView {
     if (known.group !== undefined) this.fresh.add(known.group);
     for (const id of this.preassigned.keys()) this.freshPreassigned.add(id);
     if (this.#unresolved > 0) this.#resolveHoldings();
-  }
-
-  #forgetSpec(service: ServiceRecord, version: number): void {
-    const known = service.specs.get(version);
-    if (known === undefined) return;
-    known.spec = undefined;
-    known.requirements = undefined;
-    if (known.group === undefined) service.specs.delete(version);
-    this.#tidy(service);
-  }
-
-  #ensureService(id: ServiceId): ServiceRecord {
-    let record = this.#services.get(id);
-    if (record === undefined) {
-      record = new ServiceRecord(id);
-      this.#services.set(id, record);
-    }
-    return record;
-  }
-
-  #tidy(service: ServiceRecord): void {
-    if (service.specs.size === 0 && service.tasks.size === 0 && service.groups === 0) {
-      this.#services.delete(service.id);
-    }
   }
 
   putNode(node: Node): void {
@@ -280,7 +255,7 @@ export class SchedulerView {
     record.hostPorts = requirements.class.room.hostPorts;
     record.counted = true;
     this.#occupy(record, group?.service);
-    this.#leaveGroup(record);
+    this.#services.leaveGroup(record);
     if (task.replaces !== undefined) this.#recount(task.replaces, task.id);
   }
 
@@ -313,21 +288,14 @@ export class SchedulerView {
   requirementsOfGroup(group: PendingGroup): Requirements | undefined {
     if (group.requirements === undefined) {
       const [first] = group.tasks.values();
-      if (first !== undefined) group.requirements = this.#require(group.service, first.task);
+      if (first !== undefined)
+        group.requirements = this.#services.require(group.service, first.task);
     }
     return group.requirements;
   }
 
   requirementsOf(task: Task): Requirements | undefined {
-    return this.#require(this.#services.get(task.serviceId), task);
-  }
-
-  #require(service: ServiceRecord | undefined, task: Task): Requirements | undefined {
-    if (task.ownSpec !== undefined) return this.#reader.read(task.ownSpec, undefined, task);
-    const known = service?.specs.get(task.specVersion);
-    if (known?.spec === undefined) return undefined;
-    known.requirements ??= this.#reader.read(known.spec.TaskTemplate ?? {}, known.spec, task);
-    return known.requirements;
+    return this.#services.require(this.#services.get(task.serviceId), task);
   }
 
   #retry(service: ServiceRecord): void {
@@ -350,7 +318,7 @@ export class SchedulerView {
       return;
     }
     if (record !== undefined) this.#drop(task.id, record);
-    const group = this.#groupOf(task);
+    const group = this.#services.groupOf(task);
     const pending = newRecord("pending", task);
     pending.group = group;
     group.tasks.set(task.id, pending);
@@ -358,34 +326,6 @@ export class SchedulerView {
     group.hasSuccessors ||= task.replaces !== undefined;
     this.fresh.add(group);
     this.#records.set(task.id, pending);
-  }
-
-  #groupOf({ id, serviceId, specVersion, ownSpec }: Task): PendingGroup {
-    const service = this.#ensureService(serviceId);
-    const spec = ownSpec === undefined ? service.ensureSpec(specVersion) : undefined;
-    if (spec?.group !== undefined) return spec.group;
-    const group = new PendingGroup(service, specVersion, spec === undefined ? id : undefined);
-    if (spec !== undefined) spec.group = group;
-    service.groups++;
-    this.pending.add(group);
-    return group;
-  }
-
-  #leaveGroup(record: TaskRecord): void {
-    const { group } = record;
-    if (group === undefined) return;
-    record.group = undefined;
-    group.tasks.delete(record.task.id);
-    if (group.tasks.size > 0) return;
-    this.pending.delete(group);
-    const { service } = group;
-    service.groups--;
-    const spec = group.ofOneTask ? undefined : service.specs.get(group.specVersion);
-    if (spec !== undefined) {
-      spec.group = undefined;
-      if (spec.spec === undefined) service.specs.delete(group.specVersion);
-    }
-    this.#tidy(service);
   }
 
   #hold(task: Task, record: TaskRecord | undefined): void {
@@ -425,7 +365,7 @@ export class SchedulerView {
     node.occupyHostPorts(holding.hostPorts);
     if (!holding.counted) return;
     node.activeTasks++;
-    holding.service = service ?? this.#ensureService(task.serviceId);
+    holding.service = service ?? this.#services.ensure(task.serviceId);
     const counts = holding.service.tasks;
     counts.set(node.slot, (counts.get(node.slot) ?? 0) + 1);
   }
@@ -445,7 +385,7 @@ export class SchedulerView {
     const left = (counts.get(node.slot) ?? 0) - 1;
     if (left > 0) counts.set(node.slot, left);
     else counts.delete(node.slot);
-    this.#tidy(service);
+    this.#services.tidy(service);
   }
 
   #drop(id: TaskId, record: TaskRecord): void {
@@ -460,7 +400,7 @@ export class SchedulerView {
         this.freshPreassigned.delete(id);
         break;
       case "pending":
-        this.#leaveGroup(record);
+        this.#services.leaveGroup(record);
         break;
     }
   }

@@ -9,20 +9,24 @@
 
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
-import type { Cipher, Ciphers } from "./cipher.ts";
-import { type Disk, type DiskFile, isOutOfSpace, join } from "./disk.ts";
-import { LogReplay, type StoredLog } from "./log-replay.ts";
-import { resealSegment, TEMPORARY } from "./segment-reseal.ts";
-import { decodeRecords, encodeRecords, type WalRecord } from "./wal-record.ts";
+import type { Cipher } from "./cipher.ts";
+import { type DiskFile, isOutOfSpace, join } from "./disk.ts";
+import type { StoredLog } from "./log-replay.ts";
+import { resealSegment } from "./segment-reseal.ts";
+import {
+  type LastBatch,
+  readSegments,
+  type Segment,
+  segmentName,
+  type WalFolder,
+} from "./wal-reader.ts";
+import { encodeRecords, type WalRecord } from "./wal-record.ts";
 import {
   encodeFrame,
   encodeHeader,
   frameBytes,
   frameContext,
   HEADER_BYTES,
-  type SegmentScan,
-  scanSegment,
 } from "./wal-segment.ts";
 
 const DEFAULT_SEGMENT_BYTES = 64 << 20;
@@ -31,10 +35,7 @@ const GROWTH_BYTES = 1 << 20;
 const MAX_BATCH_BYTES = 8 << 20;
 const RETRY_FULL_MS = 500;
 
-export interface WalOptions {
-  readonly disk: Disk;
-  readonly dir: string;
-  readonly ciphers: Ciphers;
+export interface WalOptions extends WalFolder {
   readonly clock: Clock;
   readonly segmentBytes?: number;
 }
@@ -50,14 +51,6 @@ interface Pending {
   readonly prepare: (() => Promise<void>) | undefined;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
-}
-
-interface Segment {
-  readonly seq: number;
-  keyId: number;
-  end: number;
-  lastIndex: number;
-  bytes: number;
 }
 
 interface Tail {
@@ -101,7 +94,12 @@ export class Wal {
     await options.disk.makeDir(options.dir);
     // After an earlier failed sync, a segment's name may not be durable yet.
     await options.disk.syncDir(options.dir);
-    const log = await wal.#load();
+    const { replay, segments, lastBatch } = await readSegments(options, (record, segment) =>
+      wal.#remember(record, segment),
+    );
+    wal.#closed = segments;
+    if (lastBatch !== undefined) await wal.#openTail(lastBatch);
+    const log = replay.result();
     if (wal.#tail === undefined) await wal.#createSegment(1, 0);
     return { wal, log };
   }
@@ -145,7 +143,7 @@ export class Wal {
       for (const segment of [...this.#closed]) {
         const to = ciphers.current();
         if (segment.keyId === to.keyId) continue;
-        await resealSegment(disk, join(dir, nameOf(segment.seq)), ciphers, segment.end);
+        await resealSegment(disk, join(dir, segmentName(segment.seq)), ciphers, segment.end);
         await disk.syncDir(dir);
         segment.keyId = to.keyId;
         segment.bytes = segment.end;
@@ -167,7 +165,7 @@ export class Wal {
       const oldest = this.#closed[0];
       if (oldest === undefined || oldest.lastIndex > index) break;
       this.#closed.shift();
-      await disk.remove(join(dir, nameOf(oldest.seq)));
+      await disk.remove(join(dir, segmentName(oldest.seq)));
       removed = true;
     }
     if (removed) await disk.syncDir(dir);
@@ -303,7 +301,7 @@ export class Wal {
   async #createSegment(seq: number, previousEnd: number): Promise<void> {
     const { disk, dir, ciphers } = this.#options;
     const cipher = ciphers.current();
-    const file = await disk.open(join(dir, nameOf(seq)), "create");
+    const file = await disk.open(join(dir, segmentName(seq)), "create");
     try {
       const head = encodeHeader({ seq, keyId: cipher.keyId, previousEnd });
       const start = [this.#hardState, this.#mark].filter((record) => record !== undefined);
@@ -321,84 +319,12 @@ export class Wal {
     }
   }
 
-  async #load(): Promise<StoredLog> {
-    const { disk, dir } = this.#options;
-    const names = await disk.list(dir);
-    for (const name of names.filter((one) => one.endsWith(TEMPORARY))) {
-      await disk.remove(join(dir, name));
-    }
-    const sequences = names
-      .map(sequenceOf)
-      .filter((seq) => seq !== undefined)
-      .sort((a, b) => a - b);
-    const replay = new LogReplay();
-    let previousEnd: number | undefined;
-    let lastBatch: LastBatch | undefined;
-    for (const [i, seq] of sequences.entries()) {
-      const name = nameOf(seq);
-      const bytes = (await disk.readFile(join(dir, name))) ?? new Uint8Array(0);
-      const last = i === sequences.length - 1;
-      const scan = scanSegment(bytes, seq);
-      // The previous segment still has all the state.
-      if (scan.kind === "unused" && last && (i > 0 || seq === 1)) {
-        await disk.remove(join(dir, name));
-        break;
-      }
-      const expected = { seq, previousEnd, before: sequences[i - 1] };
-      const frames = this.#checked(scan, expected, last);
-      const { keyId } = frames.header;
-      const segment = { seq, keyId, end: frames.end, lastIndex: 0, bytes: bytes.length };
-      this.#replay(frames, replay, segment);
-      previousEnd = frames.end;
-      lastBatch = lastBatchOf(frames, bytes);
-      this.#closed.push(segment);
-    }
-    if (lastBatch !== undefined) await this.#openTail(lastBatch);
-    return replay.result();
-  }
-
-  #checked(
-    scan: SegmentScan,
-    expected: { seq: number; previousEnd: number | undefined; before: number | undefined },
-    last: boolean,
-  ): SegmentScan & { kind: "frames" } {
-    const { seq, previousEnd, before } = expected;
-    if (scan.kind === "unused") throw this.#damage(seq, 0);
-    if (scan.kind === "damaged") throw this.#damage(seq, scan.offset);
-    if (scan.torn && !last) throw this.#damage(seq, scan.end);
-    if (before !== undefined) {
-      if (before !== seq - 1) throw this.#damage(before + 1, 0);
-      if (scan.header.previousEnd !== previousEnd) throw this.#damage(before, previousEnd ?? 0);
-    }
-    return scan;
-  }
-
-  #replay(scan: SegmentScan & { kind: "frames" }, replay: LogReplay, segment: Segment): void {
-    const { seq, keyId } = segment;
-    const cipher = this.#options.ciphers.byId(keyId);
-    if (cipher === undefined) {
-      throw new ClusterError(
-        "DATA_LOSS",
-        `write-ahead log ${nameOf(seq)} needs data key ${keyId}, which is not in the key ring`,
-      );
-    }
-    for (const frame of scan.frames) {
-      const plain = cipher.open(frame.payload, frameContext(seq, frame.offset));
-      const records = plain && decodeRecords(plain);
-      if (records === undefined) throw this.#damage(seq, frame.offset);
-      for (const record of records) {
-        if (!replay.add(record)) throw this.#damage(seq, frame.offset);
-        this.#remember(record, segment);
-      }
-    }
-  }
-
   async #openTail({ start, bytes }: LastBatch): Promise<void> {
     const { disk, dir, ciphers } = this.#options;
     const segment = this.#closed.pop();
     const cipher = segment && ciphers.byId(segment.keyId);
     if (segment === undefined || cipher === undefined) return;
-    const file = await disk.open(join(dir, nameOf(segment.seq)), "existing");
+    const file = await disk.open(join(dir, segmentName(segment.seq)), "existing");
     // Frames of a torn batch must not reappear after new ones.
     const end = start + bytes.length;
     await file.truncate(end);
@@ -407,26 +333,6 @@ export class Wal {
     await file.sync();
     this.#tail = { segment, file, cipher, position: end, size: end };
   }
-
-  #damage(seq: number, offset: number): ClusterError {
-    const path = join(this.#options.dir, nameOf(seq));
-    return new ClusterError(
-      "DATA_LOSS",
-      `write-ahead log ${path} is damaged at offset ${offset}, in what was written and synced: ` +
-        "restore this manager's state from a backup, or remove it from the swarm and join it again",
-    );
-  }
-}
-
-interface LastBatch {
-  readonly start: number;
-  readonly bytes: Uint8Array;
-}
-
-function lastBatchOf(scan: SegmentScan & { kind: "frames" }, bytes: Uint8Array): LastBatch {
-  const batch = scan.frames.at(-1)?.batchStart ?? HEADER_BYTES;
-  const start = batch === HEADER_BYTES ? 0 : batch;
-  return { start, bytes: bytes.slice(start, scan.end) };
 }
 
 async function extend(
@@ -449,17 +355,6 @@ async function extend(
     await tail.file.write(frames, tail.position);
     tail.size = end;
   }
-}
-
-const NAME = /^(\d{10})\.wal$/;
-
-function nameOf(seq: number): string {
-  return `${String(seq).padStart(10, "0")}.wal`;
-}
-
-function sequenceOf(name: string): number | undefined {
-  const match = NAME.exec(name);
-  return match ? Number(match[1]) : undefined;
 }
 
 function asError(error: unknown): Error {
