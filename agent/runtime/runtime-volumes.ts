@@ -33,6 +33,8 @@ export interface VolumeUser {
   readonly title: string;
   readonly isTask: boolean;
   readonly mayWrite: boolean;
+  /** Set for a task of a Docker Swarm. */
+  readonly swarmService?: string;
 }
 
 export interface MountedVolume {

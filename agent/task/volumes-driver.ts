@@ -14,6 +14,7 @@ import {
   faultText,
   MISSING,
 } from "../../shared/domain/volume-identity.ts";
+import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -143,7 +144,7 @@ export class TaskVolumes {
       if (leftover === undefined) continue;
       const remedy = leftover.isTask
         ? `If an earlier node has left it, stop it on ${node.hostname}`
-        : `A Docker Swarm runs it. Run \`skep migrate back ${task.serviceName}\`, or scale it to 0 there`;
+        : `${SWARM_RUNS_IT} Run \`skep migrate back ${task.serviceName}\`, or scale it to 0 there`;
       return `waits for the end of ${leftover.title}, which may still write ${titleOf(name)}. ${remedy}`;
     }
     return undefined;

@@ -3,11 +3,11 @@
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import type { Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { isLost, nodeWord, recoveryAdvice } from "../volumes/advice.ts";
+import { recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
@@ -15,6 +15,8 @@ import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
 import { awaitsNodesUntil, excusesOf, holdReason } from "../volumes/moving.ts";
 import { needsHome, waitsForHome } from "../volumes/policy.ts";
+import { isLost } from "../volumes/records.ts";
+import { nodeWord } from "../volumes/recovery.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";
@@ -190,25 +192,25 @@ function moveAdvice(
   const { view } = input;
   const idle = own.find(({ node }) => node.spec.Availability !== "active")?.node;
   if (idle !== undefined && new Set(own).size === 1) {
-    const word = wordFor(view, idle);
+    const word = nodeWord(view.volumes, idle);
     const volume = homes.find(({ id }) => parseFolderName(id) === undefined)?.id;
     const move =
       volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
     return `To run it there: \`docker node update --availability active ${word}\`.${move ?? ""}`;
   }
+  // A move sets another volume of its name aside only where the task has some of its data.
   const takesAll = (one: SchedulerNode): boolean =>
-    fits(input, one) && !homes.some(({ id }) => hasNamesake(view.volumes, id, one.node.id));
+    fits(input, one) &&
+    (own.includes(one) || !homes.some(({ id }) => hasNamesake(view.volumes, id, one.node.id)));
   const target = [...own, ...view.rankedNodes].find(takesAll)?.node;
   const away = homes.filter((home) => target && !isAt(home, target.id, view.volumes.nodeOf));
-  if (target === undefined || away.some(({ id }) => parseFolderName(id))) return undefined;
-  const node = wordFor(view, target);
-  return away[0] && `To take the data to another node: \`skep volume move ${away[0].id} ${node}\`.`;
-}
-
-function wordFor(view: SchedulerView, node: Node): string {
-  const hostname = hostnameOf(node);
-  const namesakes = view.rankedNodes.filter((one) => hostnameOf(one.node) === hostname);
-  return namesakes.length > 1 ? node.id : nodeWord({ nodeId: node.id, hostname });
+  if (target === undefined || away.length === 0 || away.some(({ id }) => parseFolderName(id)))
+    return undefined;
+  // Each move takes along the task's other volumes on its node.
+  const moves = away
+    .filter((home) => home === away.find(({ nodeId }) => nodeId === home.nodeId))
+    .map(({ id }) => `skep volume move ${id} ${nodeWord(view.volumes, target)}`);
+  return `To take the data to another node: \`${moves.join(" && ")}\`.`;
 }
 
 /** The old task may have ended by itself before the update could fail. */

@@ -7,6 +7,7 @@ const RESTORE = "skep volume restore data --snapshot 1a2b3c4d --home-is-off";
 const at = (lastWriteMs, files = 1) => ({ size: { bytes: 1, files, lastWriteMs } });
 const commandsIn = (advice) => [...(advice?.text ?? "").matchAll(/`(.+?)`/g)].map(([, one]) => one);
 const ON_C = { id: "c2", nodeId: "c", role: "other" };
+const MOVE = { id: "m1", step: "copying", targetId: "c", volumes: [{ name: "data" }] };
 
 test.each([
   ["a copy before an older backup", { copies: [copy({})], backupMs: 300 }, [OLD, RESTORE]],
@@ -32,8 +33,33 @@ test.each([
   ["no copy on a node that is down", { copies: [copy({})], down: "a b" }, []],
   [
     "a node's id instead of a hostname that a shell would run",
-    { copies: [copy({ hostname: "$(reboot)" })] },
+    { copies: [copy({})], hostnames: { a: "$(reboot)" } },
     ["skep volume use data a --copy c1"],
+  ],
+  [
+    "a node's id instead of a hostname that another node has too",
+    { copies: [copy({})], hostnames: { b: "host-a" } },
+    ["skep volume use data a --copy c1"],
+  ],
+  [
+    "of two equal copies the one that has the volume's name",
+    { copies: [copy({}), copy(ON_C)] },
+    ["skep volume use data host-c"],
+  ],
+  [
+    "first the end of a move away from that home",
+    { backupMs: 1, moves: [MOVE] },
+    [`skep volume move --cancel m1 && ${RESTORE}`],
+  ],
+  [
+    "that end also before an empty start",
+    { moves: [MOVE] },
+    ["skep volume move --cancel m1 && skep volume forget data"],
+  ],
+  [
+    "no command during a restore",
+    { backupMs: 1, moves: [{ ...MOVE, volumes: [{ name: "data", snapshot: {} }] }] },
+    [],
   ],
 ])("the advice for a home that is down names %s", (_name, state, commands) => {
   expect(commandsIn(recoveryAdvice(recordsWith({ down: "b", ...state }), [HOME]))).toEqual(
@@ -49,11 +75,49 @@ test("a home that is well gets no advice, and one that has lost the volume needs
 });
 
 test("the advice first activates a drained node that has the copy", () => {
-  const records = recordsWith({ down: "b", copies: [copy({})] });
-  const nodeOf = (id) => ({ ...records.nodeOf(id), spec: { Availability: "drain" } });
-  expect(commandsIn(recoveryAdvice({ ...records, nodeOf }, [HOME]))).toEqual([
-    `docker node update --availability active a && ${OLD}`,
+  const records = recordsWith({ down: "b", drained: "a", copies: [copy({})] });
+  expect(commandsIn(recoveryAdvice(records, [HOME]))).toEqual([
+    `docker node update --availability active host-a && ${OLD}`,
   ]);
+});
+
+const LOGS = copy({ ...ON_C, volume: "logs", name: "logs" });
+
+test.each([
+  [
+    "copies on two nodes",
+    { down: "b", copies: [copy({}), LOGS] },
+    [OLD, "skep volume use logs host-c", "skep volume move data host-c"],
+  ],
+  [
+    "a backup and a copy",
+    { down: "b", backupMs: 1, copies: [LOGS] },
+    ["skep volume use logs host-c", `${RESTORE} --node host-c`],
+  ],
+  ["a backup and nothing", { down: "b", backupMs: 1 }, [RESTORE, "skep volume forget logs"]],
+  [
+    "a copy and a home elsewhere",
+    { down: "b", copies: [copy({})], others: { logs: { nodeId: "c" } } },
+    [OLD, "skep volume move logs host-a"],
+  ],
+  [
+    "a copy and a volume that comes along",
+    { home: { fault: "missing" }, copies: [copy({})], others: { logs: {} } },
+    [OLD],
+  ],
+  [
+    "a backup and a drained home",
+    { home: { fault: "missing" }, backupMs: 1, others: { logs: {} }, drained: "b" },
+    [
+      "docker node update --availability active host-b",
+      "skep volume restore data --snapshot 1a2b3c4d",
+    ],
+  ],
+])("one line unites a task's two volumes from %s", (_name, state, commands) => {
+  const records = recordsWith(state);
+  const advice = recoveryAdvice(records, ["data", "logs"].map(records.homeOf));
+  expect(commandsIn(advice)[0]).toBe(commands.join(" && "));
+  expect(advice.safeCommand).toBeUndefined();
 });
 
 test("restored managers name no snapshot, because theirs may be gone or not the last", () => {
@@ -84,4 +148,37 @@ test("a dispute offers the copy that a container uses, and then the home's", () 
   expect(withoutC).toEqual({
     text: expect.stringMatching(/^host-c has a copy .* can't offer that/),
   });
+});
+
+function restoredWith(state, snapshot = "5e6f7a8b") {
+  const listed = { restoredMs: 900, snapshot, takenMs: 500 };
+  const records = recordsWith({ backupMs: 1, listed, ...state });
+  return { ...records, restored: { backupMs: 100, atMs: 900 } };
+}
+
+test("restored managers offer the snapshot that the repository has, or none", () => {
+  const state = { down: "b", copies: [copy({})] };
+  expect(commandsIn(recoveryAdvice(restoredWith(state), [HOME]))).toEqual([
+    "skep volume restore data --snapshot 5e6f7a8b --home-is-off",
+    OLD,
+  ]);
+  expect(commandsIn(recoveryAdvice(restoredWith(state, ""), [HOME]))).toEqual([OLD]);
+});
+
+test("a dispute whose copy is out of reach offers a later backup before the home", () => {
+  const records = restoredWith({ down: "c", copies: [copy({ ...ON_C, isDisputed: true })] });
+  const advice = disputeAdvice(records, ["data"]);
+  expect(commandsIn(advice)).toEqual([
+    "skep volume restore data --snapshot 5e6f7a8b",
+    "skep volume use data host-b",
+    "skep volume forget data",
+  ]);
+  expect(advice.safeCommand).toBeUndefined();
+});
+
+test("a dispute about a copy that a Swarm runs with ends in the Swarm", () => {
+  const copies = [copy({ ...ON_C, isDisputed: true, swarmService: "db" })];
+  expect(commandsIn(disputeAdvice(recordsWith({ copies }), ["data"]))[0]).toBe(
+    "skep volume use data host-c && skep migrate back db",
+  );
 });

@@ -1,91 +1,133 @@
 /**
- * Tells a person where the data of a lost volume are: in a copy on some node, or else in a backup.
- * A backup comes first only if it is newer than every copy.
+ * Tells a person where the data of a task's lost or disputed volumes are: in a copy on some node, or
+ * else in a backup. A backup comes first only if it is newer than every copy.
+ *
+ * INVARIANT: the first command line ends the task's wait, however many commands that takes.
  */
 
+import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
-import { UNMARKED } from "../../shared/domain/volume-identity.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import { awaitsSetAside, canAnswer, copiesOf } from "./copies.ts";
-import { binds, isReachable } from "./home.ts";
-import { backupAdvice, lastBackupOf } from "./last-backup.ts";
-import type { VolumeRecords } from "./records.ts";
+import { isDisputed } from "./copies.ts";
+import { describeBackups } from "./last-backup.ts";
+import { isLost, type VolumeRecords } from "./records.ts";
+import {
+  bringsData,
+  commandsFor,
+  copiesWithData,
+  isTheVolume,
+  isUsable,
+  type Source,
+  sourcesOf,
+} from "./recovery.ts";
 
 export interface Advice {
   /** Whole sentences. */
   readonly text: string;
   /** When an age in the text changes. */
   readonly until?: Instant;
-  /** The first command of the text, if it loses no write that the managers know of. */
+  /** The first command line of the text, if it loses no write that the managers know of. */
   readonly safeCommand?: string;
 }
 
-export function isLost(records: VolumeRecords, home: VolumeHome): boolean {
-  return home.fault !== undefined || !isReachable(records.nodeOf(home.nodeId));
+/** For each of a task's volumes, what it could go on with. */
+type Choices = readonly (readonly Source[])[];
+
+/** One way to go on. */
+interface Way {
+  readonly sources: readonly Source[];
+  /** Empty if no command can do it, as for a folder's backup. */
+  readonly line: string;
 }
 
-/** True for the home's own volume, on a machine that has joined again as a new node. */
-function isTheVolume(records: VolumeRecords, { volume, identity }: VolumeCopy): boolean {
-  return identity !== "" && identity !== UNMARKED && identity === records.homeOf(volume)?.identity;
-}
-
-/** The copy has every write of its volume up to this time. */
-function dataTimeOf(records: VolumeRecords, copy: VolumeCopy): Instant {
-  if (copy.isInUse || isTheVolume(records, copy)) return Number.MAX_SAFE_INTEGER;
-  const writtenMs = copy.size?.lastWriteMs ?? copy.copiedMs ?? copy.meta.createdMs;
-  return Math.max(writtenMs, copy.holder === undefined ? 0 : (copy.copiedMs ?? 0));
-}
-
-/** Newest first. */
-function copiesWithData(records: VolumeRecords, name: string): readonly VolumeCopy[] {
-  return copiesOf(records, name)
-    .filter(({ isTorn, fate, size, isInUse }) => {
-      return !isTorn && fate !== "delete" && (size?.files !== 0 || isInUse);
-    })
-    .sort((a, b) => dataTimeOf(records, b) - dataTimeOf(records, a));
-}
-
-function isUsable(records: VolumeRecords, copy: VolumeCopy): boolean {
-  return canAnswer(records.nodeOf(copy.nodeId)) && !awaitsSetAside(copy);
-}
-
-/** A node chooses its hostname, and people paste the command. */
-export function nodeWord({ hostname, nodeId }: Pick<VolumeCopy, "hostname" | "nodeId">): string {
-  return /^\w[\w.-]*$/.test(hostname) ? hostname : nodeId;
-}
-
-/** One command takes the copies of one node, so that a task gets its volumes together. */
-function onFirstNode(copies: readonly VolumeCopy[]): readonly VolumeCopy[] {
-  return copies.filter(({ nodeId }) => nodeId === copies[0]?.nodeId);
-}
-
-/** A node is often drained because its volumes have moved away, and it takes no task then. */
-function useCommand(records: VolumeRecords, copies: readonly VolumeCopy[]): string {
-  const ids = copies.flatMap(({ role, id }) => (role === "other" ? [] : ["--copy", id]));
-  const names = copies.map(({ volume }) => volume);
-  const node = copies.slice(0, 1).map(nodeWord);
-  const isIdle = copies.some(
-    ({ nodeId }) => records.nodeOf(nodeId)?.spec.Availability !== "active",
+/** Each volume takes its newest source, unless it has one of the preferred kind. */
+function wayOf(records: VolumeRecords, choices: Choices, preferred?: Source["kind"]): Way {
+  const sources = choices.flatMap(
+    (own) => own.find(({ kind }) => kind === preferred) ?? own[0] ?? [],
   );
-  // A machine that has joined again has the hostname of its earlier node.
-  const first = isIdle ? [`docker node update --availability active ${copies[0]?.nodeId} &&`] : [];
-  return [...first, "skep volume use", ...names, ...node, ...ids].join(" ");
+  return { sources, line: commandsFor(records, sources).join(" && ") };
+}
+
+/** The way with the newest data, and then those of these kinds that differ from it. */
+function waysOf(
+  records: VolumeRecords,
+  choices: Choices,
+  kinds: readonly Source["kind"][],
+): readonly [Way, ...Way[]] {
+  const best = wayOf(records, choices);
+  const others = kinds
+    .map((kind) => wayOf(records, choices, kind))
+    .filter(({ sources }) => sources.some((one) => !best.sources.includes(one)));
+  return [best, ...others];
+}
+
+function copiesIn({ sources }: Way): readonly VolumeCopy[] {
+  return sources.flatMap((one) => (one.kind === "copy" ? one.copy : []));
 }
 
 /** Like `host-2 has an old copy of data (1.20 GiB, last written 2026-03-01 04:00 UTC)`. */
 function whoHas(copies: readonly VolumeCopy[]): string {
-  const each = copies.map(({ role, volume, size, isInUse }) => {
-    const facts = isInUse
-      ? "a container still runs with it"
-      : size && `${formatBytes(size.bytes)}, last written ${formatMinute(size.lastWriteMs)}`;
+  const describe = ({ role, volume, size, isInUse, swarmService }: VolumeCopy): string => {
+    const measured =
+      size && `${formatBytes(size.bytes)}, last written ${formatMinute(size.lastWriteMs)}`;
+    const inSwarm = swarmService && `a Docker Swarm runs ${swarmService} with it`;
+    const facts = inSwarm ?? (isInUse ? "a container still runs with it" : measured);
     return `${role === "old" ? "an old" : "a"} copy of ${volume}${facts ? ` (${facts})` : ""}`;
-  });
-  return `${copies[0]?.hostname} has ${each.join(" and ")}`;
+  };
+  return [...groupBy(copies, ({ nodeId }) => nodeId).values()]
+    .map((own) => `${own[0]?.hostname} has ${own.map(describe).join(" and ")}`)
+    .join(", and ");
+}
+
+/** Says where the way's data come from. */
+function describeWay(way: Way, now?: Instant): Omit<Advice, "safeCommand"> {
+  const copies = copiesIn(way);
+  const saved = way.sources.filter((one) => one.kind === "backup");
+  const backups = saved.length === 0 ? undefined : describeBackups(saved, now);
+  const lacking = way.sources.flatMap(({ kind, name }) =>
+    kind === "nothing" ? shownName(name) : [],
+  );
+  const isNews = copies.every((copy) => copy.isDisputed);
+  const news = isNews ? ", which is newer than the backup that the cluster was restored from" : "";
+  const sentences = [
+    copies.length > 0 && `${whoHas(copies)}${news}.`,
+    backups?.text,
+    lacking.length > 0 &&
+      `There is ${backups ? "none" : "no copy or backup"} of ${lacking.join(", ")}.`,
+  ];
+  return { ...backups, text: sentences.filter(Boolean).join(" ") };
+}
+
+/** Names each volume's newest copy if that is out of reach. */
+function awayText(records: VolumeRecords, choices: Choices): string | undefined {
+  const away = choices
+    .flatMap(([best, second]) => (best && (second || best.kind === "nothing") ? best.name : []))
+    .flatMap((name) => copiesWithData(records, name).slice(0, 1))
+    .filter((copy) => !isUsable(records, copy));
+  return away.length === 0 ? undefined : `${whoHas(away)}, but can't offer that now.`;
+}
+
+function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {
+  return sources.some(
+    ({ kind, home }) =>
+      kind !== "home" && home && records.nodeOf(home.nodeId)?.status.state === "down",
+  );
+}
+
+/** A person has asked for data already, and every other command would be refused. */
+function arrivalAdvice(records: VolumeRecords, names: readonly string[]): Advice | undefined {
+  const move = names
+    .flatMap((name) => records.movesOf(name))
+    .find((one) => bringsData(records, one));
+  return move && { text: `The data are on their way to ${move.targetHostname}.` };
 }
 
 /**
- * For one task's volumes. Returns undefined unless a lost one has a copy or a backup.
+ * For all volumes of one task. Returns undefined unless one is lost, and there is more to say than
+ * that the task can start without it.
  *
  * @param now undefined for a text without ages, which stays true
  */
@@ -94,77 +136,83 @@ export function recoveryAdvice(
   homes: readonly VolumeHome[],
   now?: Instant,
 ): Advice | undefined {
-  const lost = homes.filter((home) => isLost(records, home));
-  const node = lost[0] && records.nodeOf(lost[0].nodeId);
-  const all = lost.map(({ id }) => copiesWithData(records, id));
-  const best = all.flatMap((copies) => copies.find((one) => isUsable(records, one)) ?? []);
-  const newest = best.filter((copy) => {
-    const last = lastBackupOf(records.homeOf(copy.volume), records.backupOf(copy.volume));
-    return last === undefined || last.takenMs <= dataTimeOf(records, copy);
-  });
-  const copies = onFirstNode(newest.length > 0 ? newest : best);
-  const isSafe = copies.length > 0 && copies.every((copy) => isTheVolume(records, copy));
-  const when =
-    node?.status.state === "down" && !isSafe ? "If the node is off for good" : "To use that";
-  const ofCopies =
-    copies.length > 0 && `${whoHas(copies)}. ${when}: \`${useCommand(records, copies)}\`.`;
-  const ofBackups = backupAdvice(lost, records, node, now);
-  const sentences = [
-    awayText(all, best),
-    ...(newest.length > 0 ? [ofCopies, ofBackups?.text] : [ofBackups?.text, ofCopies]),
-  ].filter(Boolean);
-  if (sentences.length === 0) return undefined;
+  if (!homes.some((home) => isLost(records, home))) return undefined;
+  const arrival = arrivalAdvice(
+    records,
+    homes.map(({ id }) => id),
+  );
+  if (arrival !== undefined) return arrival;
+  const choices = homes.map((home) => sourcesOf(records, home.id, home));
+  const ways = waysOf(records, choices, ["copy", "backup"]);
+  const losesNothing = ({ sources }: Way): boolean =>
+    sources.every(
+      (one) => one.kind === "home" || (one.kind === "copy" && isTheVolume(records, one.copy)),
+    );
+  const texts = ways
+    .filter(({ line }) => !/^skep volume forget [^&]*$/.test(line))
+    .map((way) => {
+      const facts = describeWay(way, now);
+      const kinds = way.sources
+        .filter(({ name }) => !parseFolderName(name))
+        .map(({ kind }) => kind);
+      const verb = kinds.includes("copy")
+        ? "To use that"
+        : kinds.includes("backup")
+          ? "To restore it"
+          : "To go on";
+      const when =
+        isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
+      return { ...facts, text: way.line ? `${facts.text} ${when}: \`${way.line}\`.` : facts.text };
+    });
+  const text = [awayText(records, choices), ...texts.map((one) => one.text)]
+    .filter(Boolean)
+    .join(" ");
+  if (text === "") return undefined;
+  const until = Math.min(...texts.flatMap((one) => one.until ?? []));
   return {
-    text: sentences.join(" "),
-    ...(ofBackups?.until !== undefined && { until: ofBackups.until }),
-    ...(isSafe && { safeCommand: useCommand(records, copies) }),
+    text,
+    ...(Number.isFinite(until) && { until }),
+    ...(losesNothing(ways[0]) && { safeCommand: ways[0].line }),
   };
 }
 
-/** Asks which data the volumes' tasks shall use, after a restore of the cluster. */
+/** Asks which data the tasks with these volumes shall use, after a restore of the cluster. */
 export function disputeAdvice(
   records: VolumeRecords,
   names: readonly string[],
 ): Advice | undefined {
-  const all = names.map((name) =>
-    records
-      .recordedCopiesOf(name)
-      .filter(({ isDisputed }) => isDisputed)
-      .sort((a, b) => dataTimeOf(records, b) - dataTimeOf(records, a)),
-  );
-  const best = all.flatMap((own) => own.find((one) => isUsable(records, one)) ?? own.slice(0, 1));
-  const [first] = best;
-  if (first === undefined) return undefined;
-  const home = records.homeOf(first.volume);
-  // One command takes only volumes that have the same home.
-  const copies = onFirstNode(best).filter(
-    ({ volume }) => (records.homeOf(volume)?.nodeId ?? "") === (home?.nodeId ?? ""),
-  );
-  const listed = copies.map(({ volume }) => volume).join(" ");
-  const away = awayText(all, best);
-  const isReady = isUsable(records, first);
-  const isRival =
-    binds(home) && home.nodeId !== first.nodeId && canAnswer(records.nodeOf(home.nodeId));
-  const sentences = [
-    away,
-    `${whoHas(copies)}, which is newer than the backup that the cluster was restored from.`,
-    isReady ? `To go on with it: \`${useCommand(records, copies)}\`.` : "That node is not ready.",
-    isRival &&
-      `To go on with the data on ${home.hostname}: \`skep volume use ${listed} ${nodeWord(home)}\`.`,
-    `To start without it: \`skep volume forget ${listed}\`.`,
-  ];
+  const disputed = names.filter((name) => isDisputed(records, name));
+  if (disputed.length === 0) return undefined;
+  const arrival = arrivalAdvice(records, names);
+  if (arrival !== undefined) return arrival;
+  const choices = names.map((name) => sourcesOf(records, name, records.homeOf(name)));
+  const ways = waysOf(records, choices, ["copy", "home", "nothing"]);
+  const texts = ways.map((way) => {
+    const decided = way.sources.filter(({ name }) => disputed.includes(name));
+    const [first] = decided;
+    if (
+      way.sources.every(
+        ({ kind, name }) => kind === "nothing" || (kind === "home" && !disputed.includes(name)),
+      )
+    )
+      return `To start without it: \`${way.line}\`.`;
+    const isAtHome = first?.kind === "home" && decided.every(({ kind }) => kind === "home");
+    const what = isAtHome ? `the data on ${hostnameOf(first.node)}` : "it";
+    return `${describeWay(way).text} To go on with ${what}: \`${way.line}\`.`.trim();
+  });
+  const away = awayText(records, choices);
   // Tasks may have written at a home that has not set the volume aside.
-  const hasLeft = all.flat().some(({ role, nodeId }) => role === "old" && nodeId === home?.nodeId);
-  const isSafe = isReady && away === undefined && (!isRival || hasLeft);
-  const text = sentences.filter(Boolean).join(" ");
-  return { text, ...(isSafe && { safeCommand: useCommand(records, copies) }) };
-}
-
-/** Names the newest copies that are not offered. Each list is one volume's, newest first. */
-function awayText(
-  all: readonly (readonly VolumeCopy[])[],
-  offered: readonly VolumeCopy[],
-): string | undefined {
-  const away = onFirstNode(all.flatMap(([one]) => (one && !offered.includes(one) ? one : [])));
-  return away.length === 0 ? undefined : `${whoHas(away)}, but can't offer that now.`;
+  const isRival = (one: Source, name: string): boolean =>
+    one.kind === "home" &&
+    !records.recordedCopiesOf(name).some((copy) => copy.isDisputed && copy.nodeId === one.node.id);
+  const isSafe =
+    away === undefined &&
+    choices.every(([best, ...others]) => {
+      if (best === undefined || others.length === 0) return best?.kind !== "nothing";
+      const isNewest =
+        best.kind === "copy" && (best.copy.isDisputed || isTheVolume(records, best.copy));
+      return isNewest && !others.some((one) => isRival(one, best.name));
+    });
+  const text = [away, ...texts].filter(Boolean).join(" ");
+  return { text, ...(isSafe && { safeCommand: ways[0].line }) };
 }

@@ -1,4 +1,6 @@
 /** What a placement does to the homes of the task's volumes. Both are written in one entry. */
+
+import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { succeeds } from "../../shared/domain/successor.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
@@ -6,8 +8,10 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { canAnswer } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
+import { keeperOf } from "./records.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 export function storesHomes(tx: ReadTx): boolean {
@@ -55,9 +59,20 @@ export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | 
     const canReport = isReachable(view.nodeOf(other.nodeId));
     // The task is only prepared. The orchestrator starts it when its predecessor has ended.
     if (canReport && succeeds(task, other)) return false;
-    if (binds(home) && isAt(home, other.nodeId, view.nodeOf)) return need.waits || canReport;
+    if (binds(home) && isAt(home, other.nodeId, view.nodeOf))
+      return canReport || (need.waits && !isLeftToAgent(view, home, task, other));
     return canReport && isSameSlot(task, other) && !isWanted(other);
   })?.task;
+}
+
+/**
+ * True if the writer's machine has joined again as a new node, whose agent sees the writer's container
+ * and waits for its end. A node that is only silent could still create that container.
+ */
+function isLeftToAgent(view: VolumeView, home: VolumeHome, task: Task, writer: Task): boolean {
+  const isGone = absenceOf(view.nodeOf(writer.nodeId)) === "gone";
+  if (writer.serviceName !== task.serviceName) return false;
+  return (isGone || writer.status.state === "running") && canAnswer(keeperOf(view, home));
 }
 
 export function claimsOf(

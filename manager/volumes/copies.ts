@@ -117,6 +117,10 @@ export function copiesOf(records: VolumeRecords, name: string): readonly VolumeC
   return [...recorded, ...ofMoves];
 }
 
+export function isDisputed(records: VolumeRecords, name: string): boolean {
+  return records.recordedCopiesOf(name).some((copy) => copy.isDisputed);
+}
+
 /** True if the node has another volume under the name, which is in the way of one that arrives. */
 export function hasNamesake(records: VolumeRecords, name: string, nodeId: NodeId): boolean {
   return copiesOf(records, name).some(

@@ -19,8 +19,9 @@ import type { VolumeCopy } from "../../shared/domain/objects.ts";
 import type { CopyAnswer } from "../../shared/features/volume-copies/copies-topic.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isHolder } from "./copies.ts";
-import { isUnderWay, KEEP_MS } from "./moving.ts";
+import { KEEP_MS } from "./moving.ts";
 import type { VolumeRecords } from "./records.ts";
+import { isUnderWay } from "./under-way.ts";
 
 export type DeletionVerdict =
   /** It has writes that exist nowhere else, as far as the managers can see. */

@@ -16,7 +16,8 @@ import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { formatAge, nextAge } from "../../shared/util/duration.ts";
 import type { WriteTx } from "../store/types.ts";
 import { binds } from "./home.ts";
-import type { VolumeRecords } from "./records.ts";
+import { isLost, type VolumeRecords } from "./records.ts";
+import { isUnderWay } from "./under-way.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -43,30 +44,47 @@ export function noteRestore(tx: WriteTx, name: string, { id, takenMs, bytes }: M
   tx.update("volumeBackup", { ...record, last, ...(drop && takenMs > drop.beforeMs && { drop }) });
 }
 
-interface BackedUp {
+export interface BackedUp {
   readonly home: VolumeHome;
   /** Undefined if only the repository knows which snapshot is the last. */
-  readonly last: GoodBackup | undefined;
+  readonly last: Pick<GoodBackup, "snapshot" | "takenMs"> | undefined;
+  /** True if later snapshots are far smaller. */
+  readonly precedesDrop?: boolean;
 }
 
 type BackupRecords = Pick<VolumeRecords, "backupOf" | "restored">;
 
-/** Restored managers know of no snapshot since their backup, and those that they know may be gone. */
-function mayHaveLaterBackup(records: BackupRecords, home: VolumeHome): boolean {
-  const record = home.isRestored === true ? records.backupOf(home.id) : undefined;
-  if (record === undefined || record.drop !== undefined) return false;
-  return (record.last?.endedMs ?? 0) < (records.restored?.atMs ?? 0);
+/** True if the cluster was restored, and the volume has had no good backup since. */
+export function predatesRestore({ restored }: BackupRecords, { last }: VolumeBackup): boolean {
+  return (last?.endedMs ?? 0) < (restored?.atMs ?? 0);
+}
+
+/** Restored managers go by the repository (../volume-backups/relist.ts), once they have read it. */
+export function backupToRestore(records: BackupRecords, home: VolumeHome): BackedUp | undefined {
+  const record = records.backupOf(home.id);
+  if (record !== undefined && predatesRestore(records, record)) {
+    const { listed, drop } = record;
+    if (listed !== undefined && listed.restoredMs === records.restored?.atMs) {
+      const { snapshot, precedesDrop } = listed;
+      return snapshot === "" ? undefined : { home, last: listed, precedesDrop };
+    }
+    if (home.isRestored === true && drop === undefined) return { home, last: undefined };
+  }
+  const last = lastBackupOf(home, record);
+  return last && { home, last, precedesDrop: record?.drop !== undefined };
 }
 
 /**
- * Returns undefined while the volume is in reach. Removing a node says that it is off, so only a
- * node that is down needs the flag.
+ * Returns undefined for folders. Removing a node says that it is off, so only a node that is down
+ * needs the flag.
  */
-function restoreCommand(all: readonly BackedUp[], node: Node | undefined): string | undefined {
+export function restoreCommand(
+  all: readonly BackedUp[],
+  node: Node | undefined,
+): string | undefined {
   const volumes = all.filter(({ home }) => parseFolderName(home.id) === undefined);
   const isDown = node?.status.state === "down";
-  const isLost = node === undefined || isDown || all.some(({ home }) => home.fault !== undefined);
-  if (!isLost || volumes.length === 0) return undefined;
+  if (volumes.length === 0) return undefined;
   const ids = volumes.flatMap(({ last }) => (last ? shortSnapshotId(last.snapshot) : []));
   return [
     "skep volume restore",
@@ -78,13 +96,16 @@ function restoreCommand(all: readonly BackedUp[], node: Node | undefined): strin
 }
 
 export function summaryOf(
+  records: VolumeRecords,
   home: VolumeHome | undefined,
   record: VolumeBackup,
-  node: Node | undefined,
 ): BackupSummary {
   const last = lastBackupOf(home, record);
   const { error, warning } = record.outcome ?? {};
-  const Restore = binds(home) && home.used && last && restoreCommand([{ home, last }], node);
+  const mayRestore =
+    binds(home) && home.used && isLost(records, home) && !records.movesOf(home.id).some(isUnderWay);
+  const saved = mayRestore ? backupToRestore(records, home) : undefined;
+  const Restore = saved?.last && restoreCommand([saved], records.nodeOf(saved.home.nodeId));
   return {
     Schedule: record.schedule,
     IsRunning: record.run !== undefined,
@@ -103,46 +124,21 @@ export function summaryOf(
   };
 }
 
-export interface BackupAdvice {
-  /** Whole sentences. */
-  readonly text: string;
-  /** When the age in the text changes. */
-  readonly until?: Instant;
-}
-
-/**
- * For a task whose volumes are lost. Returns undefined if none has a backup.
- *
- * @param now undefined for a text without the backup's age
- */
-export function backupAdvice(
-  homes: readonly VolumeHome[],
-  records: BackupRecords,
-  node: Node | undefined,
+/** @param now undefined for a text without the backup's age. `until` says when that age changes. */
+export function describeBackups(
+  saved: readonly BackedUp[],
   now?: Instant,
-): BackupAdvice | undefined {
-  const saved = homes.flatMap((home): readonly BackedUp[] => {
-    if (mayHaveLaterBackup(records, home)) return [{ home, last: undefined }];
-    const last = lastBackupOf(home, records.backupOf(home.id));
-    return last === undefined ? [] : [{ home, last }];
-  });
-  if (saved.length === 0) return undefined;
-  const others = homes.filter((one) => !saved.some(({ home }) => home === one));
-  const lacking = others.map(({ id }) => shownName(id)).join(", ");
+): { readonly text: string; readonly until?: Instant } {
   const takenMs = Math.min(...saved.map(({ last }) => last?.takenMs ?? 0));
   const isKnown = saved.every(({ last }) => last !== undefined);
   const ageMs = (now ?? takenMs) - takenMs;
   // Each new text is a write of the task, so the age does not count seconds.
   const age = ageMs < MINUTE_MS ? "less than a minute" : formatAge(ageMs);
-  const command = restoreCommand(saved, node);
-  const when = node?.status.state === "down" ? "If the node is off for good" : "To restore it";
   const sentences = [
     isKnown
       ? `The last backup is ${now === undefined ? `from ${formatMinute(takenMs)}` : `${age} old`}.`
       : `The restored managers don't know the last backup; \`skep volume snapshots ${shownName(saved[0]?.home.id ?? "")}\` shows it.`,
-    saved.some(({ home }) => records.backupOf(home.id)?.drop) && "Later snapshots are far smaller.",
-    lacking && `There is none of ${lacking}.`,
-    command && `${when}: \`${command}\`.`,
+    saved.some(({ precedesDrop }) => precedesDrop) && "Later snapshots are far smaller.",
   ];
   return {
     text: sentences.filter(Boolean).join(" "),

@@ -1,7 +1,7 @@
 /** What the moves of ../features/volume-moves and the copies of ../features/volume-copies mean for placements. */
 
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import type { MoveStep, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
+import type { Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -9,18 +9,13 @@ import { disputeAdvice } from "./advice.ts";
 import { reportsCopies } from "./copies.ts";
 import { isAt, isReachable } from "./home.ts";
 import { recordsOf, type VolumeRecords } from "./records.ts";
+import { isUnderWay, STOPPED } from "./under-way.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** An old copy stays this long after a task has run at the new home. */
 export const KEEP_MS: number = 7 * 24 * 3_600_000;
 /** A node that never reports holds no task up for longer. */
 const HEARING_MS = 120_000;
-const STOPPED: readonly MoveStep[] = ["stopping", "finishing", "adopting"];
-
-/** True until the homes have changed or the move is given up. A volume has at most one such move. */
-export function isUnderWay({ step, isDryRun }: VolumeMove): boolean {
-  return !isDryRun && (step === "probing" || step === "copying" || STOPPED.includes(step));
-}
 
 /**
  * True while no task may start with the move's volumes. Without an old home that holds from the

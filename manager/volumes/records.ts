@@ -1,17 +1,19 @@
 /** What the store says about a volume. A `VolumeView` answers the same from memory. */
 import type {
   Cluster,
+  Node,
   VolumeBackup,
   VolumeCopy,
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
 import type { ReadTx } from "../store/types.ts";
-import type { NodeOf } from "./home.ts";
+import { engineOf, isAt, isReachable, type NodeOf } from "./home.ts";
 
 export interface VolumeRecords {
   readonly nodeOf: NodeOf;
   readonly restored: Cluster["restored"];
+  nodes(): Iterable<Node>;
   homeOf(name: string): VolumeHome | undefined;
   backupOf(name: string): VolumeBackup | undefined;
   movesOf(name: string): readonly VolumeMove[];
@@ -25,9 +27,24 @@ export function recordsOf(tx: ReadTx): VolumeRecords {
     get restored() {
       return [...tx.all("cluster")][0]?.restored;
     },
+    nodes: () => tx.all("node"),
     homeOf: (name) => tx.get("volumeHome", name),
     backupOf: (name) => tx.get("volumeBackup", name),
     movesOf: (name) => tx.by("volumeMove", "volume", name),
     recordedCopiesOf: (name) => tx.by("volumeCopy", "volume", name),
   };
+}
+
+/** The home's node if that is up; else the ready node that its machine has become by joining again. */
+export function keeperOf(records: VolumeRecords, home: VolumeHome): Node | undefined {
+  const own = records.nodeOf(home.nodeId);
+  if (isReachable(own)) return own;
+  if ((own === undefined ? home.engine : engineOf(own)) === "") return undefined;
+  return [...records.nodes()].find(
+    ({ id, status }) => status.state === "ready" && isAt(home, id, records.nodeOf),
+  );
+}
+
+export function isLost(records: VolumeRecords, home: VolumeHome): boolean {
+  return home.fault !== undefined || keeperOf(records, home) === undefined;
 }

@@ -29,16 +29,26 @@ export function copy(fields) {
   };
 }
 
-export function recordsWith({ home = {}, down = "", moves = [], copies = [], backupMs }) {
+/** `others` are further homes by their names, and `hostnames` replace those of some nodes. */
+export function recordsWith(state) {
+  const { home = {}, others = {}, moves = [], copies = [], backupMs, listed } = state;
+  const { down = "", drained = "", hostnames = {} } = state;
   const last = { snapshot: "1a2b3c4d", series: "s", takenMs: backupMs, bytes: 1 };
+  const nodeOf = (id) => {
+    const { status, spec, description, ...ready } = node(id);
+    return {
+      ...ready,
+      status: down.includes(id) ? { ...status, state: "down" } : status,
+      spec: drained.includes(id) ? { ...spec, Availability: "drain" } : spec,
+      description: { ...description, hostname: hostnames[id] ?? description.hostname },
+    };
+  };
   return {
-    nodeOf(id) {
-      const ready = node(id);
-      return down.includes(id) ? { ...ready, status: { ...ready.status, state: "down" } } : ready;
-    },
-    homeOf: () => ({ ...HOME, ...home }),
-    backupOf: () => (backupMs === undefined ? undefined : { id: "data", last }),
+    nodeOf,
+    nodes: () => ["a", "b", "c"].map(nodeOf),
+    homeOf: (id) => ({ ...HOME, id, ...(others[id] ?? home) }),
+    backupOf: (id) => (backupMs === undefined || id !== "data" ? undefined : { id, last, listed }),
     movesOf: () => moves,
-    recordedCopiesOf: () => copies,
+    recordedCopiesOf: (name) => copies.filter(({ volume }) => volume === name),
   };
 }

@@ -24,6 +24,7 @@ import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import { compareNames } from "../../shared/util/compare-names.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
@@ -115,7 +116,8 @@ export class VolumeView implements VolumeRecords {
       case "node":
         if (after !== undefined) this.#nodes.set(after.id, after);
         else this.#nodes.delete(before.id);
-        if (before?.status.state !== after?.status.state) this.#touchFaulty();
+        if (before?.status.state !== after?.status.state || before?.spec !== after?.spec)
+          this.#touchFaulty();
         if (before?.heardRestoreMs !== after?.heardRestoreMs) this.revision++;
         break;
       case "volumeHome":
@@ -131,6 +133,8 @@ export class VolumeView implements VolumeRecords {
       case "volumeBackup":
         if (after !== undefined) this.backups.set(after.id, after);
         else this.backups.delete(before.id);
+        this.#touchIfFaulty((after ?? before).id);
+        if (before?.listed !== after?.listed) this.revision++;
         break;
       case "cluster":
         this.#putPolicy(after?.waitsForVolumes === true);
@@ -247,6 +251,16 @@ export class VolumeView implements VolumeRecords {
       });
   }
 
+  /** These volumes, and the others that their services keep at a home, in the order of their names. */
+  namesBeside(names: readonly string[]): readonly string[] {
+    const beside = names
+      .flatMap((name) => this.usersOf(name))
+      .flatMap(({ service: { id, spec }, slot }) =>
+        localVolumesOf(spec, id, slot).filter((volume) => needsHome(spec, volume)),
+      );
+    return [...new Set([...names, ...beside.map(({ name }) => name)])].sort(compareNames);
+  }
+
   /** Oldest first. */
   movesOf(name: string): readonly VolumeMove[] {
     const moves = this.#moves.get(name);
@@ -301,16 +315,19 @@ export class VolumeView implements VolumeRecords {
     this.revision++;
   }
 
-  /** The advice for a lost volume names only copies on nodes that are ready. */
+  /** The advice for a lost volume depends on which nodes are ready, and take tasks. */
   #touchFaulty(): void {
-    for (const name of this.#copies.keys()) {
-      if (this.homes.get(name)?.fault !== undefined) this.touched.add(name);
-    }
+    for (const name of this.homes.keys()) this.#touchIfFaulty(name);
+  }
+
+  #touchIfFaulty(name: string): void {
+    if (this.homes.get(name)?.fault !== undefined) this.touched.add(name);
   }
 
   #putMove(move: VolumeMove): void {
     for (const { name } of move.volumes) {
       cached(this.#moves, name, () => new Map()).set(move.id, move);
+      this.#touchIfFaulty(name);
     }
     this.revision++;
   }

@@ -2390,6 +2390,8 @@ export namespace skep {
 
             fate: string;
 
+            swarmService: string;
+
             static create(properties: skep.v1.VolumeCopy.$Shape): skep.v1.VolumeCopy & skep.v1.VolumeCopy.$Shape;
             static create(properties?: skep.v1.VolumeCopy.$Properties): skep.v1.VolumeCopy;
 
@@ -2441,6 +2443,8 @@ export namespace skep {
                 isInUse?: (boolean|null);
 
                 fate?: (string|null);
+
+                swarmService?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2915,6 +2919,8 @@ export namespace skep {
 
             acceptedSnapshot: string;
 
+            listed?: (skep.v1.ListedBackup.$Properties|null);
+
             static create(properties: skep.v1.VolumeBackup.$Shape): skep.v1.VolumeBackup & skep.v1.VolumeBackup.$Shape;
             static create(properties?: skep.v1.VolumeBackup.$Properties): skep.v1.VolumeBackup;
 
@@ -2953,10 +2959,59 @@ export namespace skep {
 
                 acceptedSnapshot?: (string|null);
 
+                listed?: (skep.v1.ListedBackup.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.VolumeBackup.$Properties;
+        }
+
+        interface IListedBackup extends skep.v1.ListedBackup.$Properties {
+        }
+
+        class ListedBackup {
+
+            constructor(properties?: skep.v1.ListedBackup.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            restoredMs: number;
+
+            snapshot: string;
+
+            takenMs: number;
+
+            precedesDrop: boolean;
+
+            static create(properties: skep.v1.ListedBackup.$Shape): skep.v1.ListedBackup & skep.v1.ListedBackup.$Shape;
+            static create(properties?: skep.v1.ListedBackup.$Properties): skep.v1.ListedBackup;
+
+            static encode(message: skep.v1.ListedBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ListedBackup & skep.v1.ListedBackup.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ListedBackup {
+
+            interface $Properties {
+
+                restoredMs?: (number|null);
+
+                snapshot?: (string|null);
+
+                takenMs?: (number|null);
+
+                precedesDrop?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ListedBackup.$Properties;
         }
 
         interface IBackupRepository extends skep.v1.BackupRepository.$Properties {

@@ -8103,6 +8103,8 @@ export const skep = $root.skep = (() => {
 
             VolumeCopy.prototype.fate = "";
 
+            VolumeCopy.prototype.swarmService = "";
+
             VolumeCopy.create = function(properties) {
                 return new VolumeCopy(properties);
             };
@@ -8150,6 +8152,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 17, wireType 0 =*/136).bool(message.isInUse);
                 if (message.fate != null && $Object.hasOwnProperty.call(message, "fate") && message.fate !== "")
                     writer.uint32(/* id 18, wireType 2 =*/146).string(message.fate);
+                if (message.swarmService != null && $Object.hasOwnProperty.call(message, "swarmService") && message.swarmService !== "")
+                    writer.uint32(/* id 19, wireType 2 =*/154).string(message.swarmService);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8336,6 +8340,15 @@ export const skep = $root.skep = (() => {
                                 delete message.fate;
                             continue;
                         }
+                    case 19: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.swarmService = value;
+                            else
+                                delete message.swarmService;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -8420,6 +8433,9 @@ export const skep = $root.skep = (() => {
                 if (message.fate != null && $Object.hasOwnProperty.call(message, "fate"))
                     if (!$util.isString(message.fate))
                         return "fate: string expected";
+                if (message.swarmService != null && $Object.hasOwnProperty.call(message, "swarmService"))
+                    if (!$util.isString(message.swarmService))
+                        return "swarmService: string expected";
                 return null;
             };
 
@@ -9939,6 +9955,8 @@ export const skep = $root.skep = (() => {
 
             VolumeBackup.prototype.acceptedSnapshot = "";
 
+            VolumeBackup.prototype.listed = null;
+
             VolumeBackup.create = function(properties) {
                 return new VolumeBackup(properties);
             };
@@ -9972,6 +9990,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.SizeDrop.encode(message.drop, writer.uint32(/* id 82, wireType 2 =*/658).fork(), _depth + 1).ldelim();
                 if (message.acceptedSnapshot != null && $Object.hasOwnProperty.call(message, "acceptedSnapshot") && message.acceptedSnapshot !== "")
                     writer.uint32(/* id 83, wireType 2 =*/666).string(message.acceptedSnapshot);
+                if (message.listed != null && $Object.hasOwnProperty.call(message, "listed"))
+                    $root.skep.v1.ListedBackup.encode(message.listed, writer.uint32(/* id 89, wireType 2 =*/714).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10086,6 +10106,12 @@ export const skep = $root.skep = (() => {
                                 delete message.acceptedSnapshot;
                             continue;
                         }
+                    case 89: {
+                            if (wireType !== 2)
+                                break;
+                            message.listed = $root.skep.v1.ListedBackup.decode(reader, reader.size(), $undefined, _depth + 1, message.listed);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -10155,6 +10181,11 @@ export const skep = $root.skep = (() => {
                 if (message.acceptedSnapshot != null && $Object.hasOwnProperty.call(message, "acceptedSnapshot"))
                     if (!$util.isString(message.acceptedSnapshot))
                         return "acceptedSnapshot: string expected";
+                if (message.listed != null && $Object.hasOwnProperty.call(message, "listed")) {
+                    let error = $root.skep.v1.ListedBackup.verify(message.listed, _depth + 1);
+                    if (error)
+                        return "listed." + error;
+                }
                 return null;
             };
 
@@ -10165,6 +10196,159 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeBackup;
+        })();
+
+        v1.ListedBackup = (function() {
+
+            const ListedBackup = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ListedBackup.prototype.restoredMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            ListedBackup.prototype.snapshot = "";
+
+            ListedBackup.prototype.takenMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            ListedBackup.prototype.precedesDrop = false;
+
+            ListedBackup.create = function(properties) {
+                return new ListedBackup(properties);
+            };
+
+            ListedBackup.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.restoredMs != null && $Object.hasOwnProperty.call(message, "restoredMs") && (typeof message.restoredMs === "object" ? message.restoredMs.low || message.restoredMs.high : message.restoredMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int64(message.restoredMs);
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot") && message.snapshot !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.snapshot);
+                if (message.takenMs != null && $Object.hasOwnProperty.call(message, "takenMs") && (typeof message.takenMs === "object" ? message.takenMs.low || message.takenMs.high : message.takenMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.takenMs);
+                if (message.precedesDrop != null && $Object.hasOwnProperty.call(message, "precedesDrop") && message.precedesDrop !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.precedesDrop);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ListedBackup.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ListedBackup();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.restoredMs = value;
+                            else
+                                delete message.restoredMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.snapshot = value;
+                            else
+                                delete message.snapshot;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.takenMs = value;
+                            else
+                                delete message.takenMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.precedesDrop = value;
+                            else
+                                delete message.precedesDrop;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            ListedBackup.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.restoredMs != null && $Object.hasOwnProperty.call(message, "restoredMs"))
+                    if (!$util.isInteger(message.restoredMs) && !(message.restoredMs && $util.isInteger(message.restoredMs.low) && $util.isInteger(message.restoredMs.high)))
+                        return "restoredMs: integer|Long expected";
+                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                    if (!$util.isString(message.snapshot))
+                        return "snapshot: string expected";
+                if (message.takenMs != null && $Object.hasOwnProperty.call(message, "takenMs"))
+                    if (!$util.isInteger(message.takenMs) && !(message.takenMs && $util.isInteger(message.takenMs.low) && $util.isInteger(message.takenMs.high)))
+                        return "takenMs: integer|Long expected";
+                if (message.precedesDrop != null && $Object.hasOwnProperty.call(message, "precedesDrop"))
+                    if (typeof message.precedesDrop !== "boolean")
+                        return "precedesDrop: boolean expected";
+                return null;
+            };
+
+            ListedBackup.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.ListedBackup";
+            };
+
+            return ListedBackup;
         })();
 
         v1.BackupRepository = (function() {

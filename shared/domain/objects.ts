@@ -35,6 +35,7 @@ export type {
   JobSchedule,
   KeptVolume,
   LastingVolume,
+  ListedBackup,
   LocalCa,
   Meta,
   Migration,

@@ -65,12 +65,18 @@ export class NodeCopies {
     { name, identity }: CopyAddress,
     maxFiles: number,
     signal: AbortSignal,
-  ): Promise<Pick<CopyAnswer, "size" | "copiedMs">> {
+  ): Promise<Pick<CopyAnswer, "size" | "copiedMs" | "swarmService">> {
     const { path } = await this.#store.open(name, identity, signal);
     const size = await this.#disk.measure(path, maxFiles, signal);
     const { transferId } = parseCopyName(name) ?? {};
     const copied = transferId && (await this.#store.records.read("copied", transferId));
-    return { size, ...(copied && { copiedMs: copied.atMs }) };
+    const users = await this.#store.users(name, signal);
+    const swarmService = users.find((user) => user.mayWrite && user.swarmService)?.swarmService;
+    return {
+      size,
+      ...(copied && { copiedMs: copied.atMs }),
+      ...(swarmService && { swarmService }),
+    };
   }
 
   /**

@@ -54,6 +54,7 @@ interface ListedMount {
 }
 
 /** A Docker Swarm keeps the ended containers of a service that has moved to Skep. */
+const SERVICE_NAME_LABEL = "com.docker.swarm.service.name";
 const SWARM_TASK_LABEL = "com.docker.swarm.task.id";
 /** Before Docker 23, `CreatedAt` changes with each new file at the top of the volume. */
 const STABLE_TIME_SINCE = "1.42";
@@ -246,7 +247,9 @@ export class EngineVolumes implements RuntimeVolumes {
       if (mounts.length === 0) return [];
       const title = titleOf(container);
       const isTask = Labels?.[TASK_LABEL] !== undefined;
-      return [{ title, isTask, mayWrite: mounts.some(({ RW }) => RW !== false) }];
+      const mayWrite = mounts.some(({ RW }) => RW !== false);
+      const swarmService = isTask ? undefined : Labels?.[SERVICE_NAME_LABEL];
+      return [{ title, isTask, mayWrite, ...(swarmService && { swarmService }) }];
     });
   }
 
@@ -255,7 +258,7 @@ export class EngineVolumes implements RuntimeVolumes {
     task: Task,
     signal: AbortSignal,
   ): Promise<VolumeUser | undefined> {
-    const label = [`com.docker.swarm.service.name=${task.serviceName}`];
+    const label = [`${SERVICE_NAME_LABEL}=${task.serviceName}`];
     const request = { query: { filters: JSON.stringify({ label }) } };
     const running = await this.#client.call<readonly ListedContainer[]>(
       "GET",

@@ -10,7 +10,8 @@ import type { WriteTx } from "../../store/types.ts";
 import { storesHomes } from "../../volumes/claim.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, homeAt, writeHome } from "../../volumes/home.ts";
-import { hasOutdatedCopy, isUnderWay } from "../../volumes/moving.ts";
+import { hasOutdatedCopy } from "../../volumes/moving.ts";
+import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 
 /** Refuses to begin the service's way unless its volumes rest where the command has seen them. */
@@ -21,11 +22,7 @@ export function checkVolumesRest(
 ): void {
   for (const name of new Set([...volumesOfSlots(service), ...seen.map(({ Name }) => Name)])) {
     const move = view.movesOf(name).find(isUnderWay);
-    if (move !== undefined) {
-      const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
-      const message = `volume ${name} is on its way to ${move.targetHostname}; ${remedy}`;
-      refuse("", message, "FAILED_PRECONDITION");
-    }
+    if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
     // The Swarm could start a task on that copy. The command tries again.
     const doomed = view.recordedCopiesOf(name).filter(({ role, fate }) => role === "other" && fate);
     const isBusy = ({ id }: Node): boolean =>

@@ -1,7 +1,6 @@
 /** Finds volumes of which a node has newer data than the restored managers knew. */
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { disputeAdvice } from "../../volumes/advice.ts";
-import { recordsOf } from "../../volumes/records.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { namesOf } from "./wording.ts";
@@ -22,7 +21,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
   const groups = groupBy(disputed, ({ volume }) => servicesOf(volume)[0]?.id ?? volume);
   return [...groups.values()].flatMap((copies): Finding | never[] => {
     const volumes = [...new Set(copies.map(({ volume }) => volume))].sort();
-    const advice = disputeAdvice(recordsOf(tx), volumes);
+    const advice = disputeAdvice(view, view.namesBeside(volumes));
     if (advice === undefined) return [];
     const services = [...new Set(volumes.flatMap(servicesOf))].map(serviceSubject);
     const nodes = [...new Set(copies.map(({ nodeId }) => nodeId))].flatMap(

@@ -83,8 +83,10 @@ function findingOf(
   const hasData = harmed.some((verdict) => volumesOf(verdict, ids).length > 0);
   const records = recordsOf(tx);
   const copied = worstFirst
-    .map(({ homes }) => homes.filter(({ nodeId }) => ids.has(nodeId)))
-    .find((homes) => homes.some(({ id }) => copiesOf(records, id).length > 0));
+    .map(({ homes }) => homes)
+    .find((homes) =>
+      homes.some(({ id, nodeId }) => ids.has(nodeId) && copiesOf(records, id).length > 0),
+    );
   return {
     key: `lost-node ${first.id}`,
     aliases: [...ids],

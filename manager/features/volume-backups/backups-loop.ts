@@ -18,6 +18,7 @@ import { newOutcome, warningOf } from "./event.ts";
 import { settingsOf } from "./labels.ts";
 import { BACKUPS_VIEW, type BackupsView, Listings } from "./listings.ts";
 import { type BackupsPlan, planBackups, type ReportOf, writeBackup } from "./plan-backups.ts";
+import { Relister } from "./relist.ts";
 
 const NO_PLAN: BackupsPlan = { writes: [], orders: [], wakeAt: Infinity };
 /** A timer does not follow a clock that is set, so the duty looks at least this often. */
@@ -33,6 +34,7 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
     return had || services.has(id);
   };
   const listings = new Listings();
+  const relister = new Relister(() => newId(rng));
   const topic = topics.open(BACKUPS, (nodeId) => {
     const reports = [...(topic.reportsOf(nodeId)?.values() ?? [])];
     if (reports.some(({ state }) => state === "done" || state === "failed")) wake();
@@ -59,11 +61,16 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
       return put((change.after ?? change.before).id, change.after) || change.after === undefined;
     },
     plan: (tx) => {
-      if (!storesHomes(tx)) return NO_PLAN;
+      const relisting = relister.plan(
+        tx,
+        ({ nodeId }, id) => view.reportOf(nodeId, id),
+        clock.now(),
+      );
+      if (!storesHomes(tx)) return { ...NO_PLAN, relisting };
       const reportOf: ReportOf = ({ nodeId, id }) => view.reportOf(nodeId, id);
-      return planBackups(tx, [...services.values()], reportOf, clock.now());
+      return { ...planBackups(tx, [...services.values()], reportOf, clock.now()), relisting };
     },
-    execute: async ({ writes, orders, wakeAt }) => {
+    execute: async ({ writes, orders, wakeAt, relisting }) => {
       // A node drops its report with the order, so the order stands until the outcome is stored.
       if (writes.length > 0) {
         await updateInParts(store, writes, signal, (tx, write) =>
@@ -71,14 +78,19 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
         );
         return clock.now();
       }
+      if (relisting.writes.length > 0) {
+        await updateInParts(store, relisting.writes, signal, (tx, write) => write(tx));
+        return clock.now();
+      }
       const byNode = new Map<NodeId, Map<string, BackupOrder | ListOrder>>();
       const rowsOf = (nodeId: NodeId): Map<string, BackupOrder | ListOrder> =>
         cached(byNode, nodeId, () => new Map());
       for (const { run, order } of orders) rowsOf(run.nodeId).set(run.id, order);
       const lists = listings.present(clock.now());
-      for (const [id, { nodeId, order }] of lists.open) rowsOf(nodeId).set(id, order);
+      for (const [id, { nodeId, order }] of [...lists.open, ...relisting.orders])
+        rowsOf(nodeId).set(id, order);
       topic.order(byNode);
-      const next = Math.min(wakeAt, lists.wakeAt);
+      const next = Math.min(wakeAt, lists.wakeAt, relisting.wakeAt);
       return Number.isFinite(next) ? Math.min(next, clock.now() + LONGEST_SLEEP_MS) : null;
     },
     failure: "cannot store the state of backups yet",

@@ -26,7 +26,7 @@ import {
 import { decideDeletion } from "../../volumes/deletion.ts";
 import { binds, forgotten, isAt } from "../../volumes/home.ts";
 import { holdsTasks } from "../../volumes/moving.ts";
-import { recordsOf } from "../../volumes/records.ts";
+import { isLost, recordsOf } from "../../volumes/records.ts";
 import {
   Measurements,
   targetOfCopy,
@@ -76,6 +76,7 @@ export class CopiesLoop implements CopiesView {
   readonly #withUnknownTasks = new Set<NodeId>();
   readonly #failures = new Map<string, string>();
   #stores = false;
+  #relistedMs = 0;
   #wake: () => void = () => {};
 
   constructor(ports: ActingPorts) {
@@ -183,6 +184,7 @@ export class CopiesLoop implements CopiesView {
         this.#measurements.begin(targetOfCopy(copy), now, RETRY_MS);
     }
     this.#measurements.collect(tx, this.#questions, now);
+    this.#relistOffered(tx, copies, now);
     const nodes = new Set([...this.#dirtyNodes, ...this.#awaited]);
     for (const nodeId of this.#withUnknownTasks) this.#release(tx, nodeId, now);
     return [
@@ -193,6 +195,21 @@ export class CopiesLoop implements CopiesView {
         return write === undefined ? [] : guarded;
       }),
     ];
+  }
+
+  /** The advice for a lost or disputed volume must not name a copy that a prune has deleted. */
+  #relistOffered(tx: ReadTx, copies: readonly VolumeCopy[], now: Instant): void {
+    const records = recordsOf(tx);
+    const offered = copies.filter(({ volume, isDisputed }) => {
+      const home = records.homeOf(volume);
+      return isDisputed || (binds(home) && isLost(records, home));
+    });
+    if (offered.length === 0) return;
+    if (Math.abs(now - this.#relistedMs) >= RETRY_MS) {
+      this.#relistedMs = now;
+      for (const { nodeId } of offered) this.#awaited.add(nodeId);
+    }
+    this.#questions.wakeAt(this.#relistedMs + RETRY_MS);
   }
 
   /** A node also lists on a timer, but only a list that is newer than the records may change them. */

@@ -27,7 +27,7 @@ import {
   shortCopyId,
 } from "../../volumes/copies.ts";
 import { isAt, isReachable } from "../../volumes/home.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { become } from "../volume-moves/steps.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
@@ -53,8 +53,7 @@ function requireAtRest(view: VolumeView, copy: VolumeCopy): void {
   const chosen = move?.volumes.find((volume) => volume.name === name)?.copy?.name;
   const isNeeded = role === "other" || copy.name === chosen;
   if (move === undefined || !isNeeded || ![move.sourceId, move.targetId].includes(nodeId)) return;
-  const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
-  blocked(`volume ${name} is on its way to ${move.targetHostname}; ${remedy}`);
+  blocked(underWayText(name, move));
 }
 
 /** The engine would not refuse a task that has no container yet, or is between two of them. */

@@ -84,9 +84,16 @@ export class Measurements {
 
 /** Returns the record itself if the measurement tells nothing new. */
 export function withMeasurement(copy: VolumeCopy, answer: CopyAnswer | undefined): VolumeCopy {
-  const { size, copiedMs = copy.copiedMs } = answer ?? {};
-  if (size === undefined || (isSame(size, copy.size) && copiedMs === copy.copiedMs)) return copy;
-  return { ...copy, size, ...(copiedMs !== undefined && { copiedMs }) };
+  const { size, copiedMs = copy.copiedMs, swarmService } = answer ?? {};
+  const { swarmService: earlier, ...rest } = copy;
+  const isKnown = isSame(size, copy.size) && copiedMs === copy.copiedMs && swarmService === earlier;
+  if (size === undefined || isKnown) return copy;
+  return {
+    ...rest,
+    size,
+    ...(copiedMs !== undefined && { copiedMs }),
+    ...(swarmService && { swarmService }),
+  };
 }
 
 /** A copy without a write since the cluster's backup is no news to the restored managers. */

@@ -19,9 +19,10 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isHomesCopy, newCopy } from "../../volumes/copies.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
-import { isUnderWay, leavesCopyOn } from "../../volumes/moving.ts";
+import { leavesCopyOn } from "../../volumes/moving.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { recordsOf, type VolumeRecords } from "../../volumes/records.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 
 /** Bounds what one node can add to the store. */

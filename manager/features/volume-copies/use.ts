@@ -9,7 +9,7 @@ import type { WriteTx } from "../../store/types.ts";
 import { awaitsSetAside, copiesOf, isHomesCopy, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isAt } from "../../volumes/home.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { beginMove } from "../volume-moves/begin.ts";
 import { reportMove } from "../volume-moves/report.ts";
@@ -103,9 +103,6 @@ function choiceOf(name: string, copy: VolumeCopy | undefined): Choice {
 /** Decides a dispute for the home. No task that runs there stops. */
 function keepCurrent(tx: WriteTx, view: VolumeView, name: string): void {
   const move = view.movesOf(name).find(isUnderWay);
-  if (move !== undefined) {
-    const remedy = `\`skep volume move --cancel ${name}\` ends that`;
-    refuse("", `${name} is on its way to ${move.targetHostname}; ${remedy}`, "FAILED_PRECONDITION");
-  }
+  if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
   settleDisputes(tx, name);
 }

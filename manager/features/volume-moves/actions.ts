@@ -6,7 +6,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasOtherData } from "../../volumes/copies.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { beginMove } from "./begin.ts";
 import { MOVES } from "./moves-loop.ts";

@@ -3,12 +3,12 @@
 import type { MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/task-name.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import { SWARM_RUNS_IT } from "../../../shared/features/migration/swarm-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { disputeAdvice } from "../../volumes/advice.ts";
 import { needsOf } from "../../volumes/claim.ts";
-import { reportsCopies, storesCopies } from "../../volumes/copies.ts";
+import { isDisputed, reportsCopies, storesCopies } from "../../volumes/copies.ts";
 import { isUnique } from "../../volumes/deletion.ts";
 import { binds, isAt } from "../../volumes/home.ts";
 import { KEEP_MS } from "../../volumes/moving.ts";
@@ -62,18 +62,18 @@ export function startDeadline({ releasedMs = 0 }: VolumeMove): Instant {
   return releasedMs + STALL_MS;
 }
 
-/** Leaves out a task that waits for another of its volumes, which needs a command of its own. */
+/** Leaves out a task that waits for another of its volumes or for a Swarm. Each needs a command of its own. */
 export function lateTaskOf(view: VolumeView, move: VolumeMove): Task | undefined {
   const lacksAnother = (task: Task): boolean =>
     needsOf(view, task).some(({ name, home, waits }) => {
       if (namesOf(move).includes(name)) return false;
-      if (disputeAdvice(view, [name]) !== undefined) return true;
+      if (isDisputed(view, name)) return true;
       if (!waits || !binds(home)) return false;
       return home.fault !== undefined || !isAt(home, move.targetId, view.nodeOf);
     });
-  return tasksOf(view, namesOf(move)).find(
-    (task) => isActive(task) && task.status.state !== "running" && !lacksAnother(task),
-  );
+  return tasksOf(view, namesOf(move))
+    .filter((task) => isActive(task) && task.status.state !== "running")
+    .find((task) => !lacksAnother(task) && !task.status.err?.includes(SWARM_RUNS_IT));
 }
 
 function starting(facts: MoveFacts): Verdict {

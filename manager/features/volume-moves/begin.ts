@@ -23,10 +23,10 @@ import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { disputeAdvice } from "../../volumes/advice.ts";
 import { storesHomes } from "../../volumes/claim.ts";
-import { hasNamesake, hasOtherData } from "../../volumes/copies.ts";
+import { hasNamesake, hasOtherData, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { folderObstacle, groupOf, sharersOf, sharingObstacle } from "./group.ts";
 import { agentObstacle, arrivalsOf, chooseTarget, targetObstacle } from "./target.ts";
@@ -166,7 +166,7 @@ function targetOf(
 
 /** A volume that is lost too stays behind, until it gets a restore or a copy of its own. */
 function hasItsData(view: VolumeView, { id, fault }: VolumeHome): boolean {
-  return fault === undefined && disputeAdvice(view, [id]) === undefined;
+  return fault === undefined && !isDisputed(view, id);
 }
 
 function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undefined {
@@ -177,9 +177,7 @@ function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undef
     if (doomed !== undefined)
       return `${doomed.hostname} is putting its copy of ${name} away; try again`;
     const other = view.movesOf(name).find(isUnderWay);
-    if (other === undefined) continue;
-    const remedy = `\`skep volume move --cancel ${name}\` ends that`;
-    return `${name} is on its way to ${other.targetHostname}; ${remedy}`;
+    if (other !== undefined) return underWayText(name, other, true);
   }
   return undefined;
 }

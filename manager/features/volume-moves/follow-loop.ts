@@ -9,8 +9,8 @@ import { runDuty } from "../../store/duty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
 import { storesHomes } from "../../volumes/claim.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
 import { hasFollowingVolumes } from "../../volumes/policy.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import { departureOf, departuresOf, planDeparture } from "./follow.ts";
 import { LazyView } from "./lazy-view.ts";
 

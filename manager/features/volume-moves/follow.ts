@@ -8,7 +8,7 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { type MoveContext, planMove } from "./begin.ts";
 import { groupOf, sharersOf } from "./group.ts";

@@ -14,6 +14,7 @@ import {
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasNamesake, hasOtherData, transferIdOf } from "../../volumes/copies.ts";
+import { binds, isAt } from "../../volumes/home.ts";
 import { hasOutdatedCopy } from "../../volumes/moving.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
@@ -47,10 +48,21 @@ function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSour
   return { kind: "snapshot", snapshot: { id: snapshot.id, bytes: snapshot.bytes, access } };
 }
 
-/** A person who asks for other data gets them, so a known copy under their name is set aside. */
-function isReplacing({ view, move, volume }: Input): boolean {
-  if (move.sourceId === move.targetId || volume.copy !== undefined) return true;
-  return hasOtherData(volume) && hasNamesake(view, volume.name, move.targetId);
+/**
+ * A person who asks for other data gets them, so whatever has their name on the target is set aside.
+ * A known copy also yields to a volume that joins the rest of its task's data.
+ */
+function isReplacing({ tx, view, move, volume }: Input): boolean {
+  const { sourceId, targetId } = move;
+  if (sourceId === targetId || volume.copy !== undefined) return true;
+  if (move.volumes.some(hasOtherData)) return recordsCopiesOn(tx, targetId);
+  const isOnTarget = (name: string): boolean => {
+    const home = view.homeOf(name);
+    return binds(home) && isAt(home, targetId, view.nodeOf);
+  };
+  return (
+    hasNamesake(view, volume.name, targetId) && view.namesBeside([volume.name]).some(isOnTarget)
+  );
 }
 
 function probe(input: Input): Pair {

@@ -11,7 +11,7 @@ import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { refusalOf } from "../../scheduler/volume-choice.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import { type Sharer, sharersOf, standInFor } from "./group.ts";
 import { namesOf } from "./transfers.ts";
 

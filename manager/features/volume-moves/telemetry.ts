@@ -3,7 +3,7 @@ import { counter, gauge } from "../../../shared/util/metrics.ts";
 import type { FeatureEvent } from "../../api/event.ts";
 import type { FeatureMetrics } from "../../api/feature.ts";
 import type { Change } from "../../store/types.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import { namesOf } from "./transfers.ts";
 
 /** Tells `docker events` of each step. */

@@ -20,12 +20,11 @@ import type { ClusterAction } from "../../api/action.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { disputeAdvice } from "../../volumes/advice.ts";
 import { storesHomes } from "../../volumes/claim.ts";
-import { copiesOf, settleDisputes } from "../../volumes/copies.ts";
+import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, forgotten, isAt, isReachable, writeHome } from "../../volumes/home.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { orderWarnings } from "../../volumes/warnings.ts";
 
@@ -83,16 +82,11 @@ function namesOf(view: VolumeView, typed: string): readonly string[] {
 
 function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly string[] {
   const home = currentHome(view, name);
-  const isDisputed = disputeAdvice(view, [name]) !== undefined;
-  if (home === undefined && !isDisputed) {
+  if (home === undefined && !isDisputed(view, name)) {
     refuse("", `volume ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
   }
   const move = view.movesOf(name).find(isUnderWay);
-  if (move !== undefined) {
-    const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
-    const message = `volume ${name} is on its way to ${move.targetHostname}; ${remedy}`;
-    refuse("", message, "FAILED_PRECONDITION");
-  }
+  if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
   const stay = copiesOf(view, name).map(
     ({ hostname }) => `${hostname} keeps a copy of ${name}; \`skep volume ls\` shows it`,
   );

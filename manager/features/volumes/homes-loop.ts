@@ -9,11 +9,11 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
-import { recoveryAdvice } from "../../volumes/advice.ts";
+import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { needsOf, storesHomes } from "../../volumes/claim.ts";
 import { storesCopies } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
-import { checkOf, isAt, newWarning, writeHome } from "../../volumes/home.ts";
+import { binds, checkOf, isAt, newWarning, writeHome } from "../../volumes/home.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 
 interface Outdated {
@@ -82,8 +82,12 @@ function newChecks(
 ): readonly VolumeCheck[] | undefined {
   if (!isLive(task) || compareTaskStates(task.status.state, "preparing") > 0) return undefined;
   const needs = needsOf(view, task);
-  const faulty = needs.flatMap(({ home }) => (home?.fault === undefined ? [] : home));
-  const advice = advises && faulty.length > 0 ? recoveryAdvice(view, faulty)?.text : undefined;
+  const homes = needs.map(({ home }) => home).filter(binds);
+  const isFaulty = advises && homes.some(({ fault }) => fault !== undefined);
+  const names = needs.map(({ name }) => name);
+  const advice = isFaulty
+    ? (disputeAdvice(view, names) ?? recoveryAdvice(view, homes))?.text
+    : undefined;
   const checks = needs.map((need) => {
     const isHome = need.home !== undefined && isAt(need.home, task.nodeId, view.nodeOf);
     const check = checkOf(need.name, isHome ? need.home : undefined, need);

@@ -2,17 +2,18 @@
 
 import { shownName } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { disputeAdvice, isLost, recoveryAdvice } from "../../volumes/advice.ts";
-import { awaitsSetAside, copiesOf } from "../../volumes/copies.ts";
+import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
+import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode } from "../../volumes/home.ts";
 import { summaryOf } from "../../volumes/last-backup.ts";
-import { isUnderWay } from "../../volumes/moving.ts";
+import { isLost } from "../../volumes/records.ts";
+import { bringsData } from "../../volumes/recovery.ts";
+import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
 
@@ -58,7 +59,7 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         ...moveOf(view, name),
         ...copyFieldsOf(view, name),
         ...adviceOf(view, name, home),
-        ...(backup !== undefined && { Backup: summaryOf(home, backup, node) }),
+        ...(backup !== undefined && { Backup: summaryOf(view, home, backup) }),
       },
     ];
   });
@@ -66,7 +67,7 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
 
 function unsettledStateOf(view: VolumeView, name: string): string | undefined {
   const move = view.movesOf(name).find(isUnderWay);
-  if (move === undefined) return disputeAdvice(view, [name]) && "disputed";
+  if (move === undefined) return isDisputed(view, name) ? "disputed" : undefined;
   const verb = move.cause === "restore" ? "restoring on" : "moving to";
   return `${verb} ${move.targetHostname} (${move.step})`;
 }
@@ -97,22 +98,18 @@ function adviceOf(
   name: string,
   home: VolumeHome | undefined,
 ): Pick<VolumeReport, "Advice"> {
-  const dispute = disputeAdvice(view, [name]);
+  const beside = (): readonly string[] => view.namesBeside([name]);
+  const dispute = isDisputed(view, name) ? disputeAdvice(view, beside()) : undefined;
   if (dispute !== undefined) return { Advice: dispute.text };
   if (!binds(home) || !isLost(view, home) || shownName(name) !== name) return {};
-  if (view.movesOf(name).some(isUnderWay)) return {};
+  if (view.movesOf(name).some((move) => bringsData(view, move))) return {};
   const waiting = view.usersOf(name).filter(({ service }) => view.waits(service.spec));
-  const beside = waiting
-    .flatMap(({ service, slot }) => localVolumesOf(service.spec, service.id, slot))
-    .map((volume) => volume.name);
-  const lost = [...new Set([name, ...beside])]
-    .sort(compareNames)
-    .map((one) => currentHome(view, one))
-    .filter(binds)
-    .filter((one) => isLost(view, one));
+  const all = waiting.length > 0 ? beside() : [name];
+  const homes = all.map((one) => currentHome(view, one)).filter(binds);
+  const lost = homes.filter((one) => isLost(view, one));
   const names = lost.map(({ id }) => shownName(id)).join(" ");
   const ways = [
-    recoveryAdvice(view, lost)?.text,
+    disputeAdvice(view, all)?.text ?? recoveryAdvice(view, homes)?.text,
     waiting.length > 0 && `To start without the data: \`skep volume forget ${names}\`.`,
   ].filter(Boolean);
   return ways.length === 0 ? {} : { Advice: `volume ${name} is out of reach. ${ways.join(" ")}` };

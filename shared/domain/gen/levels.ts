@@ -57,5 +57,10 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field SizeDrop.fromBytes","level":4,"path":["drop","fromBytes"]},
     {"name":"the field SizeDrop.toBytes","level":4,"path":["drop","toBytes"]},
     {"name":"the field VolumeBackup.acceptedSnapshot","level":4,"path":["acceptedSnapshot"]},
+    {"name":"the field VolumeBackup.listed","level":4,"path":["listed"]},
+    {"name":"the field ListedBackup.restoredMs","level":4,"path":["listed","restoredMs"]},
+    {"name":"the field ListedBackup.snapshot","level":4,"path":["listed","snapshot"]},
+    {"name":"the field ListedBackup.takenMs","level":4,"path":["listed","takenMs"]},
+    {"name":"the field ListedBackup.precedesDrop","level":4,"path":["listed","precedesDrop"]},
   ],
 };

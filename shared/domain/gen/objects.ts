@@ -781,6 +781,7 @@ export interface VolumeBackup {
   readonly drop?: SizeDrop;
   /** the operator has accepted its size */
   readonly acceptedSnapshot?: string;
+  readonly listed?: ListedBackup;
 }
 
 export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$Properties {
@@ -797,6 +798,7 @@ export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$P
   if (value.lapse !== undefined) wire.lapse = encodeBackupLapse(value.lapse);
   if (value.drop !== undefined) wire.drop = encodeSizeDrop(value.drop);
   if (value.acceptedSnapshot !== undefined) wire.acceptedSnapshot = value.acceptedSnapshot;
+  if (value.listed !== undefined) wire.listed = encodeListedBackup(value.listed);
   return wire;
 }
 
@@ -814,6 +816,7 @@ export function decodeVolumeBackup(wire: skep.v1.VolumeBackup.$Properties): Volu
   if (wire.lapse) value.lapse = decodeBackupLapse(wire.lapse);
   if (wire.drop) value.drop = decodeSizeDrop(wire.drop);
   if (wire.acceptedSnapshot) value.acceptedSnapshot = wire.acceptedSnapshot;
+  if (wire.listed) value.listed = decodeListedBackup(wire.listed);
   return value;
 }
 
@@ -941,6 +944,8 @@ export interface VolumeCopy {
   readonly isInUse: boolean;
   /** what a person has decided */
   readonly fate?: CopyFate;
+  /** a Docker Swarm's service that wrote it when it was measured */
+  readonly swarmService?: string;
 }
 
 export function encodeVolumeCopy(value: VolumeCopy): skep.v1.VolumeCopy.$Properties {
@@ -964,6 +969,7 @@ export function encodeVolumeCopy(value: VolumeCopy): skep.v1.VolumeCopy.$Propert
   if (value.copiedMs !== undefined) wire.copiedMs = value.copiedMs;
   if (value.size !== undefined) wire.size = encodeCopySize(value.size);
   if (value.fate !== undefined) wire.fate = value.fate;
+  if (value.swarmService !== undefined) wire.swarmService = value.swarmService;
   return wire;
 }
 
@@ -988,6 +994,7 @@ export function decodeVolumeCopy(wire: skep.v1.VolumeCopy.$Properties): VolumeCo
   if (wire.copiedMs) value.copiedMs = wire.copiedMs;
   if (wire.size) value.size = decodeCopySize(wire.size);
   if (wire.fate) value.fate = (wire.fate) as CopyFate;
+  if (wire.swarmService) value.swarmService = wire.swarmService;
   return value;
 }
 
@@ -2193,6 +2200,37 @@ export function decodeSizeDrop(wire: skep.v1.SizeDrop.$Properties): SizeDrop {
     toBytes: wire.toBytes ?? 0,
   };
   if (wire.dump) value.dump = wire.dump;
+  return value;
+}
+
+/** The snapshot to restore, as restored managers have found it in the repository. */
+export interface ListedBackup {
+  /** when the cluster was restored */
+  readonly restoredMs: Instant;
+  /** empty: there is none */
+  readonly snapshot: string;
+  readonly takenMs: Instant;
+  /** later snapshots are far smaller */
+  readonly precedesDrop: boolean;
+}
+
+export function encodeListedBackup(value: ListedBackup): skep.v1.ListedBackup.$Properties {
+  const wire: skep.v1.ListedBackup.$Properties = {
+    restoredMs: value.restoredMs,
+    snapshot: value.snapshot,
+    takenMs: value.takenMs,
+    precedesDrop: value.precedesDrop,
+  };
+  return wire;
+}
+
+export function decodeListedBackup(wire: skep.v1.ListedBackup.$Properties): ListedBackup {
+  const value: Draft<ListedBackup> = {
+    restoredMs: wire.restoredMs ?? 0,
+    snapshot: wire.snapshot ?? "",
+    takenMs: wire.takenMs ?? 0,
+    precedesDrop: wire.precedesDrop ?? false,
+  };
   return value;
 }
 

@@ -3,6 +3,9 @@ import { localVolumesOf } from "../../domain/local-volumes.ts";
 import type { Service } from "../../domain/objects.ts";
 import { mountsOf } from "./kept-mounts.ts";
 
+/** Part of the error of a task that waits for the end of a Swarm's container. */
+export const SWARM_RUNS_IT = "A Docker Swarm runs it.";
+
 /** False once the service has arrived in Skep, and until it begins to go back. */
 function mayRunInSwarm({ migration }: Service): boolean {
   if (migration === undefined || migration.heading === "out") return false;

@@ -32,7 +32,7 @@ export interface CopyAddress {
 interface CopyOrders {
   /** The rows `has/…` are up to date when the answer arrives. */
   readonly list: object;
-  /** Answers with `size` and `copiedMs`. */
+  /** Answers with `size`, `copiedMs` and `swarmService`. */
   readonly measure: CopyAddress;
   /** Like `measure`, but it stops at the first file. */
   readonly confirm: CopyAddress;
@@ -75,6 +75,8 @@ export interface CopyAnswer {
   readonly size?: CopySize;
   /** When the copy was last equal to the one that it was sent to or came from. */
   readonly copiedMs?: number;
+  /** The service of a Docker Swarm that runs with the copy, and may write it. */
+  readonly swarmService?: string;
 }
 
 export type CopyReportRow = Holding | CopyAnswer;
@@ -84,6 +86,8 @@ export const MAX_HOLDINGS = 2_000;
 export const MAX_COPIES_PER_HOLDING = 50;
 const MAX_TEXT_LENGTH = 600;
 const MAX_IDENTITY_LENGTH = 100;
+/** A container's label can say anything, and the name ends up in a command that people paste. */
+const SERVICE_NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
 
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);
 /** A Date can show every time up to this one. */
@@ -104,6 +108,7 @@ const ANSWER = object({
   error: string,
   size: object({ bytes: COUNT, files: COUNT, lastWriteMs: TIME }),
   copiedMs: TIME,
+  swarmService: string,
 });
 
 /** The names end up in commands that people paste, so only a volume's name passes. */
@@ -124,7 +129,7 @@ function parseHolding(document: unknown, volume: string): Holding {
 }
 
 function parseAnswer(document: unknown): CopyAnswer {
-  const { id = "", error, size, copiedMs } = conform(document, ANSWER, "");
+  const { id = "", error, size, copiedMs, swarmService = "" } = conform(document, ANSWER, "");
   const { bytes = 0, files = 0, lastWriteMs = 0 } = size ?? {};
   return {
     kind: "answer",
@@ -132,6 +137,7 @@ function parseAnswer(document: unknown): CopyAnswer {
     ...(error !== undefined && { error: plainLine(error, MAX_TEXT_LENGTH) || "it failed" }),
     ...(size !== undefined && { size: { bytes, files, lastWriteMs } }),
     ...(copiedMs !== undefined && copiedMs > 0 && { copiedMs }),
+    ...(SERVICE_NAME.test(swarmService) && { swarmService }),
   };
 }
 

@@ -119,8 +119,6 @@ test("`use` goes back and forth, and no timer takes what it has set aside", asyn
 test("a drained machine that has joined again is advised by its new node's id", async () => {
   await played("plain: backup, rejoin b 1, drain b 0 20");
   await ok(/`(.+?)`/.exec(errors())?.[1]);
-  // The node that the machine was may still run the earlier task, for all that the managers know.
-  await ok(/`(docker node rm .+?)`/.exec(errors())?.[1]);
   await operator.sleep(10);
   expect(writers(), errors()).toBe("b");
 });

@@ -1,11 +1,9 @@
 /** The third invariant: the first command in a waiting task's error brings it the newest data. */
 import type { ApiService, ApiTask } from "../../../../cli/commands/api-types.ts";
-import { MOVES_PATH } from "../../../../cli/features/volume-moves/follow-move.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
 } from "../../../../shared/features/migration/api.ts";
-import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { type Copy, lastOf } from "./ledger.ts";
 import { type Operator, SERVICE } from "./operator.ts";
 
@@ -13,8 +11,6 @@ import { type Operator, SERVICE } from "./operator.ts";
 const PATIENCE_SECONDS = 25;
 /** Each step of a move that holds tasks has a time limit below this. */
 const LIMITS_MS = 3_600_000;
-/** A node needs this long to notice what a prune has deleted. */
-const RELIST_MS = 60_000;
 const COMMAND = /`((?:skep|docker) [^`]+)`/g;
 const SHOWS = /^skep volume (ls|moves|snapshots)\b/;
 
@@ -37,13 +33,8 @@ export async function reasonToWait({ cluster, terminal }: Operator): Promise<str
 
 /** A command that only shows something is no advice yet, but its output may have some. */
 async function adviceIn(operator: Operator, reason: string): Promise<string | undefined> {
-  const { terminal, cluster } = operator;
-  // Restored managers say that only the repository knows of backups, and a person looks there.
-  const isVoid = (command: string): boolean =>
-    /^skep volume restore (?!.*--snapshot)/.test(command) &&
-    cluster.programs.snapshots.length === 0;
-  const commandsIn = (text: string): string[] =>
-    [...text.matchAll(COMMAND)].map(([, one]) => one).filter((one) => !isVoid(one));
+  const { terminal } = operator;
+  const commandsIn = (text: string): string[] => [...text.matchAll(COMMAND)].map(([, one]) => one);
   for (const command of commandsIn(reason)) {
     if (!SHOWS.test(command)) return command;
     const { text } = await terminal.skep(command.split(" ").slice(1));
@@ -70,29 +61,18 @@ function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[
   );
 }
 
-/** Skep can't foresee what people run beside it, so a refusal that names such a thing is advice too. */
-function clearOwnObstacle(operator: Operator, refusal: string): boolean {
-  const [, name, what = ""] =
-    /(host-\w): (container visitor|it has another volume)/.exec(refusal) ?? [];
+/** Skep stops no container of `docker run`, so a refusal that names one is advice too. */
+function stopOwnContainer(operator: Operator, refusal: string): boolean {
+  const [, name] = /(host-\w): container visitor/.exec(refusal) ?? [];
   const machine = operator.cluster.host(name)?.machine;
   if (machine === undefined) return false;
-  const empty = operator.volumes.filter((one) => machine.folderOf(one)?.writes.size === 0);
-  if (what.includes("volume") && empty.length === 0) return false;
-  operator.transcript.push(`${name}$ docker rm -f visitor; docker volume rm ${empty.join(" ")}`);
-  machine.others.delete("visitor");
-  for (const volume of empty) void machine.engine.remove(volume);
-  return true;
+  operator.transcript.push(`${name}$ docker rm -f visitor`);
+  return machine.others.delete("visitor");
 }
 
 /** Returns the task's error, and the command that it leads to, once nothing happens any more. */
 async function awaitAdvice(operator: Operator): Promise<[string, string | undefined] | undefined> {
   let reason = await watch(operator);
-  if (reason !== undefined && operator.cluster.clock.now() < operator.prunedMs + RELIST_MS) {
-    operator.note("a minute passes");
-    operator.cluster.clock.freeze(RELIST_MS);
-    await operator.cluster.run(3);
-    reason = await watch(operator);
-  }
   if (reason !== undefined && (await adviceIn(operator, reason)) === undefined) {
     operator.note("an hour passes");
     operator.cluster.clock.freeze(LIMITS_MS);
@@ -108,8 +88,8 @@ async function awaitAdvice(operator: Operator): Promise<[string, string | undefi
 export async function followAdvice(operator: Operator): Promise<void> {
   const { cluster, volumes } = operator;
   const { ledger, hosts, clock } = cluster;
-  let wait = await awaitAdvice(operator);
-  if (wait === undefined) return;
+  const first = await awaitAdvice(operator);
+  if (first === undefined) return;
   const askedMs = clock.now();
   const left = survivorsOf(operator).flatMap(({ writes }) => [...writes]);
   const expected = volumes.map((volume) => ({
@@ -118,19 +98,18 @@ export async function followAdvice(operator: Operator): Promise<void> {
     newest: lastOf(left.filter((write) => ledger.headOf(volume).has(write))),
     chosen: ledger.choicesFor(volume).map(lastOf),
   }));
-  // The newest data of two volumes may be in two places: a command for each, and one to unite them.
-  for (let commands = 2 * volumes.length - 1; wait !== undefined; commands--) {
-    const [reason, command] = wait;
-    if (commands === 0) return ledger.violate("advice", "the wait goes on", reason);
-    if (!command) return ledger.violate("advice", "a task waits without advice", reason);
-    const line = command.replace(/skep volume (move|restore|use)/, "$& -d");
-    let failure = await failureOf(operator, line);
-    for (let tries = 0; tries < 2 && failure && clearOwnObstacle(operator, failure); tries++) {
-      failure = await failureOf(operator, line);
-    }
-    if (failure !== undefined) return ledger.violate("advice", "the advice fails", failure);
-    wait = await awaitAdvice(operator);
+  let failure: string | undefined;
+  for (let wait = first; ; ) {
+    const [reason, line] = wait;
+    if (!line) return ledger.violate("advice", "a task waits without advice", reason);
+    failure = await failureOf(operator, line);
+    if (failure === undefined || !stopOwnContainer(operator, failure)) break;
+    // A part of the line may have done its work.
+    wait = (await awaitAdvice(operator)) ?? wait;
   }
+  if (failure !== undefined) return ledger.violate("advice", "the advice fails", failure);
+  const [reason] = (await awaitAdvice(operator)) ?? [];
+  if (reason !== undefined) return ledger.violate("advice", "the wait goes on", reason);
   const { machine } = hosts.find((host) => host.machine.written.length > 0) ?? {};
   for (const { volume, newest, chosen } of expected) {
     const writes = [...(machine?.folderOf(volume)?.writes ?? [])];
@@ -141,18 +120,11 @@ export async function followAdvice(operator: Operator): Promise<void> {
   }
 }
 
-/** Runs the command, and watches the move that it begins. Returns the error of either. */
+/** Runs the line as a shell would, and returns the error of the command that has failed. */
 async function failureOf(operator: Operator, line: string): Promise<string | undefined> {
-  const moves = (): Promise<MoveReport[]> => operator.terminal.api.call(MOVES_PATH);
-  const earlier = (await moves()).map(({ ID }) => ID);
   for (const command of line.split(" && ")) {
     const { exitCode, text } = await operator.type(command);
     if (exitCode !== 0) return text.trim();
-  }
-  for (let seconds = 0; seconds < PATIENCE_SECONDS; seconds++) {
-    await operator.cluster.run(1);
-    const move = (await moves()).find(({ ID }) => !earlier.includes(ID));
-    if (move?.Error !== undefined || !move?.CanCancel) return move?.Error;
   }
   return undefined;
 }

@@ -18,6 +18,11 @@ test.each([
   "swarm: migrate-move, backup-cluster, migrate-back, restore-cluster",
   "plain: backup-cluster, backup, destroy, restore-cluster",
   "plain: backup, backup-cluster, backup, backup, restore-cluster, destroy",
+  "plain: move a, backup-cluster, stack-rm, prune, restore-cluster",
+  "two-volumes: clients, backup-cluster, move a, stack-rm, restore-cluster",
+  "swarm: migrate-move, backup-cluster, move away, migrate-back, restore-cluster",
+  "plain: move away, backup-cluster, backup, restore-cluster, off",
+  "plain: backup, destroy home 0 0, move away 0 4",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });

@@ -140,8 +140,15 @@ export class DiskMachine extends VolumeMachine {
       .map(([id, { state }]) => ({ id, state, isTask: true, mayWrite: true }));
     const others = [...this.others]
       .filter(([, { volumes }]) => volumes.includes(name))
-      .map(([id, { isRunning, mayWrite }]) => {
-        return { id, state: isRunning ? "running" : "exited", isTask: false, mayWrite };
+      .map(([id, { isRunning, mayWrite, labels }]) => {
+        const swarmService = labels?.["com.docker.swarm.service.name"];
+        return {
+          id,
+          state: isRunning ? "running" : "exited",
+          isTask: false,
+          mayWrite,
+          swarmService,
+        };
       });
     return [...tasks, ...others];
   }
@@ -203,7 +210,7 @@ export class DiskMachine extends VolumeMachine {
     users: async (name) =>
       this.#mounters(name)
         .filter(({ state }) => state === "running")
-        .map(({ id, isTask, mayWrite }) => ({ title: `container ${id}`, isTask, mayWrite })),
+        .map(({ id, state: _, ...user }) => ({ title: `container ${id}`, ...user })),
   };
 
   readonly disk: Disk = {

@@ -42,7 +42,6 @@ export interface ListedCopy {
 
 export class Operator {
   readonly transcript: string[] = [];
-  prunedMs = 0;
   readonly cluster: DataCluster;
   readonly terminal: Terminal;
   readonly setup: Setup;
@@ -138,14 +137,13 @@ export class Operator {
     const asks = words[0] === "volume" ? await this.#asksOf(words.slice(1)) : [];
     // A command that waits for its outcome has its effect before it returns.
     const takeBack = asks.map((ask) => ask());
-    const outcome = await this.terminal.skep(words);
+    const outcome = await this.terminal.skep(words, (note) => this.#allowSnapshots(note));
     this.#record(line, outcome);
     if (outcome.exitCode !== 0) for (const undo of takeBack) undo();
-    else this.#allowSnapshots(outcome.text);
     return outcome;
   }
 
-  /** A detached restore says which snapshots it takes, before any task gets them. */
+  /** A restore says which snapshots it takes, before any task gets them. */
   #allowSnapshots(printed: string): void {
     const { ledger, programs } = this.cluster;
     for (const [, volume, id] of printed.matchAll(/^(\w+): snapshot (\w+), taken/gm)) {

@@ -87,7 +87,6 @@ export const ACTIONS = {
   prune: ({ operator, host }) => {
     if (!host.isOn) return;
     operator.transcript.push(`${host.name}$ docker volume prune -af`);
-    operator.prunedMs = operator.cluster.clock.now();
     host.machine.prune((name) => operator.volumes.includes(name));
   },
   "docker-run": ({ operator, host, volume, pick }) => {

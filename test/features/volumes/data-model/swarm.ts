@@ -37,7 +37,8 @@ export class Swarm {
 
   #start(host: Host, id = `swarm-task-${this.#version}`): void {
     this.#task = { id, host };
-    const container = { volumes: this.#volumes, mayWrite: true, labels: LABELS, isRunning: true };
+    const labels = { ...LABELS, "com.docker.swarm.service.name": this.spec.Name };
+    const container = { volumes: this.#volumes, mayWrite: true, labels, isRunning: true };
     host.machine.runOther(id, container);
   }
 

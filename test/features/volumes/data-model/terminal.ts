@@ -33,11 +33,13 @@ export class Terminal {
   #program: Command | undefined;
   #interrupt = new AbortController();
   #printed = { stdout: "", text: "" };
+  #onPrint: (text: string) => void = () => {};
 
   constructor(cluster: DataCluster) {
     this.#cluster = cluster;
     const note = (text: string): void => {
       this.#printed.text += text;
+      this.#onPrint(text);
     };
     const write = (text: string): void => {
       this.#printed.stdout += text;
@@ -97,7 +99,8 @@ export class Terminal {
   }
 
   /** @param words follow `skep` */
-  skep(words: readonly string[]): Promise<Outcome> {
+  skep(words: readonly string[], onPrint: (text: string) => void = () => {}): Promise<Outcome> {
+    this.#onPrint = onPrint;
     if (words[0] === "migrate") return this.run((context) => this.#migrate(context, words));
     return this.run(async (context) => {
       if (this.#program === undefined) {

@@ -1,0 +1,196 @@
+/**
+ * Chooses the data with which a waiting task goes on, and the commands that bring all of its volumes
+ * together on one node. advice.ts puts that into words.
+ */
+
+import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
+import { hostnameOf } from "../../shared/domain/hostname.ts";
+import type { Node, VolumeCopy, VolumeHome, VolumeMove } from "../../shared/domain/objects.ts";
+import { UNMARKED } from "../../shared/domain/volume-identity.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { awaitsSetAside, canAnswer, copiesOf, hasOtherData, isDisputed } from "./copies.ts";
+import { binds, isReachable } from "./home.ts";
+import { type BackedUp, backupToRestore, restoreCommand } from "./last-backup.ts";
+import { isLost, keeperOf, type VolumeRecords } from "./records.ts";
+import { isUnderWay } from "./under-way.ts";
+
+export type Source = { readonly name: string; readonly home: VolumeHome | undefined } & (
+  | { readonly kind: "home"; readonly node: Node }
+  | { readonly kind: "copy"; readonly copy: VolumeCopy }
+  | ({ readonly kind: "backup" } & BackedUp)
+  | { readonly kind: "nothing" }
+);
+
+/** True for the home's own volume, on a machine that has joined again as a new node. */
+export function isTheVolume(records: VolumeRecords, { volume, identity }: VolumeCopy): boolean {
+  return identity !== "" && identity !== UNMARKED && identity === records.homeOf(volume)?.identity;
+}
+
+/** The copy has every write of its volume up to this time. */
+function dataTimeOf(records: VolumeRecords, copy: VolumeCopy): Instant {
+  if (copy.isInUse || isTheVolume(records, copy)) return Number.MAX_SAFE_INTEGER;
+  const writtenMs = copy.size?.lastWriteMs ?? copy.copiedMs ?? copy.meta.createdMs;
+  return Math.max(writtenMs, copy.holder === undefined ? 0 : (copy.copiedMs ?? 0));
+}
+
+/** Newest first. Of two equal copies, the one that still has the volume's name comes first. */
+export function copiesWithData(records: VolumeRecords, name: string): readonly VolumeCopy[] {
+  const rank = ({ role }: VolumeCopy): number => Number(role !== "other");
+  return copiesOf(records, name)
+    .filter(({ isTorn, fate }) => !isTorn && fate !== "delete")
+    .filter((copy) => copy.size?.files !== 0 || copy.isInUse || isTheVolume(records, copy))
+    .sort((a, b) => dataTimeOf(records, b) - dataTimeOf(records, a) || rank(a) - rank(b));
+}
+
+export function isUsable(records: VolumeRecords, copy: VolumeCopy): boolean {
+  return canAnswer(records.nodeOf(copy.nodeId)) && !awaitsSetAside(copy);
+}
+
+/**
+ * Returns what the volume's task could go on with, newest first: at most one source of each kind.
+ * The list is empty for a volume that no task has used yet.
+ */
+export function sourcesOf(
+  records: VolumeRecords,
+  name: string,
+  given: VolumeHome | undefined,
+): readonly Source[] {
+  const home = binds(given) ? given : undefined;
+  const node = home && !isLost(records, home) ? keeperOf(records, home) : undefined;
+  const atHome: Source[] = node ? [{ kind: "home", name, home, node }] : [];
+  if ((node !== undefined || home === undefined) && !isDisputed(records, name)) return atHome;
+  // A restored home is known to have the writes up to the cluster's backup.
+  const homeMs = node ? (records.restored?.backupMs ?? 0) : Number.NEGATIVE_INFINITY;
+  const copy = copiesWithData(records, name).find(
+    (one) => isUsable(records, one) && (node === undefined || one.isDisputed),
+  );
+  const saved = home && backupToRestore(records, home);
+  const savedMs = saved?.last?.takenMs ?? 0;
+  const ofCopy: Source[] = copy ? [{ kind: "copy", name, home, copy }] : [];
+  const ofBackup: Source[] = saved && savedMs > homeMs ? [{ kind: "backup", name, ...saved }] : [];
+  const isBackupNewer = copy !== undefined && savedMs > dataTimeOf(records, copy);
+  return [
+    ...(isBackupNewer ? [...ofBackup, ...ofCopy] : [...ofCopy, ...ofBackup]),
+    ...atHome,
+    { kind: "nothing", name, home },
+  ];
+}
+
+/** A node chooses its hostname, and people paste the command. A machine that has joined again has two nodes of one name. */
+export function nodeWord(records: VolumeRecords, node: Node): string {
+  const hostname = hostnameOf(node);
+  const isShared = [...records.nodes()].some(
+    (other) => other.id !== node.id && hostnameOf(other) === hostname,
+  );
+  return !isShared && /^\w[\w.-]*$/.test(hostname) ? hostname : node.id;
+}
+
+/** True for a move that will give its volumes a sound home, whatever has become of the old one. */
+export function bringsData(records: VolumeRecords, move: VolumeMove): boolean {
+  const needsNoSource = move.step === "adopting" || move.volumes.some(hasOtherData);
+  return isUnderWay(move) && needsNoSource && isReachable(records.nodeOf(move.targetId));
+}
+
+/** Follows the volumes from node to node while the commands are collected. */
+class Script {
+  readonly commands: string[] = [];
+  /** The nodes that must take tasks. */
+  readonly targets = new Set<Node>();
+  /** Where each volume that has its data will be after the commands so far. */
+  readonly places = new Map<string, Node>();
+  readonly #records: VolumeRecords;
+
+  constructor(records: VolumeRecords) {
+    this.#records = records;
+  }
+
+  /** A command that takes volumes away from a node that is up takes the task's others along. */
+  add(command: string, from: NodeId | undefined, names: readonly string[], to?: Node): void {
+    this.commands.push(command);
+    if (to === undefined) return;
+    this.targets.add(to);
+    for (const [name, { id }] of this.places) if (id === from) this.places.set(name, to);
+    for (const name of names) this.places.set(name, to);
+  }
+
+  word(node: Node): string {
+    return nodeWord(this.#records, node);
+  }
+}
+
+/** Returns the commands after which one node has these data, and takes their task. */
+export function commandsFor(records: VolumeRecords, sources: readonly Source[]): readonly string[] {
+  const script = new Script(records);
+  const atHome = sources.filter((one) => one.kind === "home");
+  for (const { name, node } of atHome) script.places.set(name, node);
+  const kept = atHome.filter(({ name }) => isDisputed(records, name));
+  for (const [node, group] of groupBy(kept, (one) => one.node))
+    script.add(`skep volume use ${namesIn(group).join(" ")} ${script.word(node)}`, node.id, []);
+  // Skep moves no folder, and no volume from a node that is down.
+  const pinned = atHome.find(
+    ({ name, home, node }) => parseFolderName(name) !== undefined || home?.nodeId !== node.id,
+  )?.node;
+  useCopies(records, script, sources);
+  const target = restoreBackups(records, script, sources, pinned);
+  const empty = sources.filter(({ kind }) => kind === "nothing").map(({ name }) => shownName(name));
+  if (empty.length > 0) script.commands.push(`skep volume forget ${[...new Set(empty)].join(" ")}`);
+  for (const [name, node] of script.places) {
+    if (target === undefined || node.id === target.id || parseFolderName(name)) continue;
+    script.add(`skep volume move ${name} ${script.word(target)}`, node.id, [name], target);
+  }
+  // A node is often drained because its volumes have moved away.
+  const idle = [...new Set([...script.targets, target])].filter(
+    (node): node is Node => node !== undefined && node.spec.Availability !== "active",
+  );
+  // A move's id is right also when that move has failed meanwhile.
+  const moves = sources.flatMap(({ name }) => records.movesOf(name).filter(isUnderWay));
+  const inSwarm = sources.flatMap((one) => (one.kind === "copy" && one.copy.swarmService) || []);
+  return [
+    ...[...new Set(moves)].map(({ id }) => `skep volume move --cancel ${id}`),
+    ...idle.map((node) => `docker node update --availability active ${script.word(node)}`),
+    ...script.commands,
+    ...[...new Set(inSwarm)].map((service) => `skep migrate back ${service}`),
+  ];
+}
+
+function namesIn(sources: readonly Source[]): readonly string[] {
+  return sources.map(({ name }) => name);
+}
+
+/** One command takes the copies on one node, of volumes that have the same home. */
+function useCopies(records: VolumeRecords, script: Script, sources: readonly Source[]): void {
+  const all = sources.filter((one) => one.kind === "copy");
+  for (const group of groupBy(all, ({ home, copy }) => `${home?.nodeId} ${copy.nodeId}`).values()) {
+    const [first] = group;
+    const node = first && records.nodeOf(first.copy.nodeId);
+    if (node === undefined) continue;
+    const ids = group.flatMap(({ copy }) => (copy.role === "other" ? [] : ["--copy", copy.id]));
+    const command = ["skep volume use", ...namesIn(group), script.word(node), ...ids].join(" ");
+    script.add(command, first?.home?.nodeId, namesIn(group), node);
+  }
+}
+
+/** Returns the node on which the task will run; undefined if Skep chooses it. */
+function restoreBackups(
+  records: VolumeRecords,
+  script: Script,
+  sources: readonly Source[],
+  pinned: Node | undefined,
+): Node | undefined {
+  const all = sources.filter((one) => one.kind === "backup");
+  const target =
+    pinned ??
+    [...script.targets].at(-1) ??
+    [...script.places.values()][0] ??
+    all.map(({ home }) => records.nodeOf(home.nodeId)).find(isReachable);
+  for (const [homeId, group] of groupBy(all, ({ home }) => home.nodeId)) {
+    const isAway = target !== undefined && target.id !== homeId;
+    const command = restoreCommand(group, records.nodeOf(homeId));
+    if (command === undefined) continue;
+    const where = isAway ? ` --node ${script.word(target)}` : "";
+    script.add(`${command}${where}`, homeId, namesIn(group), target);
+  }
+  return target;
+}
