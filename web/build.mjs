@@ -1,6 +1,6 @@
 // Bundles the web page into dist/web. The terminal and the charts are loaded when
 // somebody opens them.
-import { cp, readFile, rm } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
@@ -11,9 +11,9 @@ const here = new URL(".", import.meta.url).pathname;
 const outdir = new URL("../dist/web/", import.meta.url).pathname;
 /** Limits the gzipped size of the files that a browser loads before it shows the overview or the map. */
 const MOST_FIRST_BYTES = 60_000;
+const LICENCES = "licences.txt";
 
-await rm(outdir, { recursive: true, force: true });
-const { metafile } = await build({
+const { metafile, outputFiles } = await build({
   entryPoints: {
     page: `${here}main.tsx`,
     style: `${here}style.css`,
@@ -32,9 +32,22 @@ const { metafile } = await build({
   jsxImportSource: "preact",
   metafile: true,
   logLevel: "warning",
+  write: false,
 });
-writeLicences(metafile, `${outdir}licences.txt`);
-for (const file of ["index.html", "icon.svg"]) await cp(`${here}${file}`, `${outdir}${file}`);
+const built = new Map(outputFiles.map(({ path, contents }) => [basename(path), contents]));
+for (const file of ["index.html", "icon.svg"]) built.set(file, await readFile(here + file));
+
+// Equal files stay as they are, because a browser may be loading the page from this folder.
+await mkdir(outdir, { recursive: true });
+const old = await readdir(outdir);
+for (const [file, contents] of built) {
+  const isEqual = old.includes(file) && (await readFile(outdir + file)).equals(contents);
+  if (!isEqual) await writeFile(outdir + file, contents);
+}
+writeLicences(metafile, outdir + LICENCES);
+for (const file of old.filter((one) => !built.has(one) && one !== LICENCES)) {
+  await rm(outdir + file, { recursive: true });
+}
 
 const first = new Set(["index.html", "icon.svg"]);
 addWithImports(Object.keys(metafile.outputs).find((file) => file.endsWith("/page.js")));
