@@ -8,6 +8,7 @@ import {
 } from "../../proto/gen/services.ts";
 import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
+import { neverBegan } from "../../shared/node/grpc/status.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { ClusterError } from "../../shared/util/errors.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
@@ -79,13 +80,21 @@ describe.skipIf(unavailable("docker"))("a manager's certificate", () => {
 
   test("allows not even a worker's calls once the node is removed", async () => {
     await leader.dockerOk("node", "rm", "--force", nodeId());
-    const session = open.open(dispatcherService.session);
-    const refused = new Promise((resolve) => session.onClose(resolve));
-    session.onMessage(() => {});
-    session.send({ hello: { protocolVersion: PROTOCOL_VERSION } });
-    expect(await refused).toMatchObject({ code: REFUSED });
-    await expect(open.call(nodeCaService.issueNodeCertificate, {})).rejects.toMatchObject({
-      code: REFUSED,
-    });
+    const session = (): Promise<unknown> => {
+      const stream = open.open(dispatcherService.session);
+      stream.onMessage(() => {});
+      stream.send({ hello: { protocolVersion: PROTOCOL_VERSION } });
+      return new Promise((resolve) => stream.onClose(resolve));
+    };
+    const renewal = (): Promise<unknown> =>
+      open.call(nodeCaService.issueNodeCertificate, {}).catch((error: unknown) => error);
+    for (const call of [session, renewal]) {
+      // The removal ends the connection, and a call that meets its end reaches no handler.
+      const { answer } = await eventually("the manager answers", SOON_MS, async () => {
+        const outcome = await call();
+        return !neverBegan(outcome) && { answer: outcome };
+      });
+      expect(answer, call.name).toMatchObject({ code: REFUSED });
+    }
   });
 });
