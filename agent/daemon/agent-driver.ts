@@ -116,8 +116,11 @@ export async function startAgent(
       session.readdress();
     },
     async stop(why) {
-      if (why === "leave") await worker.removeAll(AbortSignal.timeout(REMOVE_TIMEOUT_MS));
-      else if (why !== "fallen-out") await presence.announceStop(why === "restart");
+      if (why === "leave") {
+        const bound = AbortSignal.timeout(REMOVE_TIMEOUT_MS);
+        await worker.removeAll(bound);
+        if (bound.aborted) options.logger.warn({}, "tasks: gave up waiting for their removal");
+      } else if (why !== "fallen-out") await presence.announceStop(why === "restart");
       metrics.close();
       failures.close();
       options.showNetworks(undefined);

@@ -93,7 +93,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
     await host.dockerOk("network", "rm", "local");
   });
 
-  test("a node leaves a swarm quickly and cleanly while a service crashes", async () => {
+  test("a node leaves a swarm cleanly while a service crashes", async () => {
     const subnet = ["--subnet", "10.77.0.0/24"];
     await host.dockerOk("network", "create", "-d", "overlay", ...subnet, "net");
     await create("crash", ["--network", "net", "--replicas", "5"], "false");
@@ -101,10 +101,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
       const states = await host.dockerOk("service", "ps", "crash", "--format", "{{.CurrentState}}");
       return states.split("\n").filter((state) => state.startsWith("Failed")).length >= 10;
     });
-    const from = performance.now();
     await host.dockerOk("swarm", "leave", "--force");
-    const tookMs = performance.now() - from;
-    console.log(`left after ${Math.round(tookMs)} ms`);
+    // It would give up if the managers kept sending tasks.
+    expect(host.log()).not.toContain("gave up waiting for their removal");
     expect(await containers()).toBe("");
     const engineNetworks = await host.engine("network", "ls", "--format", "{{.Name}}");
     expect(engineNetworks.split("\n").sort()).toEqual(["bridge", "host", "none"]);
@@ -117,8 +116,5 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
         "Running",
       ),
     );
-    // skepd gives up waiting for its containers after 30 s, as it did when managers kept sending
-    // tasks.
-    expect(tookMs).toBeLessThan(30_000);
   });
 });

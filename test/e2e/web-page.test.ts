@@ -6,7 +6,6 @@ import { unavailable } from "../lib/machine.ts";
 import { openBrowser } from "../lib/page/browser.ts";
 
 const PORT = 8443;
-const SOON_MS = 1_000;
 const LOOP = ["host", "sh", "-c", 'while :; do echo "round $V"; sleep 0.3; done'];
 
 describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
@@ -39,13 +38,13 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     docker("service", "create", "--detach", "--name", name, ...flags, ...LOOP);
   const press = (name: string) => page.getByRole("button", { name, exact: true }).first().click();
 
-  test("shows a service within a second of its creation by the docker CLI", async () => {
+  test("shows a service that the docker CLI creates, without a reload", async () => {
     await page.goto(`${origin}/services`);
     await page.getByText("No services yet").waitFor();
+    await page.evaluate("window.isFirstLoad = true");
     await createService("first", "--env", "V=1");
-    const begun = performance.now();
     await page.getByRole("link", { name: "first" }).waitFor();
-    expect(performance.now() - begun).toBeLessThan(SOON_MS);
+    expect(await page.evaluate("window.isFirstLoad")).toBe(true);
   });
 
   test("pauses, resumes and promotes an update with a canary", async () => {

@@ -121,9 +121,10 @@ describe.skipIf(unavailable("docker"))("the web page of managers", () => {
     );
     await eventually("both streams run", SOON_MS, () => streams.every(({ bytes }) => bytes !== ""));
     if (how === "removed") await manager.skepOk("ui", "token", "rm", Name);
-    const started = Date.now();
-    for (const { closed } of streams) expect((await closed).code).toBe(4401);
-    expect(Date.now() - started).toBeLessThan(SOON_MS);
+    const codes: number[] = [];
+    for (const { closed } of streams) void closed.then(({ code }) => codes.push(code));
+    await eventually("both streams have ended", SOON_MS, () => codes.length === streams.length);
+    expect(codes).toEqual([4401, 4401]);
     for (const page of pages) expect((await page.call("GET", "/api/services")).status).toBe(401);
   });
 
