@@ -1,9 +1,10 @@
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { LATER_TAGS } from "./test/lib/later.ts";
 import { FileReporter } from "./test/runner/file-reporter.ts";
-import { NetworkShards } from "./test/runner/shards.ts";
+import { runFolder } from "./test/runner/run-folder.ts";
 
 const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import.meta.url));
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
@@ -20,8 +21,10 @@ const INTEGRATION = [
   "test/conformance/!(raft)/**/*.test.ts",
 ];
 
-/** These search Skep's own logic with many examples, which a second Node would only replay. */
-const SEARCHES = process.env["SKEP_TEST_REPEATS"] === "1" ? ["**/*.{prop,sim}.test.ts"] : [];
+/** A run's hundred vitests transform each module once. The cache ends with the run. */
+const RUN = runFolder();
+const experimental =
+  RUN === undefined ? {} : { fsModuleCache: true, fsModuleCachePath: join(RUN, "modules") };
 
 /** Tests of one process: they need nothing but Node. */
 const unit = {
@@ -30,8 +33,9 @@ const unit = {
     name: "unit",
     // It takes every file that no other project takes, so that no test is forgotten.
     include: ["**/*.test.ts"],
-    exclude: [...BUILT, ...SIM, ...INTEGRATION, ...SEARCHES],
+    exclude: [...BUILT, ...SIM, ...INTEGRATION],
     tags,
+    experimental,
     setupFiles: [oneSeed],
     // Properties have many examples, and `npm test` runs them at a low priority.
     testTimeout: 240_000,
@@ -52,6 +56,7 @@ const sim = {
     include: SIM,
     exclude: BUILT,
     tags,
+    experimental,
     testTimeout: 600_000,
     maxWorkers: availableParallelism(),
     sequence: { groupOrder: 1 },
@@ -60,7 +65,8 @@ const sim = {
 
 const onRealClocks = {
   tags,
-  // The files share this machine's network.
+  experimental,
+  // The files of one run of vitest share a network.
   fileParallelism: false,
   // Longer than test/lib/wait.ts waits once or twice, because its error says what was missing.
   testTimeout: 240_000,
@@ -95,7 +101,7 @@ const integration = {
 export default defineConfig({
   test: {
     reporters: [new FileReporter()],
-    sequence: { sequencer: NetworkShards },
+    experimental,
     projects: [unit, sim, processes, integration],
   },
 });

@@ -4,10 +4,12 @@
  */
 import { writeFileSync } from "node:fs";
 import { chosenLanes, EARLY_LANES } from "./runner/batches.ts";
+import { Queue } from "./runner/queue.ts";
 import { type RunReport, strayError } from "./runner/report.ts";
 import {
-  choosesIntegrationTests,
   conclude,
+  DURATIONS,
+  filesOf,
   prepareDebian,
   runHere,
   runTests,
@@ -18,10 +20,13 @@ async function buildAndTest(paths: readonly string[]): Promise<RunReport> {
   if ((await runHere(["npm", "run", "--silent", "build"])) !== 0) {
     return strayError("the build failed");
   }
-  if (paths.length === 0) return runTests(EARLY_LANES, false);
-  if (!choosesIntegrationTests(paths)) return runTests(chosenLanes(paths, false), false);
+  if (paths.length === 0) return runTests(EARLY_LANES);
+  const files = await filesOf("integration", paths);
+  const queue = new Queue(files, DURATIONS);
+  if (files.length === 0) return runTests(chosenLanes(paths, queue, false));
   say("preparing the Debian in which integration tests run");
-  return runTests(chosenLanes(paths, true), await prepareDebian());
+  const debian = prepareDebian();
+  return runTests(chosenLanes(paths, queue, await debian), debian);
 }
 
 const report = await buildAndTest(process.argv.slice(2));

@@ -1,11 +1,13 @@
 /** `npm run verify` runs all of CI's checks: `npm test`, and all the rest. See runner/README.md. */
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpus } from "node:os";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { cannotInstall, skipBecause } from "./lib/machine.ts";
-import { laterLanes, type OtherNode } from "./runner/batches.ts";
+import { type AfterNpmTest, type OtherNode, verifyLanes } from "./runner/batches.ts";
+import { touchesNode } from "./runner/node-apis.ts";
+import { Queue, refreshed } from "./runner/queue.ts";
 import {
   EMPTY_REPORT,
   type RunReport,
@@ -16,20 +18,26 @@ import {
 import { Steps } from "./runner/steps.ts";
 import {
   conclude,
+  DURATIONS,
+  filesOf,
   prepareDebian,
+  RUN_FOLDER,
   runForReport,
   runHere,
   runTests,
+  STOP,
+  say,
 } from "./runner/vitest-driver.ts";
 
 /** All other steps run on the machine's own Node, which in CI is the oldest that Skep supports. */
 const NEWEST_NODE = "node@latest";
 const INSTALL_TIMEOUT_MS = 600_000;
+/** Copy it to test/runner to refresh the recorded durations. */
+const NEW_DURATIONS = "dist/test/durations.json";
 
 const CHECKS: Readonly<Record<string, readonly string[]>> = {
   "generated code is fresh": ["npm", "run", "--silent", "proto", "--", "--check"],
   lint: ["npm", "run", "--silent", "lint"],
-  types: ["npm", "run", "--silent", "typecheck"],
   "unused files and packages": ["npx", "knip", "--include", "files,dependencies,unlisted"],
 };
 
@@ -42,30 +50,64 @@ async function check(command: readonly string[]): Promise<RunReport> {
 
 async function installNewestNode(folder: string): Promise<OtherNode> {
   const run = promisify(execFile);
+  mkdirSync(folder);
   const flags = ["--no-save", "--no-audit", "--no-fund", "--prefix", folder];
   await run("npm", ["install", ...flags, NEWEST_NODE], { timeout: INSTALL_TIMEOUT_MS });
   const program = join(folder, "node_modules", "node", "bin", "node");
   return { program, version: (await run(program, ["--version"])).stdout.trim() };
 }
 
-async function verify(steps: Steps, folder: string): Promise<void> {
+/** Returns nothing if the run has stopped. */
+async function checksAndNpmTest(
+  steps: Steps,
+  newest: Promise<OtherNode>,
+): Promise<AfterNpmTest | undefined> {
   for (const [name, command] of Object.entries(CHECKS)) await steps.run(name, () => check(command));
-  if (steps.hasFailed) return;
-
-  // The later steps' downloads go on beside `npm test`.
-  const [debian, newest] = [prepareDebian(), installNewestNode(folder)];
-  const downloads = Promise.allSettled([debian, newest]);
-  let unfinished: readonly string[] = [];
+  let after: AfterNpmTest | undefined;
   await steps.run("npm test", async () => {
+    const read = (path: string): string => readFileSync(path, "utf8");
+    const repeated = (await filesOf("unit")).filter((path) => touchesNode(path, read));
+    const other = await newest;
     const report = await runForReport("npm test", ["npm", "test", "--silent"]);
-    unfinished = unfinishedFiles(report);
+    after = { unfinished: unfinishedFiles(report), newest: other, repeated };
     return withoutLeftOut(report);
   });
-  await downloads;
+  return STOP.isAsked ? undefined : after;
+}
 
-  await steps.run("all other tests, and the unit tests on the newest Node", async () =>
-    runTests(laterLanes(unfinished, await newest), await debian),
-  );
+/** Returns the time that all processors have spent, and how much of it they worked. */
+function processorMs(): { all: number; busy: number } {
+  const times = cpus().map((cpu) => cpu.times);
+  const all = times.flatMap(Object.values).reduce((sum, ms) => sum + ms, 0);
+  return { all, busy: times.reduce((rest, { idle }) => rest - idle, all) };
+}
+
+async function allTests(
+  steps: Steps,
+  newest: Promise<OtherNode>,
+  debian: Promise<boolean>,
+): Promise<RunReport> {
+  const before = processorMs();
+  const files = await filesOf("integration");
+  const queue = new Queue(files, DURATIONS);
+  const lanes = verifyLanes(checksAndNpmTest(steps, newest), queue, cannotInstall() === undefined);
+  const report = await runTests(lanes, debian);
+  const { all, busy } = processorMs();
+  const percent = Math.round((100 * (busy - before.busy)) / (all - before.all));
+  mkdirSync(dirname(NEW_DURATIONS), { recursive: true });
+  const durations = refreshed(DURATIONS, files, report.files);
+  writeFileSync(NEW_DURATIONS, `${JSON.stringify(durations, undefined, 2)}\n`);
+  say(`the processors were ${percent} % busy; the files' durations are in ${NEW_DURATIONS}`);
+  return report;
+}
+
+async function verify(steps: Steps): Promise<void> {
+  // The downloads go on beside the first steps. A step that needs one reports its failure.
+  const [debian, newest] = [prepareDebian(), installNewestNode(join(RUN_FOLDER, "node"))];
+  const downloads = Promise.allSettled([debian, newest]);
+  await steps.run("types and build", () => check(["npm", "run", "--silent", "build"]));
+  await steps.run("all checks and tests", () => allTests(steps, newest, debian));
+  await downloads;
   await steps.run("a cluster with exec on the newest Node", async () => {
     if (skipBecause(cannotInstall())) return EMPTY_REPORT;
     // The hosts run skepd with the Node that runs the test.
@@ -74,11 +116,6 @@ async function verify(steps: Steps, folder: string): Promise<void> {
   });
 }
 
-const steps = new Steps(console.log);
-const folder = mkdtempSync(join(tmpdir(), "skep-node-"));
-try {
-  await verify(steps, folder);
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
+const steps = new Steps(console.log, STOP);
+await verify(steps);
 conclude(steps.report);

@@ -1,38 +1,70 @@
 import { expect, test } from "vitest";
 import config from "../../vitest.config.ts";
-import { chosenLanes, EARLY_LANES, type Lane, laterLanes } from "./batches.ts";
-import { SHARDS } from "./shards.ts";
+import { type Batch, chosenLanes, EARLY_LANES, type Lane, verifyLanes } from "./batches.ts";
+import { Queue } from "./queue.ts";
 
-const LATER_LANES = laterLanes(["a"], { program: "node", version: "v26" });
+const AFTER = { unfinished: ["a"], newest: { program: "node", version: "v26" }, repeated: ["b"] };
+const PACKAGES = ["test/e2e/package-from-git.test.ts", "test/e2e/package.test.ts"];
+const FILES = [
+  ...PACKAGES,
+  "test/page/map.test.ts",
+  ...[..."abcdefgh"].map((n) => `test/e2e/${n}`),
+];
 const PROJECTS = (config.test?.projects ?? []) as readonly { test: { name: string } }[];
-const EVERYTHING = PROJECTS.flatMap(({ test }) => piecesOf(test.name, "all")).sort();
+const EVERYTHING = PROJECTS.flatMap(({ test }) => piecesOf(test.name, "all", FILES)).sort();
 
-/** Tags and shards each divide a project. Returns the pieces that a choice of them covers. */
-function piecesOf(project: string, tests: string, shard?: string): readonly string[] {
-  const shards = shard === undefined ? SHARDS : [shard];
+const queue = (): Queue => new Queue(FILES, {});
+
+/** Tags divide a project, and files divide integration. Returns the pieces that a choice covers. */
+function piecesOf(project: string, tests: string, paths: readonly string[]): readonly string[] {
   const parts = tests === "all" ? ["early", "later"] : [tests];
-  return parts.flatMap((part) => shards.map((one) => `${project} ${part} ${one}`));
+  const files = project === "integration" ? paths : [""];
+  return parts.flatMap((part) => files.map((file) => `${project} ${part} ${file}`));
 }
 
-function coveredBy(lanes: readonly Lane[]): readonly string[] {
-  return lanes
+/** Returns each lane's batches. The lanes take turns. */
+function play(lanes: readonly Lane[]): Promise<readonly (readonly Batch[])[]> {
+  return Promise.all(
+    lanes.map(async (lane) => {
+      const batches: Batch[] = [];
+      for await (const batch of lane) batches.push(batch);
+      return batches;
+    }),
+  );
+}
+
+async function coveredBy(lanes: readonly Lane[]): Promise<readonly string[]> {
+  return (await play(lanes))
     .flat()
     .filter(({ repeatsOn }) => repeatsOn === undefined)
-    .flatMap(({ projects, tests, shard }) => projects.flatMap((p) => piecesOf(p, tests, shard)))
+    .flatMap(({ projects, tests, paths }) => projects.flatMap((p) => piecesOf(p, tests, paths)))
     .sort();
 }
 
-test("npm test and the rest of verify together run every test once", () => {
-  expect(coveredBy([...EARLY_LANES, ...LATER_LANES])).toEqual(EVERYTHING);
+test.each([true, false])("verify runs every test once, with a Debian: %s", async (hasDebian) => {
+  const lanes = verifyLanes(Promise.resolve(AFTER), queue(), hasDebian);
+  expect(await coveredBy([...EARLY_LANES, ...lanes])).toEqual(EVERYTHING);
 });
 
-test("npm test with paths runs every test of the chosen files once", () => {
-  const lanes = chosenLanes(["a"], true);
-  expect(coveredBy(lanes)).toEqual(EVERYTHING);
-  expect(lanes.flat().filter(({ paths }) => paths.join() !== "a")).toEqual([]);
+test.each([true, false])("so does npm test with paths, with a Debian: %s", async (hasDebian) => {
+  expect(await coveredBy(chosenLanes(["a"], queue(), hasDebian))).toEqual(EVERYTHING);
 });
 
-test("npm test needs the tests' Debian only for chosen integration tests", () => {
-  const batches = [...EARLY_LANES, ...chosenLanes(["a"], false)].flat();
-  expect(batches.filter(({ inDebian }) => inDebian)).toEqual([]);
+test("one lane has all files that use the machine's network", async () => {
+  const lanes = await play(verifyLanes(Promise.resolve(AFTER), queue(), true));
+  const online = lanes
+    .map((lane) => lane.filter(({ inDebian }) => inDebian === "with the machine's network"))
+    .filter((batches) => batches.length > 0);
+  expect(online.map((lane) => lane.flatMap(({ paths }) => paths))).toEqual([PACKAGES]);
+});
+
+test("without a Debian, one lane has all integration tests", async () => {
+  const lanes = await play(verifyLanes(Promise.resolve(AFTER), queue(), false));
+  const isIntegration = ({ projects }: Batch): boolean => projects.includes("integration");
+  expect(lanes.filter((lane) => lane.some(isIntegration))).toHaveLength(1);
+});
+
+test("npm test needs the tests' Debian only for chosen integration tests", async () => {
+  const lanes = await play([...EARLY_LANES, ...chosenLanes(["a"], new Queue([], {}), false)]);
+  expect(lanes.flat().filter(({ inDebian }) => inDebian)).toEqual([]);
 });

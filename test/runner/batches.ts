@@ -1,7 +1,7 @@
 /** Says which tests `npm test` and `npm run verify` run, where, and what runs side by side. */
 
 import { LATER_TAGS } from "../lib/later.ts";
-import { SHARDS, type Shard } from "./shards.ts";
+import type { Queue } from "./queue.ts";
 
 /** The projects of vitest.config.ts. */
 export type Project = "unit" | "sim" | "processes" | "integration";
@@ -14,11 +14,9 @@ export interface Batch {
   /** Vitest takes these as filters. An empty list chooses every file of the projects. */
   readonly paths: readonly string[];
   /** The batch runs in the tests' own Debian, if this machine can build one. */
-  readonly inDebian?: true;
-  /** The batch leaves the processor to tests with real clocks, which mostly wait. */
+  readonly inDebian?: "with its own network" | "with the machine's network";
+  /** The batch yields the processor to tests with real processes, which mostly wait. */
   readonly isNiced?: boolean;
-  /** See shards.ts. */
-  readonly shard?: Shard;
   /** The batch repeats, on this other Node, tests that another batch counts. */
   readonly repeatsOn?: OtherNode;
 }
@@ -29,28 +27,71 @@ export interface OtherNode {
 }
 
 /** A lane runs its batches one after the other. All lanes run at the same time. */
-export type Lane = readonly Batch[];
+export type Lane = Iterable<Batch> | AsyncIterable<Batch>;
+
+/** What verify's lanes wait for. */
+export interface AfterNpmTest {
+  /** The files of which `npm test` left tests out. */
+  readonly unfinished: readonly string[];
+  readonly newest: OtherNode;
+  /** See node-apis.ts. */
+  readonly repeated: readonly string[];
+}
+
+/** These install packages, so they need the machine's network. */
+const DOWNLOADS = /^test\/e2e\/package(-from-git)?\.test\.ts$/;
+/** These try one program or a browser, and start no cluster. */
+const LIGHT = /^test\/(conformance|page)\//;
 
 /** `npm test` needs no root and installs nothing. */
 export const EARLY_LANES: readonly Lane[] = lanesOnThisMachine("early", []);
 
-/** `npm test -- PATH…` runs every test of the chosen files. */
-export function chosenLanes(paths: readonly string[], hasIntegration: boolean): readonly Lane[] {
-  return [...lanesOnThisMachine("all", paths), ...(hasIntegration ? integrationLanes(paths) : [])];
+/**
+ * `npm test -- PATH…` runs every test of the chosen files.
+ * @param queue the chosen integration tests
+ * @param hasDebian without it, all files share the machine's network, and must take turns
+ */
+export function chosenLanes(
+  paths: readonly string[],
+  queue: Queue,
+  hasDebian: boolean,
+): readonly Lane[] {
+  const others = hasDebian ? [integration(queue, isOffline)] : [];
+  return [...lanesOnThisMachine("all", paths), integration(queue), ...others];
 }
 
 /**
- * `npm run verify` runs these after `npm test`.
- * @param unfinished the files of which `npm test` left tests out
+ * Two lanes start at once, beside `npm test`. The other two wait for it, because its tests get no
+ * second try and need their share of the processor.
+ * @param npmTest resolves with nothing if the run has failed by then
  */
-export function laterLanes(unfinished: readonly string[], newest: OtherNode): readonly Lane[] {
-  const projects = ["unit", "sim", "processes"] as const;
-  const beside: Lane = [
-    { projects, tests: "later", paths: unfinished, inDebian: true, isNiced: true },
-    { projects: ["unit"], tests: "all", paths: [], repeatsOn: newest, isNiced: true },
-  ];
-  const [first = [], second = [], third = []] = integrationLanes([]);
-  return [[...beside, ...third], first, second];
+export function verifyLanes(
+  npmTest: Promise<AfterNpmTest | undefined>,
+  queue: Queue,
+  hasDebian: boolean,
+): readonly Lane[] {
+  async function* onMachineNetwork(): AsyncIterable<Batch> {
+    const after = await npmTest;
+    if (after === undefined) return;
+    const { repeated: paths, newest: repeatsOn } = after;
+    yield { projects: ["unit"], tests: "all", paths, repeatsOn, isNiced: true };
+    yield* integration(queue, (path) => !isOffline(path));
+    yield* integration(queue);
+  }
+  async function* withoutClusters(): AsyncIterable<Batch> {
+    const after = await npmTest;
+    if (after === undefined) return;
+    const projects = ["unit", "sim", "processes"] as const;
+    const inDebian = "with its own network";
+    yield { projects, tests: "later", paths: after.unfinished, inDebian, isNiced: true };
+    if (hasDebian) yield* integration(queue, (path) => LIGHT.test(path));
+  }
+  const atOnce = hasDebian ? [integration(queue, isOffline), integration(queue, isOffline)] : [];
+  return [onMachineNetwork(), withoutClusters(), ...atOnce];
+}
+
+function isOffline(path: string): boolean {
+  return !DOWNLOADS.test(path);
 }
 
 function lanesOnThisMachine(tests: Batch["tests"], paths: readonly string[]): readonly Lane[] {
@@ -60,17 +101,12 @@ function lanesOnThisMachine(tests: Batch["tests"], paths: readonly string[]): re
   ];
 }
 
-function integrationLanes(paths: readonly string[]): readonly Lane[] {
-  return SHARDS.map((shard) => [
-    {
-      projects: ["integration"],
-      tests: "all",
-      paths,
-      inDebian: true,
-      shard,
-      isNiced: shard === "3/3",
-    },
-  ]);
+/** Each file is a batch, and gets a Debian of its own. */
+function* integration(queue: Queue, fits?: (path: string) => boolean): Iterable<Batch> {
+  for (let path = queue.take(fits); path !== undefined; path = queue.take(fits)) {
+    const inDebian = isOffline(path) ? "with its own network" : "with the machine's network";
+    yield { projects: ["integration"], tests: "all", paths: [path], inDebian };
+  }
 }
 
 const HAS_LATER_TAG = Object.keys(LATER_TAGS).join(" || ");
@@ -79,12 +115,11 @@ const HAS_LATER_TAG = Object.keys(LATER_TAGS).join(" || ");
 export const TAGS_FILTERS = { early: `!(${HAS_LATER_TAG})`, later: HAS_LATER_TAG } as const;
 
 /** Returns the arguments of `vitest run`. */
-export function argumentsOf({ projects, tests, shard, paths }: Batch): readonly string[] {
+export function argumentsOf({ projects, tests, paths }: Batch): readonly string[] {
   return [
     "--passWithNoTests",
     ...projects.map((project) => `--project=${project}`),
     ...(tests === "all" ? [] : [`--tagsFilter=${TAGS_FILTERS[tests]}`]),
-    ...(shard === undefined ? [] : [`--shard=${shard}`]),
     ...paths,
   ];
 }

@@ -1,4 +1,7 @@
-/** Adds progress to vitest's output, and writes the results to the file in SKEP_TEST_REPORT. */
+/**
+ * Adds progress to vitest's output, and writes the results to the file in SKEP_TEST_REPORT. Under
+ * the runner, it stops the run after a final failure, and ends its own part when the run stops.
+ */
 import { writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import {
@@ -10,17 +13,25 @@ import {
   type TestSpecification,
 } from "vitest/node";
 import { LATER_TAGS } from "../lib/later.ts";
-import { TAGS_FILTERS } from "./batches.ts";
+import { type Project, TAGS_FILTERS } from "./batches.ts";
 import { durationOf, type FileResult, type RunReport } from "./report.ts";
+import { runFolder, stopIn } from "./run-folder.ts";
 
 const PROGRESS_MS = 15_000;
+const LOOK_MS = 500;
+const WITH_PROCESSES: readonly string[] = ["processes", "integration"] satisfies Project[];
 /** The runner sets this. Its batches share the terminal, so they draw no live summary. */
 const REPORT = process.env["SKEP_TEST_REPORT"];
+const FOLDER = runFolder();
+const STOP = FOLDER === undefined ? undefined : stopIn(FOLDER);
 
 export class FileReporter extends DefaultReporter {
-  #done = 0;
   #startedMs = 0;
   #saidMs = 0;
+  #looking: NodeJS.Timeout | undefined;
+  /** The files that had ended when the run was stopped. */
+  #endedBeforeStop: ReadonlySet<string> | undefined;
+  readonly #ended = new Set<string>();
 
   constructor() {
     super({ summary: REPORT === undefined });
@@ -29,17 +40,28 @@ export class FileReporter extends DefaultReporter {
   override onTestRunStart(files: readonly TestSpecification[]): void {
     super.onTestRunStart(files);
     this.#startedMs = performance.now();
+    this.#saidMs = files.length > 1 ? 0 : Number.POSITIVE_INFINITY;
+    this.#looking = setInterval(() => this.#obeyStop(), LOOK_MS).unref();
+  }
+
+  /** Vitest skips the remaining tests, and still runs the hooks that remove hosts. */
+  #obeyStop(): void {
+    if (STOP?.isAsked !== true) return;
+    clearInterval(this.#looking);
+    this.#endedBeforeStop = new Set(this.#ended);
+    void this.ctx.cancelCurrentRun("test-failure");
   }
 
   override onTestModuleEnd(file: TestModule): void {
     super.onTestModuleEnd(file);
-    this.#done++;
+    this.#ended.add(file.id);
+    if (file.state() === "failed" && !hasProcesses(file)) STOP?.ask();
     const now = performance.now();
     if (now - this.#saidMs < PROGRESS_MS) return;
     this.#saidMs = now;
     const took = durationOf((now - this.#startedMs) / 1000);
     const path = relative(process.cwd(), file.moduleId);
-    this.log(`test: ${this.#done} files after ${took}, the last ${path}`);
+    this.log(`test: ${this.#ended.size} files after ${took}, the last ${path}`);
   }
 
   override onTestRunEnd(
@@ -48,12 +70,20 @@ export class FileReporter extends DefaultReporter {
     reason: TestRunEndReason,
   ): void {
     super.onTestRunEnd(files, errors, reason);
-    if (REPORT === undefined || reason === "interrupted") return;
+    clearInterval(this.#looking);
+    const whole = this.#endedBeforeStop;
+    if (REPORT === undefined || (reason === "interrupted" && whole === undefined)) return;
     const filter = this.ctx.config.tagsFilter?.[0];
-    const results = files.map((file) => resultOf(file, filter));
+    const results = files
+      .filter((file) => whole?.has(file.id) ?? true)
+      .map((file) => resultOf(file, filter));
     const report: RunReport = { files: results, strayErrors: errors.map(firstLine) };
     writeFileSync(REPORT, JSON.stringify(report));
   }
+}
+
+function hasProcesses(file: TestModule): boolean {
+  return WITH_PROCESSES.includes(file.project.name);
 }
 
 /** Returns why a test belongs to the later part, or undefined if it does not. */
@@ -78,6 +108,7 @@ function resultOf(file: TestModule, tagsFilter: string | undefined): FileResult 
   ];
   return {
     path: relative(process.cwd(), file.moduleId),
+    hasProcesses: hasProcesses(file),
     passed: inState("passed").length,
     failed: broken ? 1 : failed.length,
     skipped: inState("skipped").map((test) => test.fullName),

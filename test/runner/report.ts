@@ -3,6 +3,8 @@
 export interface FileResult {
   /** The path is relative to the checkout. */
   readonly path: string;
+  /** Its tests start real skepds, engines or browsers. */
+  readonly hasProcesses: boolean;
   readonly passed: number;
   readonly failed: number;
   /** The names of the tests that skipped themselves. */
@@ -49,8 +51,9 @@ export function hasFailure({ files, strayErrors }: RunReport): boolean {
   return strayErrors.length > 0 || files.some(({ failed }) => failed > 0);
 }
 
-export function hasFailedSimulation(files: readonly FileResult[]): boolean {
-  return files.some(({ path, failed }) => failed > 0 && path.startsWith("test/sim/"));
+/** A final failure gets no second try. */
+export function hasFinalFailure({ files, strayErrors }: RunReport): boolean {
+  return hasFailure({ files: files.filter(({ hasProcesses }) => !hasProcesses), strayErrors });
 }
 
 /**

@@ -1,4 +1,5 @@
-/** Runs the steps of `npm run verify` until one fails, and joins their reports. */
+/** Runs the steps of `npm run verify`, also side by side, and joins their reports. */
+import type { Stop } from "./lanes.ts";
 import {
   durationOf,
   EMPTY_REPORT,
@@ -10,28 +11,28 @@ import {
 
 export class Steps {
   readonly #print: (line: string) => void;
+  readonly #stop: Stop;
   #report: RunReport = EMPTY_REPORT;
 
-  constructor(print: (line: string) => void) {
+  constructor(print: (line: string) => void, stop: Stop) {
     this.#print = print;
+    this.#stop = stop;
   }
 
   get report(): RunReport {
     return this.#report;
   }
 
-  get hasFailed(): boolean {
-    return hasFailure(this.#report);
-  }
-
-  /** Does nothing after a failed step. An exception fails the step. */
+  /** Does nothing once the run has stopped. A failure stops it, and an exception is a failure. */
   async run(name: string, step: () => Promise<RunReport>): Promise<void> {
-    if (this.hasFailed) return;
+    if (this.#stop.isAsked) return;
     this.#print(`\n== ${name}`);
     const startedMs = performance.now();
     const report = await step().catch((error: unknown) => strayError(`${name}: ${error}`));
     this.#report = joinReports([this.#report, report]);
     const took = durationOf((performance.now() - startedMs) / 1000);
-    this.#print(`== ${name}: ${this.hasFailed ? "failed" : "ok"}, ${took}`);
+    const unlessFailed = this.#stop.isAsked ? "stopped" : "ok";
+    if (hasFailure(report)) this.#stop.ask();
+    this.#print(`== ${name}: ${hasFailure(report) ? "failed" : unlessFailed}, ${took}`);
   }
 }

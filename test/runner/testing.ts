@@ -1,9 +1,11 @@
 /** Builds results for the runner's own tests. */
+import type { Stop } from "./lanes.ts";
 import type { FileResult, RunReport } from "./report.ts";
 
 /** Returns a file with one passed test, unless `more` says otherwise. */
 export function file(path: string, more: Partial<FileResult> = {}): FileResult {
-  return { path, passed: 1, failed: 0, skipped: [], leftOut: [], seconds: 1, error: "", ...more };
+  const counts = { passed: 1, failed: 0, skipped: [], leftOut: [] };
+  return { path, hasProcesses: true, ...counts, seconds: 1, error: "", ...more };
 }
 
 export function failedFile(path: string, error: string): FileResult {
@@ -12,4 +14,14 @@ export function failedFile(path: string, error: string): FileResult {
 
 export function report(...files: readonly FileResult[]): RunReport {
   return { files, strayErrors: [] };
+}
+
+export function newStop(): Stop {
+  const stop = {
+    isAsked: false,
+    ask(): void {
+      stop.isAsked = true;
+    },
+  };
+  return stop;
 }

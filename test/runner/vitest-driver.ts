@@ -1,16 +1,26 @@
 /** Starts vitest and the other programs of a test run. */
-import { execFileSync, spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { existsSync, mkdtempSync, readFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { promisify } from "node:util";
 import { prepareInside, runInside } from "../lib/hosts/inside.ts";
 import { sayWhatIsMissing } from "../lib/machine.ts";
-import { argumentsOf, type Batch, type Lane } from "./batches.ts";
-import { runLanes } from "./lanes.ts";
-import { hasFailure, judge, type RunReport, strayError } from "./report.ts";
+import { argumentsOf, type Batch, type Lane, type Project } from "./batches.ts";
+import { runLanes, type Stop } from "./lanes.ts";
+import type { Durations } from "./queue.ts";
+import { hasFailure, joinReports, judge, type RunReport, strayError } from "./report.ts";
+import { ensureRunFolder, stopIn } from "./run-folder.ts";
 
 const VITEST = "node_modules/vitest/vitest.mjs";
+/** A third of a share. At the usual 10, a tenth, unit tests with real sockets could starve. */
+const NICE = ["nice", "-n", "5"];
+
+export const RUN_FOLDER: string = ensureRunFolder();
+export const STOP: Stop = stopIn(RUN_FOLDER);
+export const DURATIONS: Durations = JSON.parse(
+  readFileSync(new URL("./durations.json", import.meta.url), "utf8"),
+);
 
 export function say(line: string): void {
   console.log(`test: ${line}`);
@@ -32,56 +42,57 @@ export async function prepareDebian(): Promise<boolean> {
   return false;
 }
 
-export function choosesIntegrationTests(paths: readonly string[]): boolean {
-  const list = [VITEST, "list", "--filesOnly", "--project=integration", ...paths];
-  return execFileSync(process.execPath, list, { encoding: "utf8" }).includes(".test.ts");
+/** Returns the project's files that `paths` choose, or all of them without `paths`. */
+export async function filesOf(
+  project: Project,
+  paths: readonly string[] = [],
+): Promise<readonly string[]> {
+  const list = [VITEST, "list", ...paths, "--filesOnly", `--project=${project}`, "--json"];
+  const { stdout } = await promisify(execFile)(process.execPath, list);
+  const files = JSON.parse(stdout) as readonly { file: string }[];
+  return files.map(({ file }) => relative(process.cwd(), file));
 }
 
-export function runTests(lanes: readonly Lane[], hasDebian: boolean): Promise<RunReport> {
-  return runLanes(lanes, (batch) => runBatch(batch, hasDebian), say);
+/** @param debian is `prepareDebian`'s result, for which only the batches that need it wait */
+export function runTests(lanes: readonly Lane[], debian?: Promise<boolean>): Promise<RunReport> {
+  return runLanes(lanes, { run: (batch) => runBatch(batch, debian), stop: STOP, say });
 }
 
-function runBatch(batch: Batch, hasDebian: boolean): Promise<RunReport> {
+async function runBatch(batch: Batch, debian: Promise<boolean> | undefined): Promise<RunReport> {
   const command = [
-    ...(batch.isNiced ? ["nice"] : []),
+    ...(batch.isNiced ? NICE : []),
     // Tests reach no other machine, and each of their thousand Node processes would parse the file.
     ...["env", "-u", "NODE_EXTRA_CA_CERTS"],
-    ...(batch.repeatsOn === undefined ? [] : ["SKEP_TEST_REPEATS=1"]),
     ...[batch.repeatsOn?.program ?? process.execPath, VITEST, "run", ...argumentsOf(batch)],
   ];
-  return runForReport(
-    `vitest (${batch.projects.join(", ")})`,
-    command,
-    hasDebian && batch.inDebian,
-  );
+  const name = `vitest (${(batch.paths.length === 1 ? batch.paths : batch.projects).join(", ")})`;
+  if (batch.inDebian === undefined || !(await debian)) return runForReport(name, command);
+  const ownNetwork = batch.inDebian === "with its own network";
+  return runForReport(name, command, (words) => runInside(words, [RUN_FOLDER], { ownNetwork }));
 }
 
 /**
  * Runs a command that writes a report to the file that SKEP_TEST_REPORT names. If the command
- * fails and its report does not say why, the result has a stray error.
+ * fails, and neither its report nor a stop of the run says why, the result has a stray error.
  */
 export async function runForReport(
   name: string,
   command: readonly string[],
-  inDebian = false,
+  run: (words: readonly string[]) => Promise<number> = runHere,
 ): Promise<RunReport> {
-  const folder = mkdtempSync(join(tmpdir(), "skep-test-"));
-  try {
-    const file = join(folder, "report.json");
-    const words = ["env", `SKEP_TEST_REPORT=${file}`, ...command];
-    const code = await (inDebian ? runInside(words, [folder]) : runHere(words));
-    if (!existsSync(file)) return strayError(`${name} ended with code ${code} and wrote no report`);
-    const report = JSON.parse(readFileSync(file, "utf8")) as RunReport;
-    if (code === 0 || hasFailure(report)) return report;
-    return { ...report, strayErrors: [`${name} ended with code ${code}`] };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const file = join(mkdtempSync(join(RUN_FOLDER, "batch-")), "report.json");
+  const code = await run(["env", `SKEP_TEST_REPORT=${file}`, ...command]);
+  if (!existsSync(file)) return strayError(`${name} ended with code ${code} and wrote no report`);
+  const report = JSON.parse(readFileSync(file, "utf8")) as RunReport;
+  if (code === 0 || hasFailure(report) || STOP.isAsked) return report;
+  return { ...report, strayErrors: [`${name} ended with code ${code}`] };
 }
 
-/** Prints the summary of this process's run, and sets the exit code. */
+/** Prints the summary of this process's run, and sets the exit code. A stopped run never passes. */
 export function conclude(report: RunReport): void {
-  const { ok, lines } = judge(report, process.uptime());
+  const isCut = STOP.isAsked && !hasFailure(report);
+  const cut = isCut ? [strayError("stopped by a failure in another part of the run")] : [];
+  const { ok, lines } = judge(joinReports([report, ...cut]), process.uptime());
   console.log(lines.join("\n"));
   process.exitCode = ok ? 0 : 1;
 }

@@ -28,10 +28,25 @@ export async function prepareInside(): Promise<string | undefined> {
   return undefined;
 }
 
-/** @param shared more paths that are the same inside */
+/** A machine's usual devices. The cable leads nowhere. */
+const OWN_NETWORK = `
+ip link set lo up
+ip link add eth0 type veth peer name nowhere
+ip link set nowhere addrgenmode none up
+ip link set eth0 up
+ip address add 192.0.2.2/24 dev eth0
+ip route add default via 192.0.2.1
+exec "$@"
+`;
+
+/**
+ * @param shared more paths that are the same inside
+ * @param ownNetwork the command shares no address and no port with others, and can download nothing
+ */
 export async function runInside(
   words: readonly string[],
   shared: readonly string[] = [],
+  { ownNetwork = false }: { readonly ownNetwork?: boolean } = {},
 ): Promise<number> {
   const base = await debianRoot(FORKY);
   const sandbox = new Sandbox();
@@ -44,15 +59,18 @@ export async function runInside(
       base,
       disk: join(sandbox.folder, "disk"),
       shared: [CACHE, packages, homedir(), "/etc/ssl/certs", ...shared],
-      network: [],
-      resolver: readFileSync("/etc/resolv.conf", "utf8"),
+      network: ownNetwork ? ["unshare", "--net"] : [],
+      // Nothing listens there, so a question fails at once.
+      resolver: ownNetwork ? "nameserver 127.0.0.1\n" : readFileSync("/etc/resolv.conf", "utf8"),
     });
     for (const name of ["npm", "npx"]) {
       const link = system.file(`/usr/local/bin/${name}`);
       if (!existsSync(link)) symlinkSync(join(dirname(npm), `${name}-cli.js`), link);
     }
     const path = `PATH=${STANDARD_PATH}:${dirname(process.execPath)}`;
-    const [command = "", ...args] = [...system.enter, "env", "-C", process.cwd(), path, ...words];
+    const network = ownNetwork ? ["sh", "-euc", OWN_NETWORK, "sh"] : [];
+    const inside = ["env", "-C", process.cwd(), path, ...network, ...words];
+    const [command = "", ...args] = [...system.enter, ...inside];
     const child = spawn(command, args, { stdio: "inherit" });
     const [code] = (await once(child, "exit")) as [number | null];
     return code ?? 1;
