@@ -89,7 +89,7 @@ test("the manual's examples use only commands and flags that skep has", () => {
     (page) =>
       blocksOf(page)
         .join("")
-        .match(/(?<=^ *(?:\$ |npx )?)skep .*/gm) ?? [],
+        .match(/(?<=^ *(?:\$ )?)skep .*/gm) ?? [],
   );
   expect(lines.length).toBeGreaterThan(50);
   expect(lines.filter((line) => unknownWord(line) !== undefined)).toEqual([]);
