@@ -6,6 +6,7 @@ import { runInside } from "../lib/hosts/inside.ts";
 import { flag, readOptions } from "../lib/options.ts";
 import { CATALOG, type Kind, load } from "./catalog.ts";
 import { build, provide } from "./needs.ts";
+import { play } from "./play.ts";
 
 const [kind, name = "--help", ...args] = process.argv.slice(2) as [Kind, ...string[]];
 const names = Object.keys(CATALOG[kind]);
@@ -24,24 +25,39 @@ if (!names.includes(name)) {
 }
 
 const [, about] = CATALOG[kind][name];
-const { needs, nodeFlags = [], options } = await load(kind, name);
+const program = await load(kind, name);
+const { needs, nodeFlags = [], options } = program;
 const { noBuild } = readOptions(
   `npm run ${kind} -- ${name} [options]\n${name} ${about}.`,
   { ...options, noBuild: flag("uses the build that is there") },
   args,
 );
-if (needs !== undefined && !noBuild) build();
-await provide(needs);
+const own = args.filter((one) => one !== "--no-build");
 
-// A new process, since this one has loaded the modules of the build before.
-const words = [...nodeFlags, "--import", "tsx", "test/programs/play-main.ts", kind, name];
-words.push(...args.filter((one) => one !== "--no-build"));
-if (needs === "debian") {
-  // The exit removes the Debian, with all that runs in it.
-  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
-  process.exit(await runInside([process.execPath, ...words]));
+async function playHere(): Promise<number> {
+  // The listeners stay, so that a second signal does not interrupt the cleanup.
+  const interrupted = new Promise((end) => process.on("SIGINT", end).on("SIGTERM", end));
+  return play(name, program, own, { print: console.log, interrupted });
 }
-const child = spawn(process.execPath, words, { stdio: "inherit" });
-for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => child.kill(signal));
-const [code] = await once(child, "exit");
-process.exit(code ?? 1);
+
+async function playInNewProcess(): Promise<number> {
+  const main = ["--import", "tsx", "test/programs/main.ts", kind, name];
+  const words = ["SKEP_TEST_PREPARED=1", process.execPath, ...nodeFlags, ...main, ...own];
+  if (needs === "debian") {
+    // The exit removes the Debian, with all that runs in it.
+    for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
+    return runInside(words);
+  }
+  const child = spawn("env", words, { stdio: "inherit" });
+  for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => child.kill(signal));
+  const [code] = await once(child, "exit");
+  return code ?? 1;
+}
+
+if (process.env["SKEP_TEST_PREPARED"] === "1") process.exit(await playHere());
+const builds = needs !== undefined && !noBuild;
+if (builds) build();
+await provide(needs);
+// After a build, this process has outdated modules of it.
+const isFit = !builds && needs !== "debian" && nodeFlags.length === 0;
+process.exit(await (isFit ? playHere() : playInNewProcess()));
