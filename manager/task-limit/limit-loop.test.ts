@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { replicated, SMALL_HEAP, worldOf } from "../../test/lib/leader-world.ts";
 import { hostPort, node, service, type TaskOptions, task } from "../../test/lib/objects.ts";
 import { removeNode } from "../control/node-writes.ts";
 import { setTaskLimit } from "./limit-writes.ts";
+import { replicated, SMALL_HEAP, worldOf } from "./testing.ts";
 
 function tasksOfWeb(from: number, to: number, options: TaskOptions = {}): readonly Task[] {
   const slots = Array.from({ length: to - from + 1 }, (_, at) => from + at);

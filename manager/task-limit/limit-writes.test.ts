@@ -3,10 +3,10 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { replicated, SMALL_HEAP, type Stored, worldOf } from "../../test/lib/leader-world.ts";
 import { node } from "../../test/lib/objects.ts";
 import { PlannedCluster } from "../features/plan/planned-cluster-driver.ts";
 import { FEATURES } from "../process/features.ts";
+import { replicated, SMALL_HEAP, type Stored, worldOf } from "./testing.ts";
 
 const LIMIT = "/skep/v1/task-limit";
 

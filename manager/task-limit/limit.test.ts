@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { MIB, manager, replicated, worldOf } from "../../test/lib/leader-world.ts";
 import { node } from "../../test/lib/objects.ts";
 import { heldServices } from "./demand.ts";
 import { taskLimitOf } from "./limit.ts";
+import { MIB, manager, replicated, worldOf } from "./testing.ts";
 
 test.each([
   ["Node's largest default heap", 4_144, 24_000, 259_000, "heap"],

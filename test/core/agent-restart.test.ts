@@ -1,8 +1,8 @@
 /** An agent stops in an orderly way, on virtual time. */
 import { expect, test } from "vitest";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { bench, createNodes, createTasks } from "../lib/dispatch-bench.ts";
 import { settle } from "../lib/hand-clock.ts";
+import { bench, createNodes, createTasks } from "./dispatch-bench.ts";
 
 const TWO_MINUTES = 120_000;
 

@@ -1,7 +1,7 @@
 /** Dispatcher and agents on virtual time, with many nodes and on busy machines. */
 import { expect, test } from "vitest";
 import { WINDOW } from "../../manager/dispatcher/dispatch-window.ts";
-import { bench, createNodes, createTasks } from "../lib/dispatch-bench.ts";
+import { bench, createNodes, createTasks } from "./dispatch-bench.ts";
 
 test("a service on many nodes starts although a whole window of them is cut off", async () => {
   const { clock, leader, agent, state } = bench();

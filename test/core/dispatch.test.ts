@@ -7,6 +7,8 @@ import type { Change } from "../../manager/store/types.ts";
 import type { Secret, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { ClusterId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
+import { settle } from "../lib/hand-clock.ts";
+import { META, revision, service, task } from "../lib/objects.ts";
 import {
   type Agent,
   bench,
@@ -15,9 +17,7 @@ import {
   desire,
   FOLLOWER,
   LEADER,
-} from "../lib/dispatch-bench.ts";
-import { settle } from "../lib/hand-clock.ts";
-import { META, revision, service, task } from "../lib/objects.ts";
+} from "./dispatch-bench.ts";
 
 describe("a task", () => {
   test("runs on its assigned node, which reports its state", async () => {

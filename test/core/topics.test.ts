@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Rows, Topic } from "../../shared/domain/topic.ts";
 import { conform, integer, object } from "../../shared/util/document.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { bench, createNodes } from "../lib/dispatch-bench.ts";
+import { bench, createNodes } from "./dispatch-bench.ts";
 
 const REPORT = object({ done: integer(0, 100) });
 const TOPIC: Topic<{ text: string }, { done?: number }> = {

@@ -1,12 +1,12 @@
 /** What Swarm's users rely on, on three hosts. See test/features/swarm/README.md. */
 import { afterAll, beforeAll, describe } from "vitest";
+import { sockets } from "../features/api-sockets/sockets.ts";
 import { addresses } from "../features/swarm/addresses.ts";
 import { daemon } from "../features/swarm/daemon.ts";
 import { engines } from "../features/swarm/engines.ts";
 import { names } from "../features/swarm/names.ts";
 import { ports } from "../features/swarm/ports.ts";
 import { Site } from "../features/swarm/site.ts";
-import { sockets } from "../features/swarm/sockets.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 

@@ -1,8 +1,8 @@
 /** The Docker sockets of tasks on every runtime, while daemons and leaders come and go. */
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { bind, SOCKET } from "../features/api-sockets/sockets/client.ts";
 import { LONG, ON_SWARM, on } from "../features/swarm/site.ts";
-import { bind, SOCKET } from "../features/swarm/sockets/client.ts";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";

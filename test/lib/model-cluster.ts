@@ -4,20 +4,16 @@ import { RebalanceLoop } from "../../manager/features/rebalance/rebalance-loop.t
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
 import { isLost } from "../../manager/orchestrator/policy.ts";
-import { type StoreForTest, storeForTest } from "../../manager/store/testing.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
-import { silentLogger } from "../../shared/util/logger.ts";
-import { seededRng } from "../../shared/util/rng.ts";
+import { bySlotAndAge, type NodeChange, VirtualCluster } from "./virtual-cluster.ts";
 
 /** The state that the task ends up in, or stays in; undefined for normal progress. */
 export type Fate = (task: Task) => TaskState | undefined;
-
-import { HandClock } from "./hand-clock.ts";
 
 const META = { versionIndex: 0, createdMs: 0, updatedMs: 0 };
 const NEXT: Partial<Record<TaskState, TaskState>> = {
@@ -27,35 +23,22 @@ const NEXT: Partial<Record<TaskState, TaskState>> = {
   starting: "running",
 };
 
-export class ModelCluster {
-  readonly clock: HandClock = new HandClock();
-  readonly #fixture: StoreForTest = storeForTest({ clock: this.clock, keepEntries: false });
-  readonly #rng = seededRng(7);
-  #abort: AbortController = new AbortController();
+export class ModelCluster extends VirtualCluster {
   fate: Fate = () => undefined;
   /** False leaves pending tasks to a real scheduler. */
   schedules = true;
   orchestrator: OrchestratorLoop | undefined;
 
-  get store(): StoreForTest["store"] {
-    return this.#fixture.store;
+  start(): Promise<void> {
+    return this.failOver();
   }
 
-  async start(): Promise<void> {
-    this.#abort = new AbortController();
-    const { store, clock } = this;
-    const rng = this.#rng;
-    const loop = new OrchestratorLoop({ store, clock, rng, logger: silentLogger });
-    this.orchestrator = loop;
-    loop.start(this.#abort.signal);
-    new RebalanceLoop({ store, clock, rng, logger: silentLogger }).start(this.#abort.signal);
+  override async failOver(): Promise<void> {
+    const { ports, signal } = this.newTerm();
+    this.orchestrator = new OrchestratorLoop(ports);
+    this.orchestrator.start(signal);
+    new RebalanceLoop(ports).start(signal);
     await this.clock.advance(0);
-  }
-
-  /** The new leader knows only the store. */
-  async failOver(): Promise<void> {
-    this.#abort.abort();
-    await this.start();
   }
 
   async addNode(id: string, spec: NodeSpec = {}): Promise<void> {
@@ -71,11 +54,8 @@ export class ModelCluster {
     await this.clock.advance(0);
   }
 
-  async changeNode(id: string, change: (node: Node) => Partial<Node>): Promise<void> {
-    await this.store.update((tx) => {
-      const node = tx.get("node", id as NodeId);
-      if (node !== undefined) tx.update("node", { ...node, ...change(node) });
-    });
+  override async changeNode(id: string, change: NodeChange): Promise<void> {
+    await super.changeNode(id, change);
     await this.clock.advance(0);
   }
 
@@ -122,7 +102,7 @@ export class ModelCluster {
 
   tasks(id: string): readonly Task[] {
     const tasks = this.store.view((tx) => tx.by("task", "service", id));
-    return [...tasks].sort((a, b) => a.slot - b.slot || a.meta.createdMs - b.meta.createdMs);
+    return [...tasks].sort(bySlotAndAge);
   }
 
   /** As `SLOT:STATE@VERSION`. */
@@ -159,7 +139,7 @@ export class ModelCluster {
     if (state === "pending") {
       if (stopping || !this.schedules) return undefined;
       const free = nodes.filter((n) => !isLost(n) && n.spec.Availability !== "pause");
-      const node = task.nodeId === "" ? free[this.#rng.below(free.length || 1)] : undefined;
+      const node = task.nodeId === "" ? free[this.rng.below(free.length || 1)] : undefined;
       if (task.nodeId === "" && node === undefined) return undefined;
       return { ...status("assigned"), nodeId: node?.id ?? task.nodeId };
     }

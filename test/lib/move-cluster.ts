@@ -11,7 +11,6 @@ import { VOLUME_MOVES } from "../../manager/features/volume-moves/feature.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { newMeta } from "../../manager/store/new-meta.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
-import type { LeaderTopics } from "../../manager/topics/leader-topic.ts";
 import { jsonBytes, utf8Bytes } from "../../shared/domain/json-bytes.ts";
 import { TASK_NEEDS } from "../../shared/domain/needs-topic.ts";
 import type { MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
@@ -22,14 +21,9 @@ import type { MoveReport } from "../../shared/features/volume-moves/move-report.
 import { TRANSFERS } from "../../shared/features/volume-moves/transfer-topic.ts";
 import { type NodeId, newId, type SecretId } from "../../shared/util/ids.ts";
 import { seededRng } from "../../shared/util/rng.ts";
+import { HandTopics } from "./hand-topics.ts";
 import { ModelDisk } from "./model-disk.ts";
 import { VolumeCluster } from "./volume-cluster.ts";
-
-interface OpenTopic {
-  orders: ReadonlyMap<NodeId, Rows<object>> | undefined;
-  readonly reports: Map<NodeId, Rows<object>>;
-  readonly onChange: (nodeId: NodeId) => void;
-}
 
 interface ModelAgent {
   readonly disk: ModelDisk;
@@ -44,7 +38,7 @@ export class MoveCluster extends VolumeCluster {
   readonly acknowledged = new Map<string, number>();
   readonly #models = new Map<string, ModelAgent>();
   readonly #ids = seededRng(11);
-  #topics = new Map<string, OpenTopic>();
+  #topics = new HandTopics();
   #views = new DutyViews();
 
   /** Runs the services on the node a. */
@@ -77,18 +71,9 @@ export class MoveCluster extends VolumeCluster {
   }
 
   protected override startMore(ports: DutyPorts, signal: AbortSignal): void {
-    const all = new Map<string, OpenTopic>();
-    const open = (topic: { name: string }, onChange: OpenTopic["onChange"]): object => {
-      const one: OpenTopic = { orders: undefined, reports: new Map(), onChange };
-      all.set(topic.name, one);
-      return {
-        order: (orders: OpenTopic["orders"]) => Object.assign(one, { orders }),
-        reportsOf: (nodeId: NodeId) => one.reports.get(nodeId),
-      };
-    };
-    this.#topics = all;
+    this.#topics = new HandTopics();
     this.#views = new DutyViews();
-    const acting = { ...ports, topics: { open } as LeaderTopics, views: this.#views };
+    const acting = { ...ports, topics: this.#topics.leader, views: this.#views };
     for (const { actingDuty } of [VOLUME_MOVES, VOLUME_COPIES]) actingDuty?.(acting, signal);
   }
 
@@ -135,24 +120,24 @@ export class MoveCluster extends VolumeCluster {
   protected override onStep(): void {
     const ready = this.#ready();
     this.#write(ready);
-    const [transfers, needs] = [TRANSFERS, TASK_NEEDS].map(({ name }) => this.#topics.get(name));
     const exchange = (
-      topic: OpenTopic | undefined,
+      which: { name: string },
       work: (id: string, orders: Rows<never>) => Rows<object>,
     ): void => {
+      const topic = this.#topics.of(which);
       if (topic?.orders === undefined) return;
       topic.reports.clear();
-      for (const id of ready as readonly NodeId[]) {
+      for (const id of ready) {
         topic.reports.set(id, work(id, (topic.orders.get(id) ?? new Map()) as Rows<never>));
         topic.onChange(id);
       }
     };
-    exchange(needs, (id, orders) => this.#model(id).meet(orders));
-    exchange(transfers, (id, orders) => {
+    exchange(TASK_NEEDS, (id, orders) => this.#model(id).meet(orders));
+    exchange(TRANSFERS, (id, orders) => {
       this.disk(id).take(orders);
       return this.disk(id).work();
     });
-    exchange(this.#topics.get(COPIES.name), (id, orders) => this.disk(id).answer(orders));
+    exchange(COPIES, (id, orders) => this.disk(id).answer(orders));
   }
 
   /** Clients reach only the containers on nodes that are up. */

@@ -1,32 +1,24 @@
 /** The managers' writes and deciding duties on virtual time, with agents that follow a script. */
 
-import { setMaxListeners } from "node:events";
 import { type ClusterAct, parseAction } from "../../manager/api/action.ts";
 import { updateRequest } from "../../manager/api/requests.ts";
 import { createFile, parseFile, updateFile } from "../../manager/control/file-writes.ts";
 import { SERVICE_ACTIONS } from "../../manager/control/service-actions.ts";
 import { createService, updateService } from "../../manager/control/service-writes.ts";
-import { startDeciding } from "../../manager/duties/deciding-duties.ts";
 import { explainName } from "../../manager/features/plan/why.ts";
 import { deployStack } from "../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../manager/features/stacks/rollback.ts";
-import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { FEATURES } from "../../manager/process/features.ts";
-import { storeForTest } from "../../manager/store/testing.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
-import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
-import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { StackResult } from "../../shared/domain/stack.ts";
 import { isOnNode, isWanted, type TaskState } from "../../shared/domain/task-state.ts";
-import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
-import { silentLogger } from "../../shared/util/logger.ts";
-import { seededRng } from "../../shared/util/rng.ts";
-import { HandClock } from "./hand-clock.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
 import { node } from "./objects.ts";
+import { STEP_MS, VirtualCluster } from "./virtual-cluster.ts";
 
-const STEP_MS = 500;
 const NO_BYTES = new Uint8Array();
 const IN_STACK = { [STACK_LABEL]: "s" };
 
@@ -53,39 +45,16 @@ export function member(
   };
 }
 
-export class OrderCluster {
-  readonly clock = new HandClock();
-  readonly store = storeForTest({ clock: this.clock, keepEntries: false }).store;
+export class OrderCluster extends VirtualCluster {
   /** What the containers did, in order, like `app:2 starting`. */
   readonly log: string[] = [];
-  readonly #rng = seededRng(7);
-  #lead = new AbortController();
 
   /** Has the nodes a, b and c. */
   static async start(): Promise<OrderCluster> {
     const cluster = new OrderCluster();
-    await cluster.store.update((tx) => {
-      tx.create("cluster", clusterForTest());
-      for (const id of ["a", "b", "c"]) tx.create("node", node(id));
-    });
+    await cluster.found(["a", "b", "c"].map((id) => node(id)));
     cluster.failOver();
     return cluster;
-  }
-
-  /** The new leader knows only the store. */
-  failOver(): void {
-    this.#lead.abort();
-    this.#lead = new AbortController();
-    setMaxListeners(0, this.#lead.signal);
-    const { store, clock } = this;
-    startDeciding(
-      { store, clock, rng: this.#rng, logger: silentLogger, features: FEATURES, usage: NO_USAGE },
-      this.#lead.signal,
-    );
-  }
-
-  get context() {
-    return { now: this.clock.now(), features: FEATURES };
   }
 
   /** Sends each service in a call of its own, as the docker CLI does. */
@@ -103,7 +72,7 @@ export class OrderCluster {
   }
 
   async #actOnStack(act: ClusterAct): Promise<readonly string[]> {
-    const context = { ...this.context, subject: "s", client: "", newId: () => newId(this.#rng) };
+    const context = { ...this.context, subject: "s", client: "" };
     const { answer } = await this.store.update((tx) => act(tx, this.clock.now(), context));
     const { Changes } = answer as StackResult;
     return Changes.filter(({ Action }) => Action !== "none")
@@ -118,13 +87,7 @@ export class OrderCluster {
   #put(tx: WriteTx, spec: ServiceSpec, rollback: "" | "previous" = ""): void {
     const [stored] = tx.by("service", "name", spec.Name ?? "");
     if (stored === undefined) {
-      createService(
-        tx,
-        newId<ServiceId>(this.#rng),
-        spec,
-        { registryAuth: NO_BYTES },
-        this.context,
-      );
+      createService(tx, this.context.newId(), spec, { registryAuth: NO_BYTES }, this.context);
       return;
     }
     const { id, meta } = stored;
@@ -150,12 +113,6 @@ export class OrderCluster {
       updateFile(tx, "secret", request, file, next, FEATURES);
     });
     return { SecretID: id, SecretName: Name, File: { Name, UID: "0", GID: "0", Mode: 0o444 } };
-  }
-
-  async changeNode(id: string, change: Partial<Node>): Promise<void> {
-    await this.store.update((tx) =>
-      tx.update("node", { ...(tx.get("node", id as NodeId) as Node), ...change }),
-    );
   }
 
   async crash({ id }: Task): Promise<void> {

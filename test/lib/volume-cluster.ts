@@ -1,33 +1,25 @@
 /** The managers' deciding duties and the agents' task loops on virtual time, without a network. */
 
-import { setMaxListeners } from "node:events";
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { parseAction } from "../../manager/api/action.ts";
-import type { DutyPorts } from "../../manager/api/feature.ts";
 import { removeNode } from "../../manager/control/node-writes.ts";
 import { checkService } from "../../manager/control/service-checks.ts";
 import { applyStatuses, type ReportedStatus } from "../../manager/dispatcher/statuses.ts";
-import { startDeciding } from "../../manager/duties/deciding-duties.ts";
 import { VOLUMES } from "../../manager/features/volumes/feature.ts";
 import { reportVolumes } from "../../manager/features/volumes/report.ts";
-import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../manager/process/features.ts";
-import type { RaftStore } from "../../manager/store/store.ts";
-import { storeForTest } from "../../manager/store/testing.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
-import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
 import { eventsOf } from "../../manager/telemetry/swarm-event.ts";
 import { VolumeView } from "../../manager/volumes/volume-view.ts";
-import type { Node, Task } from "../../shared/domain/objects.ts";
+import type { Task } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { VolumeReport } from "../../shared/domain/volume-report.ts";
 import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
-import { seededRng } from "../../shared/util/rng.ts";
-import { HandClock } from "./hand-clock.ts";
 import { type NodeOptions, node } from "./objects.ts";
+import { bySlotAndAge, STEP_MS, VirtualCluster } from "./virtual-cluster.ts";
 import { VolumeMachine } from "./volume-machine.ts";
 
 interface Agent {
@@ -37,8 +29,6 @@ interface Agent {
   /** As an agent of 0.2.0. */
   ignoresChecks: boolean;
 }
-
-const STEP_MS = 500;
 
 /** One replica with these volumes. */
 export function mounting(
@@ -53,15 +43,10 @@ export function mounting(
   return { Mode: { Replicated: { Replicas: 1 } }, ...spec, TaskTemplate };
 }
 
-export class VolumeCluster {
-  readonly clock: HandClock = new HandClock();
-  /** A subclass may replace the store before a `failOver`. */
-  store: RaftStore = storeForTest({ clock: this.clock, keepEntries: false }).store;
+export class VolumeCluster extends VirtualCluster {
   /** The attributes of `docker events --filter type=volume`. */
   readonly events: Readonly<Record<string, string>>[] = [];
   readonly #agents = new Map<string, Agent>();
-  readonly #rng = seededRng(7);
-  #lead = new AbortController();
 
   /** Has the nodes a, b and c. */
   static async start<Cluster extends VolumeCluster>(
@@ -70,8 +55,7 @@ export class VolumeCluster {
   ): Promise<Cluster> {
     const cluster = new this();
     const { store, events } = cluster;
-    const waits = policy === "home" && { waitsForVolumes: true };
-    await store.update((tx) => tx.create("cluster", { ...clusterForTest(), ...waits }));
+    await cluster.found([], policy === "home" ? { waitsForVolumes: true } : {});
     store.watch(
       () => {},
       ({ changes }) => {
@@ -86,20 +70,6 @@ export class VolumeCluster {
     return cluster;
   }
 
-  /** The new leader knows only the store. */
-  failOver(): void {
-    this.#lead.abort();
-    this.#lead = new AbortController();
-    setMaxListeners(0, this.#lead.signal);
-    const { store, clock } = this;
-    const ports = { store, clock, rng: this.#rng, logger: silentLogger, usage: NO_USAGE };
-    startDeciding({ ...ports, features: FEATURES }, this.#lead.signal);
-    this.startMore(ports, this.#lead.signal);
-  }
-
-  /** Starts a subclass's duties with each new leader. */
-  protected startMore(_ports: DutyPorts, _signal: AbortSignal): void {}
-
   /** Lets a subclass's agents work before each step of the clock. */
   protected onStep(): void {}
 
@@ -110,7 +80,7 @@ export class VolumeCluster {
       node: { hostname: `host-${id}`, os: "linux", architecture: "x86_64" },
       runtime: machine,
       clock: this.clock,
-      rng: this.#rng,
+      rng: this.rng,
       logger: silentLogger,
     });
     const reports: ReportedStatus[] = [];
@@ -132,23 +102,6 @@ export class VolumeCluster {
     return this.agent(id).machine;
   }
 
-  async changeNode(id: string, change: (node: Node) => Partial<Node>): Promise<void> {
-    await this.store.update((tx) => {
-      const stored = tx.get("node", id as NodeId) as Node;
-      tx.update("node", { ...stored, ...change(stored) });
-    });
-  }
-
-  /** The node's containers run on. */
-  setState(id: string, state: Node["status"]["state"]): Promise<void> {
-    const downSinceMs = this.clock.now();
-    return this.changeNode(id, ({ status }) => ({ status: { ...status, state }, downSinceMs }));
-  }
-
-  setAvailability(id: string, Availability: "active" | "pause" | "drain"): Promise<void> {
-    return this.changeNode(id, ({ spec }) => ({ spec: { ...spec, Availability } }));
-  }
-
   async removeNode(id: string): Promise<void> {
     const raft = { members: [], canRemove: () => true };
     await this.store.update((tx) => removeNode(tx, id as NodeId, true, this.clock.now(), raft));
@@ -157,7 +110,7 @@ export class VolumeCluster {
   /** Resolves with the warnings. */
   create(Name: string, given: ServiceSpec): Promise<readonly string[]> {
     const spec = { ...given, Name };
-    const write = newService(newId<ServiceId>(this.#rng), spec, undefined, this.clock.now());
+    const write = newService(newId<ServiceId>(this.rng), spec, undefined, this.clock.now());
     return this.store.update((tx) => {
       const warnings = checkService(tx, spec, undefined, FEATURES, this.clock.now());
       tx.create("service", write.service);
@@ -231,9 +184,7 @@ export class VolumeCluster {
 
   tasks(name: string): readonly Task[] {
     const all = this.store.view((tx) => [...tx.all("task")]);
-    return all
-      .filter(({ serviceName }) => serviceName === name)
-      .sort((a, b) => a.slot - b.slot || a.meta.createdMs - b.meta.createdMs);
+    return all.filter(({ serviceName }) => serviceName === name).sort(bySlotAndAge);
   }
 
   /** The nodes where containers of the service run, whatever the managers know. */

@@ -1,8 +1,8 @@
 /** Problems of nodes, managers, disks, backups and certificates, on virtual time. */
 import { describe, expect, test } from "vitest";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
+import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { META, node, service } from "../../../test/lib/objects.ts";
-import { on, ProblemCluster } from "../../../test/lib/problem-cluster.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
 import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";

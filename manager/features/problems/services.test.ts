@@ -1,7 +1,7 @@
 /** Services' problems, with the real orchestrator, scheduler and task loops on virtual time. */
 import { describe, expect, test } from "vitest";
 import { TaskRejected } from "../../../agent/runtime/runtime.ts";
-import { on, ProblemCluster } from "../../../test/lib/problem-cluster.ts";
+import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
 
 const SECOND_NS = 1e9;

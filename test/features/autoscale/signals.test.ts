@@ -1,7 +1,7 @@
 /** The autoscaler's duty on virtual time, with nodes and edges whose reports the tests write. */
 import { describe, expect, test } from "vitest";
 import { member } from "../../lib/order-cluster.ts";
-import { ScaleCluster } from "../../lib/scale-cluster.ts";
+import { ScaleCluster } from "./scale-cluster.ts";
 
 const scaled = (range: string, more: Record<string, string>, script = "serve", version = 1) =>
   member("web", version, script, {

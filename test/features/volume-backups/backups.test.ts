@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { removeFile } from "../../../manager/control/file-writes.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
+import { mounting } from "../../lib/volume-cluster.ts";
 import {
   act,
   cluster,
@@ -18,8 +19,7 @@ import {
   startLeader,
   succeed,
   summary,
-} from "../../lib/backup-leader.ts";
-import { mounting } from "../../lib/volume-cluster.ts";
+} from "./backup-leader.ts";
 
 beforeEach(startLeader);
 

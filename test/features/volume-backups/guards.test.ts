@@ -1,6 +1,7 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
 import { beforeEach, describe, expect, test } from "vitest";
 import { newCopy } from "../../../manager/volumes/copies.ts";
+import { mounting } from "../../lib/volume-cluster.ts";
 import {
   act,
   backUp,
@@ -17,8 +18,7 @@ import {
   startLeader,
   succeed,
   summary,
-} from "../../lib/backup-leader.ts";
-import { mounting } from "../../lib/volume-cluster.ts";
+} from "./backup-leader.ts";
 
 beforeEach(startLeader);
 

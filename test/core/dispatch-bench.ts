@@ -14,9 +14,9 @@ import { ClusterError } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId, TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
-import { HandClock } from "./hand-clock.ts";
-import { node, revision, service, task } from "./objects.ts";
-import { type StreamPair, streamPair } from "./stream-pair.ts";
+import { HandClock } from "../lib/hand-clock.ts";
+import { node, revision, service, task } from "../lib/objects.ts";
+import { type StreamPair, streamPair } from "../lib/stream-pair.ts";
 
 export type Pair = StreamPair<skep.v1.AgentMessage.$Properties, skep.v1.ManagerMessage.$Properties>;
 export type Sent = skep.v1.ManagerMessage.$Properties;

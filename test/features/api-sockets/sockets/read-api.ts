@@ -1,7 +1,7 @@
 /** With `skep.api=read`, a task on any node reads what proxies and monitors need, and no more. */
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../../lib/wait.ts";
-import { ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, on, type Site, WAIT_MS } from "../../swarm/site.ts";
 import { bind, CLIENT_IMAGE, clientIn, SOCKET } from "./client.ts";
 
 const READ = ["--label", "skep.api=read"];

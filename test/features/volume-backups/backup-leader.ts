@@ -1,17 +1,17 @@
 /** The leader's side of backups, on virtual time. A test answers the orders in the nodes' place. */
-import { parseAction } from "../../manager/api/action.ts";
-import { addVersion } from "../../manager/control/file-versions.ts";
-import { backupFindings } from "../../manager/features/problems/backups.ts";
-import { VOLUME_BACKUPS } from "../../manager/features/volume-backups/feature.ts";
-import { backupMetrics } from "../../manager/features/volume-backups/metrics.ts";
-import { newMeta } from "../../manager/store/new-meta.ts";
-import { DutyViews } from "../../manager/topics/duty-views.ts";
-import { utf8Bytes } from "../../shared/domain/json-bytes.ts";
-import { BACKUPS } from "../../shared/features/volume-backups/backups-topic.ts";
-import { newId } from "../../shared/util/ids.ts";
-import { silentLogger } from "../../shared/util/logger.ts";
-import { seededRng } from "../../shared/util/rng.ts";
-import { mounting, VolumeCluster } from "./volume-cluster.ts";
+import { parseAction } from "../../../manager/api/action.ts";
+import { addVersion } from "../../../manager/control/file-versions.ts";
+import { backupFindings } from "../../../manager/features/problems/backups.ts";
+import { VOLUME_BACKUPS } from "../../../manager/features/volume-backups/feature.ts";
+import { backupMetrics } from "../../../manager/features/volume-backups/metrics.ts";
+import { newMeta } from "../../../manager/store/new-meta.ts";
+import { DutyViews } from "../../../manager/topics/duty-views.ts";
+import { utf8Bytes } from "../../../shared/domain/json-bytes.ts";
+import { BACKUPS } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { newId } from "../../../shared/util/ids.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
+import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
 
 export const HOUR_MS = 3_600_000;
 export const SNAPSHOT = "5c1f09ab".repeat(8);

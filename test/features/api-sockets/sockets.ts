@@ -1,7 +1,7 @@
 /** Tasks that mount /var/run/docker.sock. */
 import { beforeAll } from "vitest";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";
-import type { Site } from "./site.ts";
+import type { Site } from "../swarm/site.ts";
 import { CLIENT_IMAGE } from "./sockets/client.ts";
 import { fullApi } from "./sockets/full-api.ts";
 import { programs } from "./sockets/programs.ts";

@@ -1,30 +1,26 @@
 /** An `OrderCluster` with the autoscaler's duty. The node `a` is its only edge. */
 
-import { setMaxListeners } from "node:events";
-import { parseNetworkSpec } from "../../manager/control/network-rules.ts";
-import { createNetwork } from "../../manager/control/network-writes.ts";
-import { describeScale } from "../../manager/features/autoscale/describe.ts";
-import { AUTOSCALE } from "../../manager/features/autoscale/feature.ts";
-import { SCALED_SERVICES } from "../../manager/features/autoscale/scaled-service.ts";
-import { rangeIn } from "../../manager/features/autoscale/writes.ts";
-import { EDGE_REPORTS } from "../../manager/features/sites/edge-reports.ts";
-import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
-import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
-import { DutyViews } from "../../manager/topics/duty-views.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { Rows } from "../../shared/domain/topic.ts";
+import type { DutyPorts } from "../../../manager/api/feature.ts";
+import { parseNetworkSpec } from "../../../manager/control/network-rules.ts";
+import { createNetwork } from "../../../manager/control/network-writes.ts";
+import { describeScale } from "../../../manager/features/autoscale/describe.ts";
+import { AUTOSCALE } from "../../../manager/features/autoscale/feature.ts";
+import { SCALED_SERVICES } from "../../../manager/features/autoscale/scaled-service.ts";
+import { rangeIn } from "../../../manager/features/autoscale/writes.ts";
+import { EDGE_REPORTS } from "../../../manager/features/sites/edge-reports.ts";
+import { DutyViews } from "../../../manager/topics/duty-views.ts";
+import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   type Answer,
   SIGNALS_TOPIC,
   type SignalOrder,
-  type SignalReport,
-} from "../../shared/features/autoscale/signals-topic.ts";
-import type { NetworkId } from "../../shared/util/ids.ts";
-import { silentLogger } from "../../shared/util/logger.ts";
-import { seededRng } from "../../shared/util/rng.ts";
-import { node } from "./objects.ts";
-import { OrderCluster } from "./order-cluster.ts";
+} from "../../../shared/features/autoscale/signals-topic.ts";
+import type { NetworkId } from "../../../shared/util/ids.ts";
+import { HandTopics } from "../../lib/hand-topics.ts";
+import { node } from "../../lib/objects.ts";
+import { OrderCluster } from "../../lib/order-cluster.ts";
 
 const NODES = ["a", "b", "c"];
 
@@ -40,23 +36,16 @@ export class ScaleCluster extends OrderCluster {
   /** Each node that has no question gives this answer to the others' questions. */
   forgedAnswer: Answer | undefined;
   readonly #views = new DutyViews();
-  readonly #reports = new Map(NODES.map((id) => [id, new Map<string, SignalReport>()]));
-  #orders: ReadonlyMap<string, Rows<SignalOrder>> = new Map();
+  #topics = new HandTopics();
   #load = { open: 0, held: 0, total: 0 };
   #onEdge = (): void => {};
-  #term = new AbortController();
 
   static override async start(...specs: readonly ServiceSpec[]): Promise<ScaleCluster> {
     const cluster = new ScaleCluster();
-    await cluster.store.update((tx) => {
-      tx.create("cluster", clusterForTest());
-      const ingress = parseNetworkSpec({ Name: "ingress", Driver: "overlay", Ingress: true });
-      createNetwork(tx, "ingress" as NetworkId, ingress, []);
-      for (const one of NODES.map((id) => node(id))) {
-        const Labels = one.id === "a" ? { "skep.edge": "on" } : {};
-        tx.create("node", { ...one, spec: { ...one.spec, Labels } });
-      }
-    });
+    const labelsOf = (id: string) => (id === "a" ? { "skep.edge": "on" } : {});
+    await cluster.found(NODES.map((id) => node(id, { labels: labelsOf(id) })));
+    const ingress = parseNetworkSpec({ Name: "ingress", Driver: "overlay", Ingress: true });
+    await cluster.store.update((tx) => createNetwork(tx, "ingress" as NetworkId, ingress, []));
     cluster.store.watch(
       () => {},
       ({ changes }) => {
@@ -72,12 +61,7 @@ export class ScaleCluster extends OrderCluster {
     return cluster;
   }
 
-  override failOver(): void {
-    super.failOver();
-    this.#term.abort();
-    this.#term = new AbortController();
-    const { signal } = this.#term;
-    setMaxListeners(0, signal);
+  protected override startMore(ports: DutyPorts, signal: AbortSignal): void {
     const edges = {
       stateOf: (id: string) => (this.silent.has(id) ? undefined : { state: "running" }),
       loadOf: () => new Map(this.silent.has("a") ? [] : [["a", this.#load]]),
@@ -86,15 +70,12 @@ export class ScaleCluster extends OrderCluster {
       },
     };
     this.#views.publish(EDGE_REPORTS, edges, signal);
-    const topic = {
-      order: (orders: ReadonlyMap<string, Rows<SignalOrder>>) => {
-        this.#orders = orders;
-      },
-      reportsOf: (id: string) => this.#reports.get(id),
-    };
-    const { store, clock } = this;
-    const ports = { store, clock, logger: silentLogger, rng: seededRng(3), usage: NO_USAGE };
-    AUTOSCALE.actingDuty?.({ ...ports, views: this.#views, topics: { open: () => topic } }, signal);
+    this.#topics = new HandTopics();
+    AUTOSCALE.actingDuty?.({ ...ports, views: this.#views, topics: this.#topics.leader }, signal);
+  }
+
+  get #orders(): ReadonlyMap<string, Rows<SignalOrder>> {
+    return this.#topics.of(SIGNALS_TOPIC)?.orders ?? new Map();
   }
 
   override async run(seconds: number): Promise<void> {
@@ -105,8 +86,11 @@ export class ScaleCluster extends OrderCluster {
   }
 
   #reportOf(nodeId: string): void {
+    const { reports } = this.#topics.of(SIGNALS_TOPIC);
+    const sent = new Map(reports.get(nodeId));
+    reports.set(nodeId, sent);
     const send = (key: string, document: object) =>
-      this.#reports.get(nodeId)?.set(key, SIGNALS_TOPIC.parseReport(document, key));
+      sent.set(key, SIGNALS_TOPIC.parseReport(document, key));
     for (const [owner, rows] of this.#orders) {
       for (const [key, order] of rows) {
         if (order.kind === "question") {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
+import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "../../swarm/site.ts";
 import { bind, CLIENT_IMAGE, clientIn, SOCKET } from "./client.ts";
 
 const NODES = "docker node ls --quiet | wc -l";

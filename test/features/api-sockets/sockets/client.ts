@@ -1,6 +1,6 @@
 /** A task that uses the Docker API from inside its container. */
 import type { Host } from "../../../lib/hosts.ts";
-import type { Site } from "../site.ts";
+import type { Site } from "../../swarm/site.ts";
 
 /** Has the docker CLI, and sleeps. */
 export const CLIENT_IMAGE = "skep-test/client:latest";

@@ -1,15 +1,15 @@
 /** A VolumeCluster with three managers' lists of problems. The managers share its store. */
 import { onTestFinished } from "vitest";
-import { ProblemsLoop } from "../../manager/features/problems/problems-loop.ts";
-import type { KeptProblems } from "../../manager/features/problems/source.ts";
-import { admit } from "../../manager/features/start-order/writes.ts";
-import { newService } from "../../manager/orchestrator/next-spec.ts";
-import type { RaftStatus } from "../../manager/raft/consensus.ts";
-import { DutyViews } from "../../manager/topics/duty-views.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { Problem } from "../../shared/features/problems/problem.ts";
-import { silentLogger } from "../../shared/util/logger.ts";
-import { MoveCluster } from "./move-cluster.ts";
+import { ProblemsLoop } from "../../../manager/features/problems/problems-loop.ts";
+import type { KeptProblems } from "../../../manager/features/problems/source.ts";
+import { admit } from "../../../manager/features/start-order/writes.ts";
+import { newService } from "../../../manager/orchestrator/next-spec.ts";
+import type { RaftStatus } from "../../../manager/raft/consensus.ts";
+import { DutyViews } from "../../../manager/topics/duty-views.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Problem } from "../../../shared/features/problems/problem.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { MoveCluster } from "../../lib/move-cluster.ts";
 
 const MANAGERS = ["a", "b", "c"];
 

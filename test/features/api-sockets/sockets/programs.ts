@@ -7,7 +7,7 @@ import { condaProgram, lacksConda } from "../../../lib/hosts/conda.ts";
 import { loadProgramImage } from "../../../lib/hosts/program-image.ts";
 import type { Host } from "../../../lib/hosts.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
+import { LONG, ON_SWARM, type Site, WAIT_MS } from "../../swarm/site.ts";
 import { clientIn } from "./client.ts";
 
 const IMAGE = "skep-test/proxies:latest";
