@@ -1,6 +1,6 @@
 /** `npm run verify` runs all of CI's checks: `npm test`, and all the rest. See runner/README.md. */
 import { execFile } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -65,7 +65,8 @@ async function checksAndNpmTest(
   for (const [name, command] of Object.entries(CHECKS)) await steps.run(name, () => check(command));
   let after: AfterNpmTest | undefined;
   await steps.run("npm test", async () => {
-    const read = (path: string): string => readFileSync(path, "utf8");
+    // A test may quote code whose imports lead nowhere.
+    const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
     const repeated = (await filesOf("unit")).filter((path) => touchesNode(path, read));
     const other = await newest;
     const report = await runForReport("npm test", ["npm", "test", "--silent"]);
