@@ -2,7 +2,7 @@
 
 import { isEngineName } from "../../../shared/domain/image-volumes.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
-import { isMarked } from "../../../shared/domain/volume-identity.ts";
+import { isMarked, MISSING } from "../../../shared/domain/volume-identity.ts";
 import {
   COPIES,
   type CopyAnswer,
@@ -109,6 +109,8 @@ export class CopiesLoop {
     const { disk, logger } = this.#ports;
     if (disk === undefined) throw refusal(NO_ACCESS);
     const { store, copies } = disk;
+    if (order.action === "identify")
+      return { identity: (await store.find(order.volume, signal))?.identity ?? MISSING };
     if (order.action === "confirm") return copies.measure(order, 1, signal);
     if (order.action === "measure") {
       const run = (): Promise<Result> => copies.measure(order, Infinity, signal);

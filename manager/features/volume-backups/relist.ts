@@ -95,15 +95,17 @@ function listingOf(tx: ReadTx, { id, acceptedSnapshot }: VolumeBackup): Listing 
 
 /** After the cluster's backup, the volume may have begun a series that the managers don't know. */
 export function listedOf(
-  { last, acceptedSnapshot }: VolumeBackup,
+  { last, meta, acceptedSnapshot }: VolumeBackup,
   home: VolumeHome,
   { snapshots = [], drops = openDrops(snapshots, acceptedSnapshot) }: BackupReport,
   { backupMs, atMs }: { readonly backupMs: Instant; readonly atMs: Instant },
 ): ListedBackup {
   const own = snapshots.filter(({ series }) => series === home.series);
   const isOpen = home.isRestored === true || home.series === undefined;
+  // The cluster's backup may itself be that of restored managers.
+  const knownMs = Math.min(backupMs, last?.endedMs ?? meta.createdMs);
   const newest =
-    (isOpen ? snapshots : own).findLast(({ takenMs }) => takenMs > backupMs) ??
+    (isOpen ? snapshots : own).findLast(({ takenMs }) => takenMs > knownMs) ??
     own.find(({ id }) => id === last?.snapshot) ??
     own.at(-1);
   const drop = drops.find(({ snapshot }) => snapshot === newest?.id);

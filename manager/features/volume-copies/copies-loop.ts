@@ -26,7 +26,8 @@ import {
 import { decideDeletion } from "../../volumes/deletion.ts";
 import { binds, forgotten, isAt } from "../../volumes/home.ts";
 import { holdsTasks } from "../../volumes/moving.ts";
-import { isLost, recordsOf } from "../../volumes/records.ts";
+import { recordsOf } from "../../volumes/records.ts";
+import { AwaitedVolumes } from "./awaited.ts";
 import {
   Measurements,
   targetOfCopy,
@@ -66,6 +67,7 @@ export class CopiesLoop implements CopiesView {
   readonly #topic: LeaderTopic<CopyOrder, CopyReportRow>;
   readonly #questions: Questions;
   readonly #measurements = new Measurements();
+  readonly #waiting = new AwaitedVolumes();
   /** The nodes whose lists may differ from the records, and the volumes for which any node's may. */
   readonly #dirtyNodes = new Set<NodeId>();
   readonly #changedNodes = new Set<NodeId>();
@@ -76,7 +78,6 @@ export class CopiesLoop implements CopiesView {
   readonly #withUnknownTasks = new Set<NodeId>();
   readonly #failures = new Map<string, string>();
   #stores = false;
-  #relistedMs = 0;
   #wake: () => void = () => {};
 
   constructor(ports: ActingPorts) {
@@ -96,7 +97,8 @@ export class CopiesLoop implements CopiesView {
     const { store, clock, views } = this.#ports;
     views.publish(COPIES_VIEW, this, signal);
     this.#wake = runDuty(this.#ports, signal, {
-      load: () => {
+      load: (tx) => {
+        this.#waiting.load(tx);
         this.#stores = false;
       },
       apply: (change) => this.#apply(change),
@@ -147,6 +149,7 @@ export class CopiesLoop implements CopiesView {
   }
 
   #apply({ table, before, after }: Change): boolean {
+    if (table === "task") return this.#waiting.put((after ?? before).id, after);
     if (table === "node") this.#changedNodes.add((after ?? before).id);
     else if (table === "volumeCopy") this.#dirtyVolumes.add((after ?? before).volume);
     else if (table === "volumeHome") this.#dirtyVolumes.add((after ?? before).id);
@@ -184,10 +187,11 @@ export class CopiesLoop implements CopiesView {
         this.#measurements.begin(targetOfCopy(copy), now, RETRY_MS);
     }
     this.#measurements.collect(tx, this.#questions, now);
-    this.#relistOffered(tx, copies, now);
+    for (const nodeId of this.#waiting.look(tx, this.#questions, now)) this.#awaited.add(nodeId);
     const nodes = new Set([...this.#dirtyNodes, ...this.#awaited]);
     for (const nodeId of this.#withUnknownTasks) this.#release(tx, nodeId, now);
     return [
+      ...(stores ? this.#waiting.check(tx, this.#questions, now) : []),
       ...[...nodes].flatMap((nodeId) => this.#planNode(tx, nodeId, now) ?? []),
       ...copies.flatMap((copy) => {
         const write = this.#planCopy(tx, copy, now);
@@ -195,21 +199,6 @@ export class CopiesLoop implements CopiesView {
         return write === undefined ? [] : guarded;
       }),
     ];
-  }
-
-  /** The advice for a lost or disputed volume must not name a copy that a prune has deleted. */
-  #relistOffered(tx: ReadTx, copies: readonly VolumeCopy[], now: Instant): void {
-    const records = recordsOf(tx);
-    const offered = copies.filter(({ volume, isDisputed }) => {
-      const home = records.homeOf(volume);
-      return isDisputed || (binds(home) && isLost(records, home));
-    });
-    if (offered.length === 0) return;
-    if (Math.abs(now - this.#relistedMs) >= RETRY_MS) {
-      this.#relistedMs = now;
-      for (const { nodeId } of offered) this.#awaited.add(nodeId);
-    }
-    this.#questions.wakeAt(this.#relistedMs + RETRY_MS);
   }
 
   /** A node also lists on a timer, but only a list that is newer than the records may change them. */

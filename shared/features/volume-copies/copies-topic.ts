@@ -32,6 +32,8 @@ export interface CopyAddress {
 interface CopyOrders {
   /** The rows `has/…` are up to date when the answer arrives. */
   readonly list: object;
+  /** Answers with the `identity` of what has the volume's name. */
+  readonly identify: { readonly volume: string };
   /** Answers with `size`, `copiedMs` and `swarmService`. */
   readonly measure: CopyAddress;
   /** Like `measure`, but it stops at the first file. */
@@ -72,6 +74,8 @@ export interface CopyAnswer {
   readonly kind: "answer";
   readonly id: string;
   readonly error?: string;
+  /** See volume-identity.ts. */
+  readonly identity?: string;
   readonly size?: CopySize;
   /** When the copy was last equal to the one that it was sent to or came from. */
   readonly copiedMs?: number;
@@ -106,6 +110,7 @@ const HELD = object({
 const ANSWER = object({
   id: string,
   error: string,
+  identity: string,
   size: object({ bytes: COUNT, files: COUNT, lastWriteMs: TIME }),
   copiedMs: TIME,
   swarmService: string,
@@ -129,12 +134,20 @@ function parseHolding(document: unknown, volume: string): Holding {
 }
 
 function parseAnswer(document: unknown): CopyAnswer {
-  const { id = "", error, size, copiedMs, swarmService = "" } = conform(document, ANSWER, "");
+  const {
+    id = "",
+    error,
+    identity,
+    size,
+    copiedMs,
+    swarmService = "",
+  } = conform(document, ANSWER, "");
   const { bytes = 0, files = 0, lastWriteMs = 0 } = size ?? {};
   return {
     kind: "answer",
     id: plainLine(id, MAX_IDENTITY_LENGTH),
     ...(error !== undefined && { error: plainLine(error, MAX_TEXT_LENGTH) || "it failed" }),
+    ...(identity !== undefined && { identity: plainLine(identity, MAX_IDENTITY_LENGTH) }),
     ...(size !== undefined && { size: { bytes, files, lastWriteMs } }),
     ...(copiedMs !== undefined && copiedMs > 0 && { copiedMs }),
     ...(SERVICE_NAME.test(swarmService) && { swarmService }),
