@@ -53,9 +53,11 @@ async function watch(operator: Operator): Promise<string | undefined> {
   }
 }
 
-/** The copies that Skep can get at: those on machines that run, and the snapshots. */
+/** The copies that Skep can get at: those on machines that it hears, and the snapshots. */
 function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[] {
-  const onDisks = hosts.flatMap(({ isOn, machine }) => (isOn ? machine.copies : []));
+  const onDisks = hosts.flatMap(({ isOn, isCutOff, machine }) =>
+    isOn && !isCutOff ? machine.copies : [],
+  );
   return [...onDisks, ...programs.snapshots.map(({ copy }) => copy)].filter(
     ({ isTorn, doomed }) => !isTorn && doomed.size === 0,
   );

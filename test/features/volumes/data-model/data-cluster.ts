@@ -105,6 +105,9 @@ export class DataCluster extends VolumeCluster {
   #connect(nodeId: NodeId, life: AbortSignal): ManagerConnection {
     const { client, server, cut, reset } = streamPair();
     const { AgentMessage, ManagerMessage } = skep.v1;
+    const host = this.hosts.find((one) => one.nodeId === nodeId) as Host;
+    // A connection that has lost a message carries no later one.
+    let isBroken = false;
     for (const [end, codec] of [
       [client, AgentMessage],
       [server, ManagerMessage],
@@ -112,6 +115,8 @@ export class DataCluster extends VolumeCluster {
       const send = end.send.bind(end);
       end.send = (message: object): boolean => {
         if (life.aborted) return false;
+        isBroken ||= host.isCutOff;
+        if (isBroken) return true;
         const bytes = codec.encode(message).finish();
         this.clock.after(LATENCY_MS, () => send(codec.decode(bytes)));
         return true;
@@ -119,7 +124,7 @@ export class DataCluster extends VolumeCluster {
     }
     // What a machine has sent arrives, and then the manager hears nothing more.
     life.addEventListener("abort", () => this.clock.after(LATENCY_MS, cut), { once: true });
-    const peer = `192.0.2.${this.hosts.findIndex((host) => host.nodeId === nodeId) + 1}:1`;
+    const peer = `192.0.2.${this.hosts.indexOf(host) + 1}:1`;
     const caller = { kind: "node", nodeId, role: "worker", clusterId: CLUSTER_ID } as const;
     // The agents start a moment before the first leader.
     this.clock.after(0, () => this.#dispatcher.session(server, { caller, peer }));
@@ -128,7 +133,7 @@ export class DataCluster extends VolumeCluster {
       publishLogs: () => {
         throw new Error("nobody reads logs here");
       },
-      close: () => life.aborted || reset(),
+      close: () => life.aborted || (isBroken ? cut() : reset()),
     };
   }
 

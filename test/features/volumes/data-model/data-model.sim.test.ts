@@ -23,6 +23,8 @@ test.each([
   "swarm: migrate-move, backup-cluster, move away, migrate-back, restore-cluster",
   "plain: move away, backup-cluster, backup, restore-cluster, off",
   "plain: backup, destroy home 0 0, move away 0 4",
+  "plain: move c, stack-rm, prune c, drain c, deploy",
+  "plain: cut-off, stack-rm, jump, deploy, reconnect",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });

@@ -45,6 +45,8 @@ export class Host {
   nodeId = "" as NodeId;
   /** False after the loss of the disk, which had the node's certificate. */
   hasCertificate = true;
+  /** True while no message passes between the host and the manager. Its containers run on. */
+  isCutOff = false;
   readonly #ports: HostPorts;
   #skepd: Skepd | undefined;
   #tasks: StoredTask[] = [];
@@ -136,6 +138,7 @@ export class Host {
   async powerOff(): Promise<void> {
     await this.killSkepd();
     this.machine.powerOff();
+    this.isCutOff = false;
     this.#boots++;
   }
 

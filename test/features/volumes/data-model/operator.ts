@@ -24,6 +24,8 @@ export const SETUPS = {
 } as const;
 export type Setup = keyof typeof SETUPS;
 
+/** With these words the operator says that a silent node runs no task, and so makes sure of it first. */
+const VOUCHES = /volume (use|forget)|node rm|--home-is-off/;
 const SECRETS = { repository: "/backups", password: "secret" };
 const BACKUP_LABELS = {
   "skep.backup": "manual",
@@ -134,6 +136,11 @@ export class Operator {
   /** Runs a line of `skep`, or of `docker` for nodes and services, which `skep` has too. */
   async type(line: string): Promise<Outcome> {
     const words = line.split(" ").slice(1);
+    for (const host of VOUCHES.test(line) ? this.cluster.hosts : []) {
+      if (!host.isCutOff) continue;
+      this.note(`the operator switches ${host.name} off`);
+      await host.powerOff();
+    }
     const asks = words[0] === "volume" ? await this.#asksOf(words.slice(1)) : [];
     // A command that waits for its outcome has its effect before it returns.
     const takeBack = asks.map((ask) => ask());

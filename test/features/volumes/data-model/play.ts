@@ -42,6 +42,7 @@ const THEMES: readonly (readonly Step["action"][])[] = [
   ["rejoin", "node-rm"],
   ["crash", "kill-skepd", "election", "clients"],
   ["jump", "jump"],
+  ["cut-off", "cut-off", "reconnect"],
 ];
 const THEME_SHARE = 0.45;
 const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;

@@ -111,9 +111,10 @@ export const ACTIONS = {
   "restore-cluster": async ({ operator, scene, backup }) => {
     if (backup === undefined) return;
     const { cluster } = operator;
-    // The restored managers would refuse these nodes, and could not stop their tasks.
+    // The restored managers would refuse or not hear these nodes, and could not stop their tasks.
     for (const host of cluster.hosts.slice(1)) {
-      if (host.isOn && !backup.nodeIds.includes(host.nodeId)) await switchOff(scene, host);
+      const isUnknown = host.isOn && !backup.nodeIds.includes(host.nodeId);
+      if (isUnknown || host.isCutOff) await switchOff(scene, host);
     }
     operator.transcript.push("host-a$ skep leave --force && skep backup restore f");
     await cluster.restore(backup);
@@ -147,9 +148,25 @@ export const ACTIONS = {
     host.machine.containers.clear();
     await cluster.addNode(host.letter);
   },
+  "cut-off": ({ operator, host, restoredMs = 0 }) => {
+    const { cluster, setup } = operator;
+    // The label `anywhere` asks for a second writer, and the model's Swarm knows no partitions.
+    if (setup === "anywhere" || setup === "swarm") return;
+    if (!host.isOn || host.isCutOff || host === cluster.manager) return;
+    // Restored managers can't know of a task on a host that they have never heard.
+    if (cluster.clock.now() < restoredMs + NOTICE_MS) return;
+    operator.note(`${host.name} is cut off`);
+    host.isCutOff = true;
+  },
+  reconnect: ({ operator, pick }) => {
+    const host = pick(operator.cluster.hosts.filter(({ isCutOff }) => isCutOff));
+    if (host === undefined) return;
+    operator.note(`${host.name} reaches the manager again`);
+    host.isCutOff = false;
+  },
   rejoin: async ({ operator, host, pick }) => {
     const { cluster } = operator;
-    if (!host.isOn || host === cluster.manager) return;
+    if (!host.isOn || host.isCutOff || host === cluster.manager) return;
     const reboots = pick([true, false]);
     operator.note(`${host.name} leaves, ${reboots ? "reboots, " : ""}and joins again`);
     await cluster.leave(host);
