@@ -59,7 +59,7 @@ export function predatesRestore({ restored }: BackupRecords, { last }: VolumeBac
   return (last?.endedMs ?? 0) < (restored?.atMs ?? 0);
 }
 
-/** Restored managers go by the repository (../volume-backups/relist.ts), once they have read it. */
+/** Restored managers go by the repository (../features/volume-backups/relist.ts), once it is read. */
 export function backupToRestore(records: BackupRecords, home: VolumeHome): BackedUp | undefined {
   const record = records.backupOf(home.id);
   if (record !== undefined && predatesRestore(records, record)) {

@@ -1,6 +1,6 @@
 /**
- * Chooses the data with which a waiting task goes on, and the commands that bring all of its volumes
- * together on one node. advice.ts puts that into words.
+ * Chooses the data with which a waiting task goes on, and the commands that bring all of its
+ * volumes together on one node. advice.ts puts that into words.
  */
 
 import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
@@ -13,7 +13,7 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { awaitsSetAside, canAnswer, copiesOf, hasOtherData, isDisputed } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";
 import { type BackedUp, backupToRestore, restoreCommand } from "./last-backup.ts";
-import { isLost, keeperOf, type VolumeRecords } from "./records.ts";
+import { keeperOf, type VolumeRecords } from "./records.ts";
 import { isUnderWay } from "./under-way.ts";
 
 export type Source = { readonly name: string; readonly home: VolumeHome | undefined } & (
@@ -48,6 +48,15 @@ export function isUsable(records: VolumeRecords, copy: VolumeCopy): boolean {
   return canAnswer(records.nodeOf(copy.nodeId)) && !awaitsSetAside(copy);
 }
 
+/** In a dispute, `skep volume use` with the home also takes the one copy that a move has left there. */
+function nodeWithData(records: VolumeRecords, home: VolumeHome): Node | undefined {
+  const node = keeperOf(records, home);
+  if (home.fault === undefined) return node;
+  const [left, second] = copiesOf(records, home.id).filter(({ nodeId }) => nodeId === node?.id);
+  const isWhole = left?.role === "old" && second === undefined && isUsable(records, left);
+  return isWhole && isDisputed(records, home.id) ? node : undefined;
+}
+
 /**
  * Returns what the volume's task could go on with, newest first: at most one source of each kind.
  * The list is empty for a volume that no task has used yet.
@@ -58,7 +67,7 @@ export function sourcesOf(
   given: VolumeHome | undefined,
 ): readonly Source[] {
   const home = binds(given) ? given : undefined;
-  const node = home && !isLost(records, home) ? keeperOf(records, home) : undefined;
+  const node = home && nodeWithData(records, home);
   const atHome: Source[] = node ? [{ kind: "home", name, home, node }] : [];
   if ((node !== undefined || home === undefined) && !isDisputed(records, name)) return atHome;
   // A restored home is known to have the writes up to the cluster's backup.
@@ -78,7 +87,10 @@ export function sourcesOf(
   ];
 }
 
-/** A node chooses its hostname, and people paste the command. A machine that has joined again has two nodes of one name. */
+/**
+ * A node chooses its hostname, and people paste the command. A machine that has joined again has
+ * two nodes of one name.
+ */
 export function nodeWord(records: VolumeRecords, node: Node): string {
   const hostname = hostnameOf(node);
   const isShared = [...records.nodes()].some(

@@ -1,6 +1,6 @@
 /**
- * Keeps the advice for waiting tasks true. A prune may delete the copy that it names, or the volume at
- * a home on which the task is not placed, where no agent looks for it.
+ * Keeps the advice for waiting tasks true. A prune may delete the copy that it names, or the volume
+ * at a home on which the task is not placed, where no agent looks for it.
  */
 import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type { Task, VolumeHome } from "../../../shared/domain/objects.ts";

@@ -49,8 +49,8 @@ function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSour
 }
 
 /**
- * A person who asks for other data gets them, so whatever has their name on the target is set aside.
- * A known copy also yields to a volume that joins the rest of its task's data.
+ * A person who asks for other data gets them, so whatever has their name on the target is set
+ * aside. A known copy also yields to a volume that joins the rest of its task's data.
  */
 function isReplacing({ tx, view, move, volume }: Input): boolean {
   const { sourceId, targetId } = move;
