@@ -69,7 +69,7 @@ async function runPart(name: string, { args, minutes, onlyComputes }: Part): Pro
   const main = ["--import", "tsx", "test/programs/main.ts", "scenario", name, "--no-build"];
   const child = spawn(
     "nice",
-    ["-n", onlyComputes ? "19" : "0", process.execPath, ...main, ...args],
+    ["-n", onlyComputes ? "10" : "0", process.execPath, ...main, ...args],
     {
       stdio: ["ignore", log, log],
       // A test that lacks a program then fails, instead of being skipped.
