@@ -165,6 +165,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "bench/page/bench.ts",
       "counts the frames of the web page's map while the tasks of a large cluster change",
     ],
+    reactions: [
+      "bench/reactions/bench.ts",
+      "times how soon a cluster reacts to a change, a flood, a killed worker and a leave",
+    ],
   },
 };
 
