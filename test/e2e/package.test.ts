@@ -166,7 +166,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
   });
   test("the manual's commands install the deb package", async () => {
     const state = await follow("The Debian package", "skep info");
-    expect(state).toContain(SKEP_VERSION);
+    expect(state).toMatch(/^Swarm: +inactive$/m);
     await machine.runOk("apt-get", "purge", "--yes", "skep");
   });
 
