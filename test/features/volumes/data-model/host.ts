@@ -156,7 +156,8 @@ export class Host {
 /** The timers of a process that has ended never fire. */
 function mortal(clock: Clock, life: AbortSignal): Clock {
   return {
-    now: () => clock.now(),
+    // A random pause ends between two milliseconds, which no real clock shows.
+    now: () => Math.floor(clock.now()),
     after: (ms, fire) => clock.after(ms, () => life.aborted || fire()),
   };
 }
