@@ -140,7 +140,9 @@ export const MIGRATION: Sequences = {
     title: "a stack that was removed from Skep and deployed again goes back with its newest data",
     hosts: SWARM,
     async play(stage) {
-      const db = { ...DB, volumes: ["data:/data"] };
+      // Without a policy in the file, `skep up` gives a new service another one than the Swarm does.
+      const deploy = { ...BY_NAME, restart_policy: { condition: "any" } };
+      const db = { ...DB, volumes: ["data:/data"], deploy };
       const file = await deployed(stage, { services: { db }, volumes: { data: {} } });
       const write = diary(stage, "/data");
       await write(2);
