@@ -85,6 +85,18 @@ describe("the way back", () => {
     expect(world.member("db").swarm.spec.Mode.Replicated.Replicas).toBe(1);
   });
 
+  test("takes no limit of restarts for a limit of 0", async () => {
+    const world = await inSkep(DB);
+    const { swarm, skep } = world.member("db");
+    const restarting = ({ spec: one }, RestartPolicy) => ({
+      ...one,
+      TaskTemplate: { ...one.TaskTemplate, RestartPolicy },
+    });
+    swarm.spec = restarting(swarm, { Condition: "any", MaxAttempts: 0 });
+    skep.spec = restarting(skep, { Condition: "any" });
+    expect(refusalOfBack(world.look(), false)).toBeUndefined();
+  });
+
   test("says that it ends the backups", async () => {
     const world = await inSkep({ ...DB, Labels: { "skep.backup": "@daily" } });
     expect(planLines(world.look(), "swarm").join()).toContain("no longer backed up");

@@ -102,6 +102,8 @@ function comparable(
     ContainerSpec: { ...container, Image: "", Labels, Secrets, Configs, Mounts },
     Placement: { ...Placement, Constraints, Platforms: [] },
     Networks: networks.map((one) => ({ ...one, Target: nameOf(one.Target) })),
+    // The Swarm writes out that there is no limit.
+    RestartPolicy: { MaxAttempts: 0, ...task.RestartPolicy },
     ForceUpdate: 0,
   };
   return { ...spec, Labels: counted(spec.Labels), TaskTemplate };
