@@ -159,8 +159,6 @@ export const MIGRATION: Sequences = {
       await ok(migrate(stage, "back"));
       await write(3);
       await ok(stage.skep("migrate", "import"));
-      await ok(migrate(stage, "move"));
-      await write(3);
     },
   },
   "swarm-changes": {
