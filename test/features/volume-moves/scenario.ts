@@ -1,10 +1,10 @@
 import { seededRng } from "../../../shared/util/rng.ts";
 import { ENGINE } from "../../lib/hosts/engine-option.ts";
 import { ENGINES, type EngineName } from "../../lib/hosts/engines.ts";
-import { choice, oneOf, optional, pattern, randomSeed, some, value } from "../../lib/options.ts";
+import { choice, oneOf, optional, randomSeed, some, value } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 import { runMoves, STEPS, VICTIMS } from "./moves.ts";
-import { runTrials } from "./trials.ts";
+import { runTrials, trialsPattern } from "./trials.ts";
 
 /** The shortest steps take about this long. */
 const MAX_DELAY_MS = 100;
@@ -19,7 +19,7 @@ export const program = declare({
     victims: some("moves: who is killed", VICTIMS),
     steps: some("moves: in which steps", STEPS),
     managers: choice("moves: how many hosts are managers", [3, 1]),
-    trials: value("trials: runs those whose name matches", ".", pattern),
+    trials: value("trials: runs those whose name matches", ".", trialsPattern),
     workerEngine: optional("trials: the second host's engine", "ENGINE", oneOf(WORKER_ENGINES)),
   },
   async run({ cases, engine, seed, victims, steps, managers, trials, workerEngine }, run) {

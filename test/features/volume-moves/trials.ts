@@ -6,6 +6,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import { describeTree, shell } from "../../conformance/volumes/node-pair.ts";
 import type { EngineName } from "../../lib/hosts/engines.ts";
 import { startHosts } from "../../lib/hosts.ts";
+import { pattern, refuse } from "../../lib/options.ts";
 import { Keepers } from "./keepers.ts";
 
 const ODD_FILES = `mkdir odd; cd odd
@@ -165,6 +166,13 @@ const TRIALS: Readonly<Record<string, (keepers: Keepers) => Promise<void>>> = {
     });
   },
 };
+
+/** Refuses a pattern that chooses no trial, because a run of none would pass. */
+export function trialsPattern(text: string, name: string): RegExp {
+  const only = pattern(text, name);
+  if (Object.keys(TRIALS).some((one) => only.test(one))) return only;
+  return refuse(name, text, "a pattern that matches a trial's name");
+}
 
 /** Returns the trials that have failed. The first host manages, and both run tasks. */
 export async function runTrials(
