@@ -2,7 +2,7 @@
 
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import type { VolumeCopy } from "../../../shared/domain/objects.ts";
+import type { Service, VolumeCopy } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/task-name.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { migrationObstacle } from "../../../shared/features/migration/swarm-volumes.ts";
@@ -128,9 +128,9 @@ export const removeVolume: ClusterAction = (document) => {
     requireVolumeName(name, "");
     requireCopies(tx, "skep volume rm");
     const view = VolumeView.of(tx);
-    const [user] = view.mountersOf(name);
+    const user = view.mountersOf(name)[0]?.service ?? mounterWithOptions(tx, name);
     if (user !== undefined)
-      blocked(`volume ${name} is in use by service ${user.service.spec.Name}; remove that first`);
+      blocked(`volume ${name} is in use by service ${user.spec.Name}; remove that first`);
     if (view.backups.get(name)?.run !== undefined)
       blocked(`a backup of ${name} is under way; \`skep volume backup --cancel ${name}\` ends it`);
     const copy = copyToRemove(tx, view, Node, context);
@@ -141,6 +141,15 @@ export const removeVolume: ClusterAction = (document) => {
     return { answer: tx.rehearse(write, () => !DryRun) };
   };
 };
+
+/** An engine ignores a mount's options if it has the volume already, so the service may use this one. */
+function mounterWithOptions(tx: WriteTx, name: string): Service | undefined {
+  return [...tx.all("service")].find(({ spec }) =>
+    spec.TaskTemplate?.ContainerSpec?.Mounts?.some(
+      ({ Type, Source }) => Type === "volume" && Source === name,
+    ),
+  );
+}
 
 function copyToRemove(
   tx: WriteTx,

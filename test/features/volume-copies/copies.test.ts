@@ -144,6 +144,21 @@ test("`rm` deletes an unused volume and its home, and leaves its old copy listed
   expect(await refused("skep volume rm data")).toContain("no node that is ready has");
 });
 
+test("`rm` spares a volume whose mount has got options, which the engine ignores", async () => {
+  await start();
+  await ok(`skep stack rm ${STACK}`);
+  const DriverConfig = { Options: { type: "none", o: "bind", device: "/srv/data" } };
+  const Mounts = [
+    { Type: "volume", Source: "data", Target: "/v", VolumeOptions: { DriverConfig } },
+  ];
+  const TaskTemplate = { ContainerSpec: { Image: "app", Mounts } };
+  const body = { Name: "later", TaskTemplate, Mode: { Replicated: { Replicas: 0 } } };
+  await operator.terminal.api.call("/services/create", { method: "POST", body });
+  await pass(8);
+  expect(await refused("skep volume rm data")).toContain("in use by service later");
+  expect(volumesOn("b")).toBe("data");
+});
+
 describe("after a restore of the cluster", () => {
   async function restoreAfter(change: () => Promise<unknown>): Promise<void> {
     const backup = operator.cluster.backUp();
