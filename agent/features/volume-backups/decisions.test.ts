@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judgeSnapshot, repositoryFault } from "./decisions.ts";
+import { judgeSnapshot, mayWrite, repositoryFault } from "./decisions.ts";
 
 const snapshot = (takenMs: number, more = {}) => ({
   id: `${takenMs}`,
@@ -27,4 +27,18 @@ test.each([
     appliesRule,
     warning: warning && expect.stringContaining(warning),
   });
+});
+
+test.each([
+  ["/srv/data", false, true],
+  ["/srv/data/pg", false, true],
+  ["/srv/data", true, false],
+  ["/srv/other", false, false],
+])("a volume that binds %s (read-only: %s) writes the folder: %s", (device, ReadOnly, writes) => {
+  const VolumeOptions = { DriverConfig: { Options: { type: "none", o: "bind", device } } };
+  const Mounts = [{ Type: "volume", Source: "other", Target: "/v", ReadOnly, VolumeOptions }];
+  const spec = { TaskTemplate: { ContainerSpec: { Mounts } } };
+  const task = { serviceId: "s", slot: 1 };
+  expect(mayWrite(spec, task, ["data", "db:/srv/data"])).toBe(writes);
+  expect(mayWrite(spec, task, ["other"])).toBe(!ReadOnly);
 });

@@ -1,6 +1,12 @@
-/** Decides whether a backup may use a repository, and whether it may remove old snapshots. */
-import { titleOf } from "../../../shared/domain/folders.ts";
-import type { SizeDrop } from "../../../shared/domain/objects.ts";
+/** Decides whether a backup may use a repository, which tasks it pauses, and whether it may remove old snapshots. */
+import { folderName, overlap, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
+import {
+  boundFolderOf,
+  localVolumesOf,
+  withPlainVolumes,
+} from "../../../shared/domain/local-volumes.ts";
+import type { SizeDrop, Task } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { VolumeToBackUp } from "../../../shared/features/volume-backups/backups-topic.ts";
 import {
   type MeasuredSnapshot,
@@ -30,6 +36,28 @@ export function lossText(name: string, owner: string, fault: string): string {
     "If it is a folder, check that its disk is mounted on this node. " +
     `If the backups are lost for good, begin again with \`skep volume backup --new-repository ${name}\``
   );
+}
+
+/** True if the task may write one of these volumes or folders, also through a volume that binds it. */
+export function mayWrite(
+  spec: ServiceSpec,
+  { serviceId, slot }: Pick<Task, "serviceId" | "slot">,
+  volumes: readonly string[],
+): boolean {
+  const named = localVolumesOf(withPlainVolumes(spec), serviceId, slot).flatMap(
+    ({ name, writes }) => (writes ? name : []),
+  );
+  const bound = (spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).flatMap((mount) => {
+    const driver = mount.VolumeOptions?.DriverConfig;
+    const path = mount.ReadOnly ? undefined : boundFolderOf(driver?.Name, driver?.Options);
+    return path === undefined ? [] : folderName({ service: "", path, writes: true });
+  });
+  return [...named, ...bound].some((name) => volumes.some((volume) => sharesFiles(name, volume)));
+}
+
+function sharesFiles(a: string, b: string): boolean {
+  const [one, other] = [parseFolderName(a), parseFolderName(b)];
+  return one && other ? overlap(one.path, other.path) : a === b;
 }
 
 export interface Verdict {

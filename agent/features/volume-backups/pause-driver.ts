@@ -7,8 +7,6 @@
 
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { overlap, parseFolderName } from "../../../shared/domain/folders.ts";
-import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/local-volumes.ts";
 import { abortWith, duringAll } from "../../../shared/node/abort-with.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
@@ -22,6 +20,7 @@ import { startProgram } from "../../programs/start-driver.ts";
 import { thaw } from "../../runtime/pause/freeze-driver.ts";
 import { GUARD_EXIT } from "../../runtime/pause/guard-exit.ts";
 import type { PausableTask, PauseTarget } from "../../runtime/pause/pauses.ts";
+import { mayWrite } from "./decisions.ts";
 
 export type PauseHost = Pick<
   CapabilityNode,
@@ -179,15 +178,8 @@ export class Pauser {
     const described = this.#host.worker.described(id);
     if (described === undefined) return false;
     const { task, spec } = described;
-    return localVolumesOf(withPlainVolumes(spec), task.serviceId, task.slot).some(
-      ({ name, writes }) => writes && volumes.some((volume) => sharesFiles(name, volume)),
-    );
+    return mayWrite(spec, task, volumes);
   }
-}
-
-function sharesFiles(a: string, b: string): boolean {
-  const [one, other] = [parseFolderName(a), parseFolderName(b)];
-  return one && other ? overlap(one.path, other.path) : a === b;
 }
 
 function failure(message: string): ClusterError {

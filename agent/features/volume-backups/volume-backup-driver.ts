@@ -247,9 +247,16 @@ async function findFolder(
   if (volumes === undefined) throw refusal("its engine keeps the volumes on another machine");
   const { root } = volumes;
   // An engine ignores a mount's options if it has the volume already, so its own answer counts.
-  const boundPath = known === EXTERNAL ? (await volumes.find(name, signal))?.boundPath : undefined;
+  const folder = parseFolderName(name);
+  const boundPath = folder ? undefined : (await volumes.find(name, signal))?.boundPath;
+  if (boundPath !== undefined && known !== EXTERNAL) {
+    throw refusal(
+      `volume ${name} is not the one that had the data: it now binds the folder ${boundPath}. ` +
+        `To back that up instead, run \`skep volume forget ${name}\``,
+    );
+  }
   const identity = known === EXTERNAL ? "" : known;
-  let path = boundPath ?? parseFolderName(name)?.path;
+  let path = boundPath ?? folder?.path;
   if (path === undefined) {
     path = (await new VolumeStore(volumes, config.dataRoot).open(name, identity, signal)).path;
   } else {

@@ -197,7 +197,7 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
         identity,
         series,
         access: accessOf(tx, secrets, name),
-        hasBackup: held !== undefined && last !== undefined,
+        hasBackup: held === series && last !== undefined,
         // Until then no run can store the operator's word for a new repository.
         ...(held && storesGuards(tx) && { heldSeries: held }),
         ...(neighbours.length > 0 && { neighbours }),

@@ -4,7 +4,10 @@ import { parseFolderName } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
+import {
+  isBoundSeries,
+  repositoryName,
+} from "../../../shared/features/volume-backups/repository.ts";
 import {
   boolean,
   conform,
@@ -29,7 +32,13 @@ import { homeNamed, SECRETS, secretsOf } from "./request.ts";
 const RESTORE = object({
   /** The fields beside `Name` are those of a row of the list of snapshots. */
   Volumes: list(
-    object({ Name: string, ID: string, Time: string, Bytes: integer(0, Number.MAX_SAFE_INTEGER) }),
+    object({
+      Name: string,
+      ID: string,
+      Time: string,
+      Bytes: integer(0, Number.MAX_SAFE_INTEGER),
+      Series: string,
+    }),
   ),
   Node: string,
   Secrets: SECRETS,
@@ -46,13 +55,13 @@ export const restoreVolumes: ClusterAction = (document) => {
   return (tx, now, context) => {
     const snapshots = new Map<string, { readonly snapshot: MoveSnapshot }>();
     for (const [index, volume] of Volumes.entries()) {
-      const { Name, ID: id = "", Time = "", Bytes: bytes = 0 } = volume ?? {};
+      const { Name, ID: id = "", Time = "", Bytes: bytes = 0, Series = "" } = volume ?? {};
       const name = homeNamed(tx, Name);
       if (snapshots.has(name))
         refuse(`Volumes[${index}]`, `${show(name)}: expected each name once`);
       if (!isSnapshotId(id))
         refuse(`Volumes[${index}].ID`, `${show(id)}: expected a snapshot's whole id`);
-      refuseFolder(tx, name, id);
+      refuseFolder(tx, name, id, Series);
       if (HomeIsOff !== true) refuseSilentHome(tx, name);
       const secrets = secretsOf(tx, name, Secrets);
       // A faulty secret refuses the request instead of failing the move.
@@ -78,14 +87,20 @@ export const restoreVolumes: ClusterAction = (document) => {
   };
 };
 
-function refuseFolder(tx: ReadTx, name: string, id: string): void {
+function refuseFolder(tx: ReadTx, name: string, id: string, series: string): void {
   const folder = parseFolderName(name);
   const { slot = 1 } = findJob(tx, name) ?? {};
   const bindsFolder = (service: Service): boolean => isBound(tx, service, slot, name);
-  if (folder === undefined && ![...tx.all("service")].some(bindsFolder)) return;
+  const isBoundNow = [...tx.all("service")].some(bindsFolder);
+  // A later service with the options would not wait for the restored volume, and start without it.
+  const wasBound = isBoundSeries(series) && VolumeView.of(tx).mountersOf(name).length === 0;
+  if (folder === undefined && !isBoundNow && !wasBound) return;
+  const which = isBoundNow
+    ? "binds a folder, which `docker volume inspect` names"
+    : "bound a folder when this backup was made";
   const what = folder
     ? `${folder.path} is a folder, and Skep restores only volumes`
-    : `volume ${name} binds a folder, which \`docker volume inspect\` names, and Skep restores only plain volumes`;
+    : `volume ${name} ${which}, and Skep restores only plain volumes`;
   const command = `restic -r REPOSITORY/${repositoryName(name)} restore ${id.slice(0, 8)} --target FOLDER`;
   const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;
   refuse("", `${what}. ${remedy}`);

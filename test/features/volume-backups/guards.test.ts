@@ -235,8 +235,10 @@ test("a volume that had mount options is backed up once it is a plain one", asyn
 describe("a volume that binds a folder", () => {
   const DriverConfig = { Options: { type: "none", o: "bind", device: "/srv/data" } };
   const MOUNT = { Type: "volume", Source: "data", Target: "/v0", VolumeOptions: { DriverConfig } };
+  const seen = new Set<string>();
 
   beforeEach(() => {
+    seen.clear();
     for (const id of ["a", "b", "c"]) {
       const { volumes } = cluster.machine(id);
       volumes.set("data", "external");
@@ -248,8 +250,11 @@ describe("a volume that binds a folder", () => {
     await act("back-up-volume", { Name: "data" });
     const [order] = ordered();
     expect(order).toMatchObject({ nodeId, volumes: [{ name: "data", identity: "external" }] });
+    const { series, hasBackup } = order.volumes[0];
+    expect(hasBackup).toBe(seen.has(series));
+    seen.add(series);
     await succeed();
-    return order.volumes[0].series;
+    return series;
   }
 
   test.each([
@@ -279,6 +284,30 @@ describe("a volume that binds a folder", () => {
     await expect(act("restore-volumes", { Volumes })).rejects.toThrow(
       /volume data binds a folder.*restic -r/,
     );
+  });
+
+  test("is restored as a plain volume only for a service that mounts one", async () => {
+    const Series = await seriesAt(await deploy({}, [MOUNT]));
+    await cluster.remove("db");
+    await cluster.run();
+    const Secrets = { repository: "url", password: "password" };
+    const request = { Volumes: [{ Name: "data", ID: SNAPSHOT, Series }], Secrets };
+    await expect(act("restore-volumes", request)).rejects.toThrow(/data bound a folder.*restic -r/);
+    for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.delete("data");
+    await deploy();
+    await expect(act("restore-volumes", request)).resolves.toMatchObject({ Step: "probing" });
+  });
+
+  test("is backed up in the place of a plain one once that home is forgotten", async () => {
+    for (const id of ["a", "b", "c"]) cluster.machine(id).volumes.delete("data");
+    await deploy();
+    await backUp();
+    await cluster.remove("db");
+    await cluster.run();
+    const nodeId = await deploy({}, [MOUNT]);
+    await cluster.forget("data");
+    await cluster.run();
+    await seriesAt(nodeId);
   });
 
   test("fails alone on a node of 0.3.0", async () => {
