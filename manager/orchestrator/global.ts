@@ -4,6 +4,7 @@ import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
 import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { isHeldBack } from "./canary.ts";
 import { serviceForTask } from "./canary-plan.ts";
@@ -13,7 +14,6 @@ import { lastWorking } from "./fallback.ts";
 import { hasUpdateEnded } from "./history.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { allTasks, isIncoming, noNodeFor, planOutgoing } from "./outgoing.ts";
-import { updateRulesOf } from "./policy.ts";
 import type { Slot, Touched } from "./service-view.ts";
 import { planSlot } from "./slot-plan.ts";
 import { planUpdate } from "./update.ts";
@@ -34,6 +34,21 @@ function availabilityOf(node: Node | undefined): Participation {
   const absence = absenceOf(node);
   if (node === undefined || absence === "gone" || node.spec.Availability === "drain") return "none";
   return node.spec.Availability === "pause" || absence !== undefined ? "paused" : "full";
+}
+
+function excludesAll(nodes: Iterable<Node>, spec: ServiceSpec): boolean {
+  return ![...nodes].some((node) => nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node));
+}
+
+/** A mistyped constraint looks like the wish to stop the service. */
+export function noNodeWarnings(
+  nodes: Iterable<Node>,
+  spec: ServiceSpec,
+  stored: ServiceSpec | undefined,
+): readonly string[] {
+  if (spec.Mode?.Global === undefined || stored === undefined) return [];
+  if (compareSpecs(stored, spec) !== "placement" || !excludesAll(nodes, spec)) return [];
+  return [`no node meets the constraints of ${spec.Name}, so the service stops on all nodes`];
 }
 
 export function planGlobal(plan: Plan, service: Service, touched: Touched): void {
@@ -57,7 +72,8 @@ export function planGlobal(plan: Plan, service: Service, touched: Touched): void
 
 /**
  * A constraint that excludes a node asks for the end of the node's task, but not while the new spec
- * has started nowhere. With the failure action `continue`, constraints alone stop all tasks.
+ * has started nowhere. An update that only excludes every node has no successor to wait for: as in
+ * Swarm, that is how a global service is stopped.
  */
 function isSpared(plan: Plan, { key }: Slot): boolean {
   const { view, context } = plan;
@@ -68,8 +84,8 @@ function isSpared(plan: Plan, { key }: Slot): boolean {
   const spec = old && view.specOf(old.specVersion);
   if (spec === undefined || participation(node, { ...service, spec }) === "none") return false;
   const isAsked =
-    updateRulesOf(service).failureAction === "continue" &&
-    compareSpecs(spec, service.spec) === "placement";
+    compareSpecs(spec, service.spec) === "placement" &&
+    excludesAll(context.nodes.values(), service.spec);
   return !isAsked && plan.isUntried;
 }
 
@@ -97,9 +113,7 @@ function planNewNodes(
     tasks: spared.flatMap(({ tasks }) => tasks.filter(isWanted)),
     end: "shutdown",
     freeKeys: () => keys,
-    noPlace:
-      `${noNodeFor(service)}. To stop the service on all nodes, change only its constraints, ` +
-      "with --update-failure-action continue",
+    noPlace: noNodeFor(service),
   });
 }
 

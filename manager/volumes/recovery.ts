@@ -48,7 +48,7 @@ export function isUsable(records: VolumeRecords, copy: VolumeCopy): boolean {
   return canAnswer(records.nodeOf(copy.nodeId)) && !awaitsSetAside(copy);
 }
 
-/** In a dispute, `skep volume use` with the home also takes the one copy that a move has left there. */
+/** In a dispute, `skep volume use` with the home also takes the one copy that a move left there. */
 function nodeWithData(records: VolumeRecords, home: VolumeHome): Node | undefined {
   const node = keeperOf(records, home);
   if (home.fault === undefined) return node;

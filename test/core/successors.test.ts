@@ -1,7 +1,9 @@
 /** An update stops no task before its successor can start. Real duties and agents, fake engines. */
+
 import { describe, expect, test } from "vitest";
 import { explainName } from "../../manager/features/plan/why.ts";
 import { retried } from "../../manager/features/stacks/retries.ts";
+import { noNodeWarnings } from "../../manager/orchestrator/global.ts";
 import { rolledBackService } from "../../manager/orchestrator/next-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { described, GIB, labelled, on, reserving, START_FIRST } from "../lib/volume-cases.ts";
@@ -325,25 +327,48 @@ describe("a global service's new constraints", () => {
   test.each([
     ["pause", /^update paused because there is no suitable node.*node.id==typo/],
     ["rollback", /^rollback completed/],
-  ])("that no node meets stop nothing, and the update ends with a %s", async (action, message) => {
-    const spec = mounting([], { ...GLOBAL, ...onFailure(action) });
-    const { cluster, status, containers, before } = await running(spec);
-    await cluster.update("s", on("typo"));
-    await cluster.run(30);
-    expect([status().message, containers()]).toEqual([expect.stringMatching(message), before]);
-    await cluster.setAvailability("a", "drain");
-    await cluster.run(2);
-    expect(cluster.nodesOf("s")).toEqual(["b", "c"]);
-  });
+  ])(
+    "that no node meets stop nothing if more changes, and the update ends with a %s",
+    async (action, message) => {
+      const spec = mounting([], { ...GLOBAL, ...onFailure(action) });
+      const { cluster, status, containers, before } = await running(spec);
+      await cluster.update("s", constrained(["node.id==typo"], { ForceUpdate: 1 }));
+      await cluster.run(30);
+      expect([status().message, containers()]).toEqual([expect.stringMatching(message), before]);
+      await cluster.setAvailability("a", "drain");
+      await cluster.run(2);
+      expect(cluster.nodesOf("s")).toEqual(["b", "c"]);
+    },
+  );
 
   test.each([
     ["exclude some nodes", on("a"), ["a"]],
-    ["exclude all, with the action continue,", { ...on("typo"), ...onFailure("continue") }, []],
+    ["exclude all nodes", on("off"), []],
   ])("that only %s stop their tasks at once", async (_, change, nodes) => {
     const { cluster } = await running(mounting([], GLOBAL));
     await cluster.update("s", change);
     await cluster.run(2);
     expect(cluster.nodesOf("s")).toEqual(nodes);
+  });
+
+  test("warn only if they stop the service", () => {
+    const nodes = [{ id: "a", spec: {} }];
+    const warnings = (change) =>
+      noNodeWarnings(nodes, { Name: "s", ...GLOBAL, ...change }, { Name: "s", ...GLOBAL });
+    expect([warnings(on("a")), warnings(on("off"))]).toEqual([
+      [],
+      ["no node meets the constraints of s, so the service stops on all nodes"],
+    ]);
+  });
+
+  test("that only a drained node meets stop nothing", async () => {
+    const { cluster, status, containers, before } = await running(
+      mounting([], { ...GLOBAL, ...on("a") }),
+    );
+    await cluster.setAvailability("b", "drain");
+    await cluster.update("s", on("b"));
+    await cluster.run(30);
+    expect([status().state, containers()]).toEqual(["paused", before]);
   });
 
   test.each([

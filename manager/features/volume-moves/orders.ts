@@ -149,7 +149,7 @@ export function transferOrders(
   });
 }
 
-/** The paths are looked for in the probe too. Images are pulled during the copy, beside the data. */
+/** The probe looks for the paths too. Images are pulled during the copy, beside the data. */
 export function needOrders(
   tx: ReadTx,
   view: VolumeView,

@@ -130,7 +130,7 @@ export const UPDATES: Sequences = {
       const to = (host: string) => ["--constraint-rm", on("host-1"), "--constraint-add", on(host)];
       await refuseAll(stage, "each", [
         [...NO_IMAGE, ...to("host-2")],
-        [/no suitable node/, ...to("typo")],
+        [/no suitable node/, "--env-add", "A=1", ...to("typo")],
       ]);
       await ok(update(stage, "each", ...to("host-2")));
       assert.equal((await stage.container("each")).host.name, "host-2");
