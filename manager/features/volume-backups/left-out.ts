@@ -4,7 +4,8 @@ import type { Service } from "../../../shared/domain/objects.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../../volumes/policy.ts";
-import { volumeOfMount } from "./jobs.ts";
+import { isBound } from "./bound.ts";
+import { findJob, volumeOfMount } from "./jobs.ts";
 import { isNotLocal, NOT_LOCAL, severalTasks } from "./lapse.ts";
 
 type Described = Pick<Service, "id" | "spec">;
@@ -29,7 +30,10 @@ function whyLeftOut(tx: ReadTx, service: Described, mount: Mount): string | unde
   const volume = volumeOfMount(service, mount, 1);
   if (volume !== undefined) {
     if (!needsHome(service.spec, volume)) return severalTasks(service.spec);
-    return isNotLocal(tx, volume.name) ? NOT_LOCAL : undefined;
+    if (isNotLocal(tx, volume.name)) return NOT_LOCAL;
+    const owner = isBound(tx, service, 1, volume.name) && findJob(tx, volume.name)?.service;
+    if (!owner || owner.id === service.id) return undefined;
+    return `it binds a folder, which is backed up only on the node of ${owner.spec.Name}`;
   }
   const { Type, Source } = mount;
   if (!Source) return "it has no name";

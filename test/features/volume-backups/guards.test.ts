@@ -1,5 +1,7 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
+
 import { beforeEach, describe, expect, test } from "vitest";
+import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import {
@@ -284,6 +286,16 @@ describe("a volume that binds a folder", () => {
     await expect(act("restore-volumes", { Volumes })).rejects.toThrow(
       /volume data binds a folder.*restic -r/,
     );
+  });
+
+  test("is named as left out if an older service's node has its backups", async () => {
+    await deploy({}, [MOUNT]);
+    const leftOut = (id, spec) => cluster.store.view((tx) => leftOutMounts(tx, { id, spec }));
+    const [db] = cluster.store.view((tx) => tx.by("service", "name", "db"));
+    expect(leftOut(db.id, db.spec)).toEqual([]);
+    expect(leftOut("other", { ...db.spec, Name: "other" })).toEqual([
+      "volume data at /v0, because it binds a folder, which is backed up only on the node of db",
+    ]);
   });
 
   test("is restored as a plain volume only for a service that mounts one", async () => {
