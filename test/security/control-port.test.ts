@@ -57,9 +57,10 @@ function expectSteady({ writesMs, ...rest }: Steadiness): void {
 
 test("withstands TLS hellos sent byte by byte", async () => {
   expectSteady(
-    await whileAttacked(cluster, async () => {
+    await whileAttacked(cluster, async (write) => {
       siege().hold(200, saysAllButSlowly);
       await pause(ATTACK_MS);
+      await write();
     }),
   );
 });
@@ -67,13 +68,14 @@ test("withstands TLS hellos sent byte by byte", async () => {
 test("withstands 1,000 connections with no, partial or oversized hellos", async () => {
   const hello = await captureHello();
   expectSteady(
-    await whileAttacked(cluster, async () => {
+    await whileAttacked(cluster, async (write) => {
       const attack = siege();
       attack.hold(400, saysNothing);
       attack.hold(300, says(hello.subarray(0, 200)));
       attack.hold(200, says(hello));
       attack.hold(100, saysTooMuch);
       await pause(ATTACK_MS);
+      await write();
       expect(attack.made).toBeGreaterThanOrEqual(1_000);
     }),
   );
@@ -101,10 +103,11 @@ test.each([
   const attacker = who === "a worker" ? worker : undefined;
   const identity = attacker && (await stolenIdentity(attacker));
   const before = rssOfLeader();
-  const attack = async (): Promise<void> => {
+  const attack = async (write: () => Promise<number>): Promise<void> => {
     const sent = await sendUnfinished({ target: leader, identity, ...many });
     await pause(1_000);
     expect(rssOfLeader() - before).toBeLessThan(MAX_GROWTH_MIB);
+    await write();
     sent.end();
   };
   expectSteady(await whileAttacked(cluster, attack, attacker));

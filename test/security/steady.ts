@@ -21,10 +21,13 @@ interface Node {
   readonly Status: { readonly State: string };
 }
 
-/** @param attacker a node whose own failures do not count */
+/**
+ * @param attack calls `write` while it goes on, since the other writes may all wait for its end
+ * @param attacker a node whose own failures do not count
+ */
 export async function whileAttacked(
   cluster: TestCluster,
-  attack: () => Promise<void>,
+  attack: (write: () => Promise<number>) => Promise<void>,
   attacker?: TestNode,
 ): Promise<Steadiness> {
   const leader = await cluster.leader();
@@ -46,7 +49,7 @@ export async function whileAttacked(
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   })();
-  await attack();
+  await attack(() => timeWrite(leader, `amid-${before.sessions}`));
   over = true;
   await watching;
   return {
