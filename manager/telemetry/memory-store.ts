@@ -1,7 +1,7 @@
 /** Telemetry in this process's memory, the default. */
 import type { Instant } from "../../shared/util/clock.ts";
 import type { SwarmEvent } from "../api/event.ts";
-import { type TaskUsageSample } from "../api/usage.ts";
+import type { TaskUsageSample } from "../api/usage.ts";
 import { LiveEvents } from "./live-events.ts";
 import {
   DEFAULT_RETENTION,

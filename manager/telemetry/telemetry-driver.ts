@@ -7,7 +7,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { LiveUsageRequest } from "../api/requests.ts";
 import type { TaskUsageSample } from "../api/usage.ts";
-import { type UsageReader } from "../api/usage.ts";
+import type { UsageReader } from "../api/usage.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { ReadTx, Store } from "../store/types.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
